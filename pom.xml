@@ -420,7 +420,7 @@
           <version>3.5.4</version>
           <configuration>
             <!-- This collector takes a tenth less processor time than the usual one. -->
-            <argLine>${surefire.compiler} ${surefire.argLine} -XX:+UseSerialGC -ea -Xmx2g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
+            <argLine>${surefire.compiler} ${surefire.argLine} -XX:+UseSerialGC -Dgamut.testMode=true -ea -Xmx2g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
             <!-- Two classes at a time, each alone in its JVM: what one plants or clogs there, no
                  other sees. In an order that is the same everywhere. -->
             <forkCount>2</forkCount>

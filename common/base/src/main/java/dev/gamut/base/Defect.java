@@ -3,9 +3,8 @@ package dev.gamut.base;
 import java.util.Arrays;
 import java.util.Set;
 
-/// Deliberate defects at named points of the code, all off unless a test plants them: tests that do
-/// not find a planted defect are too weak. Global and not for two threads, because a simulation is
-/// one at a time; in production each costs the read of an array that never changes.
+/// Bugs that tests inject at named points in the code, to show that their checks can fail. They can
+/// be enabled only in [TestMode], and apply to the whole JVM.
 public enum Defect {
   /// Raft: candidates raise their term without asking first, so that a returning node disrupts.
   DROP_PRE_VOTE,
@@ -409,20 +408,38 @@ public enum Defect {
 
   private static final boolean[] PLANTED = new boolean[values().length];
 
+  /// Not synchronized: concurrent hits may be undercounted, but never as zero.
+  private static final long[] HITS = new long[PLANTED.length];
+
+  /// Whether this bug is enabled. Call it last in a condition, so that a hit means that the bug
+  /// changed the behavior.
   public boolean isPlanted() {
-    return PLANTED[ordinal()];
+    if (!TestMode.ENABLED || !PLANTED[ordinal()]) {
+      return false;
+    }
+    HITS[ordinal()]++;
+    return true;
   }
 
-  /// For tests only: these defects and no others are there from now on.
+  /// How often the call sites of this bug were reached since it was enabled.
+  public long hits() {
+    return HITS[ordinal()];
+  }
+
+  /// Enables these bugs and disables all others.
+  ///
+  /// @throws IllegalStateException if the JVM is not in [TestMode]
   public static void plant(Set<Defect> defects) {
+    TestMode.require("injecting a bug");
     clear();
     for (Defect defect : defects) {
       PLANTED[defect.ordinal()] = true;
     }
   }
 
-  /// For tests only: takes every defect out again.
+  /// Disables all bugs.
   public static void clear() {
     Arrays.fill(PLANTED, false);
+    Arrays.fill(HITS, 0);
   }
 }
