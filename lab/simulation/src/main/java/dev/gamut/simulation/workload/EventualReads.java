@@ -115,10 +115,12 @@ final class EventualReads {
           });
     }
 
-    private static void checkStep(Level asked, Receipt receipt) {
+    /// A replica that is still catching up with a cutover leaves an eventual read to the leader,
+    /// whose receipt reports the stronger level that it delivered.
+    private void checkStep(Level asked, Receipt receipt) {
       Level.Kind named = asked.rungs().get(receipt.rung()).kind();
       Invariant.check(
-          receipt.level() == named,
+          receipt.level() == named || (hasOtherLogs && receipt.level() == Level.Kind.LINEARIZABLE),
           "a receipt names the step that was given: %s names step %d of %s",
           receipt,
           receipt.rung(),
