@@ -2,6 +2,7 @@ package dev.gamut.base;
 
 import java.util.Arrays;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /// Bugs that tests inject at named points in the code, to show that their checks can fail. They can
 /// be enabled only in [TestMode], and apply to the whole JVM.
@@ -411,10 +412,16 @@ public enum Defect {
   /// Not synchronized: concurrent hits may be undercounted, but never as zero.
   private static final long[] HITS = new long[PLANTED.length];
 
+  private static Consumer<Defect> observer = _ -> {};
+
   /// Whether this bug is enabled. Call it last in a condition, so that a hit means that the bug
   /// changed the behavior.
   public boolean isPlanted() {
-    if (!TestMode.ENABLED || !PLANTED[ordinal()]) {
+    if (!TestMode.ENABLED) {
+      return false;
+    }
+    observer.accept(this);
+    if (!PLANTED[ordinal()]) {
       return false;
     }
     HITS[ordinal()]++;
@@ -435,6 +442,15 @@ public enum Defect {
     for (Defect defect : defects) {
       PLANTED[defect.ordinal()] = true;
     }
+  }
+
+  /// Reports every call site that is reached, whether or not its bug is enabled, so that a test can
+  /// inject a fault at that moment. Replaces the previous observer.
+  ///
+  /// @throws IllegalStateException if the JVM is not in [TestMode]
+  public static void observe(Consumer<Defect> newObserver) {
+    TestMode.require("observing injected bugs");
+    observer = newObserver;
   }
 
   /// Disables all bugs.

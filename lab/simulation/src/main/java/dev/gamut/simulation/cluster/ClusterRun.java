@@ -7,6 +7,7 @@ import dev.gamut.checker.linearizability.Limits;
 import dev.gamut.checker.linearizability.LinearizabilityChecker;
 import dev.gamut.checker.linearizability.model.Model;
 import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.invariant.LeaderlessWrites;
@@ -25,6 +26,7 @@ import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One seed: a cluster and its clients, a while with faults, a while without, and judgement. Safety
@@ -56,7 +58,8 @@ public final class ClusterRun {
   private final ConvergenceWait settling;
   private final History.Builder history = History.builder();
   private final Load load;
-  private final long faultyNanos;
+  private long faultyNanos;
+  private Consumer<Nemesis.Targets> faultScript = _ -> {};
   private long succeededAfterHealing;
   private @Nullable LinearizabilityFailure misorder;
 
@@ -135,17 +138,21 @@ public final class ClusterRun {
   }
 
   ClusterRun(long seed, FaultMix mix, RunParameters shape) {
+    this(seed, mix, shape, RunTable.of(seed, shape), RandomLimits.of(seed, shape));
+  }
+
+  ClusterRun(long seed, FaultMix mix, RunParameters shape, TableSpec table, RandomLimits limits) {
     this.seed = seed;
     this.shape = shape;
     this.world = new SimulatedWorld(seed, mix);
     this.writes = new LeaderlessWrites(shape.quorums().conflict(), shape.sites());
-    this.cluster = new SimulatedCluster(world, shape, writes);
+    this.cluster = new SimulatedCluster(world, shape, writes, limits);
     world.network().inspect(new MessageInspector(cluster));
     this.pairs = new PairRecorder(world::nowNanos, cluster::latest);
     this.settling = new ConvergenceWait(world, cluster, writes);
     this.sessions = new SessionHistory(shape.strategy(), shape.quorums());
     var records = new RunRecords(history, writes, sessions, cluster::mayLose, cluster, pairs);
-    this.load = new Load(world, shape, RunTable.of(seed, shape), records);
+    this.load = new Load(world, shape, table, records);
     this.faultyNanos = world.entropy("run").between(10, 40) * SECOND;
   }
 
@@ -156,6 +163,12 @@ public final class ClusterRun {
   /// Has it note which features meet. The run is the same, and takes a little longer.
   public void recordPairs() {
     pairs.start();
+  }
+
+  /// Sets the length of the faulty phase, and a script that is called when that phase starts.
+  void scriptFaults(long nanos, Consumer<Nemesis.Targets> script) {
+    faultyNanos = nanos;
+    faultScript = script;
   }
 
   public RunReport run() {
@@ -191,6 +204,7 @@ public final class ClusterRun {
     load.onCopyStep(nemesis::copyProceeds);
     world.takeChances(true);
     nemesis.start();
+    faultScript.accept(targets());
     for (long ran = 0; ran < faultyNanos; ran += SECOND) {
       world.runFor(Math.min(SECOND, faultyNanos - ran));
       pairs.struck(world.faults());

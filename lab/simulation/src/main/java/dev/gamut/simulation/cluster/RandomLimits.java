@@ -3,6 +3,7 @@ package dev.gamut.simulation.cluster;
 import dev.gamut.base.RandomSource;
 import dev.gamut.node.statemachine.ConflictLedger;
 import dev.gamut.node.statemachine.ReplicaLimits;
+import dev.gamut.simulation.workload.RunParameters;
 
 /// Limits of a run's nodes, drawn by its seed, as FoundationDB does with its knobs: what a server
 /// hardly ever reaches is reached in some runs. Each is usual in most of them, since a limit that
@@ -19,6 +20,11 @@ record RandomLimits(
 
   /// As small as they are where none is drawn.
   static final RandomLimits USUAL = new RandomLimits(ReplicaLimits.DEFAULT, 20, 1 << 10, 4 << 10);
+
+  /// Returns the limits of a run. Runs with the timeouts of a server draw none.
+  static RandomLimits of(long seed, RunParameters shape) {
+    return shape.serverTimes() ? USUAL : of(seed);
+  }
 
   static RandomLimits of(long seed) {
     RandomSource entropy = RandomSource.seeded(seed ^ SALT);

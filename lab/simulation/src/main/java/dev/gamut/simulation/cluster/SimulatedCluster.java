@@ -94,13 +94,17 @@ public final class SimulatedCluster implements RunRecords.Machines {
   /// @param writes hears of what is written to leaderless tables
   public SimulatedCluster(
       SimulatedWorld world, RunParameters shape, CoordinatedWriteListener writes) {
+    this(world, shape, writes, RandomLimits.of(world.seed(), shape));
+  }
+
+  SimulatedCluster(
+      SimulatedWorld world,
+      RunParameters shape,
+      CoordinatedWriteListener writes,
+      RandomLimits limits) {
     this.world = world;
     this.shape = shape;
-    this.settings =
-        new TinySettings(
-            shape,
-            shape.serverTimes() ? RandomLimits.USUAL : RandomLimits.of(world.seed()),
-            !shape.isForUsersOnly(world));
+    this.settings = new TinySettings(shape, limits, !shape.isForUsersOnly(world));
     this.invariants = new RaftInvariants(world, writes);
     this.forwarded = new ForwardedRequests(world);
     world.network().clients(settings.isOpen() ? Caller.ANYBODY : Caller.ADMINISTRATOR);

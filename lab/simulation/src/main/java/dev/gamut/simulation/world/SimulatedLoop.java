@@ -56,6 +56,10 @@ public final class SimulatedLoop implements Event, Loop {
     this.draws = draws;
   }
 
+  SimulatedProcess process() {
+    return process;
+  }
+
   @Override
   public void post(Runnable task) {
     if (process.isAlive()) {

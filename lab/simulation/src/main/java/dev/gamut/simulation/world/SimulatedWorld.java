@@ -265,6 +265,11 @@ public final class SimulatedWorld {
     events.add(time, ties.nextLong(), event);
   }
 
+  /// Returns the machine whose code is executing, or null between events.
+  public @Nullable SimulatedMachine executingMachine() {
+    return currentLoop == null ? acting : currentLoop.process().machine();
+  }
+
   @Nullable SimulatedLoop currentLoop() {
     return currentLoop;
   }
