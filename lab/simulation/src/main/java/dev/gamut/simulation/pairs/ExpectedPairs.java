@@ -1,18 +1,17 @@
 package dev.gamut.simulation.pairs;
 
+import dev.gamut.base.Invariant;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 
 /// Which features should meet in simulated runs, as `pairs.txt` says: all but those for which it
-/// gives a reason, and how many others each has met.
+/// gives a reason.
 public final class ExpectedPairs {
   private static final String RESOURCE = "pairs.txt";
 
@@ -37,9 +36,6 @@ public final class ExpectedPairs {
 
   private final List<Senseless> senseless = new ArrayList<>();
 
-  /// By feature, how many others it had met when the list was last written.
-  private final Map<String, Integer> met = new LinkedHashMap<>();
-
   private ExpectedPairs() {}
 
   /// Reads the list that comes with the simulator.
@@ -52,7 +48,7 @@ public final class ExpectedPairs {
     }
   }
 
-  /// Lines are `operation get 80`, or `option ttl + fault disk_full: why they need not meet`.
+  /// Parses lines such as `option ttl + fault disk_full: the reason for the exclusion`.
   static ExpectedPairs parse(String text) {
     ExpectedPairs expected = new ExpectedPairs();
     for (String line : text.lines().toList()) {
@@ -61,26 +57,22 @@ public final class ExpectedPairs {
       if (line.isEmpty() || line.startsWith("#")) {
         continue;
       }
-      if (plus > 0 && reason > plus) {
-        expected.senseless.add(
-            new Senseless(
-                line.substring(0, plus),
-                line.substring(plus + 3, reason),
-                line.substring(reason + 2)));
-      } else {
-        int count = line.lastIndexOf(' ');
-        expected.met.put(line.substring(0, count), Integer.parseInt(line.substring(count + 1)));
-      }
+      Invariant.require(
+          plus > 0 && reason > plus && !line.substring(reason + 2).isBlank(),
+          "%s: expected FEATURES + FEATURES: REASON, but found: %s",
+          RESOURCE,
+          line);
+      expected.senseless.add(
+          new Senseless(
+              line.substring(0, plus),
+              line.substring(plus + 3, reason),
+              line.substring(reason + 2)));
     }
     return expected;
   }
 
   List<Senseless> senseless() {
     return senseless;
-  }
-
-  Map<String, Integer> met() {
-    return met;
   }
 
   boolean isExpected(Pairs.Pair pair) {

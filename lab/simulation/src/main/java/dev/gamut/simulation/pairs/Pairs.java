@@ -51,6 +51,18 @@ public final class Pairs {
     return expected.all().stream().filter(pair -> runs(pair.one(), pair.other()) == 0).toList();
   }
 
+  /// Returns the features that are part of an expected pair, but have met no other feature.
+  public List<Feature> isolated(ExpectedPairs expected) {
+    List<Pair> pairs = expected.all();
+    return Feature.ALL.stream()
+        .filter(feature -> others(feature) == 0)
+        .filter(
+            feature ->
+                pairs.stream()
+                    .anyMatch(pair -> pair.one().equals(feature) || pair.other().equals(feature)))
+        .toList();
+  }
+
   /// All that there are, without those of a feature with itself.
   static List<Pair> all() {
     List<Pair> all = new ArrayList<>();

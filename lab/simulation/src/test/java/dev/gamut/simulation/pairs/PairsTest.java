@@ -2,6 +2,7 @@ package dev.gamut.simulation.pairs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -9,34 +10,35 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// Refuses a new operation, option or fault that no simulated run has beside others. It runs
-/// nothing: `gamut simulate --seeds 1000 --pairs` counts, and `pairs.txt` has what it found.
+/// Tests the pair counts and the list of exclusions. [PairCoverageTest] measures the coverage.
 final class PairsTest {
   private final ExpectedPairs expected = ExpectedPairs.read();
 
   @Test
-  void everyFeatureHasMetOthersOrSaysWhyNot() {
-    List<String> missing =
-        Feature.ALL.stream()
-            .filter(
-                feature ->
-                    expected.all().stream()
-                        .anyMatch(
-                            pair -> pair.one().equals(feature) || pair.other().equals(feature)))
-            .map(Feature::toString)
-            .filter(feature -> expected.met().getOrDefault(feature, 0) == 0)
-            .toList();
-    assertEquals(
-        List.of(),
-        missing,
-        "let a workload of the simulator use them, count with gamut simulate --pairs, and note"
-            + " it in pairs.txt");
+  void aFeatureIsIsolatedUntilItMeetsAnotherUnlessAllItsPairsAreExcluded() {
+    Feature get = Feature.ALL.getFirst();
+    Feature put = Feature.ALL.get(1);
+    ExpectedPairs some =
+        ExpectedPairs.parse("interface gateway + *: a reason\n" + get + " + fault *: a reason");
+    Pairs pairs = new Pairs();
+    pairs.met(get.slot(), get.slot());
+    assertTrue(pairs.isolated(some).contains(get));
+    assertFalse(pairs.isolated(some).contains(Feature.GATEWAY));
+    pairs.met(get.slot(), put.slot());
+    assertFalse(pairs.isolated(some).contains(get));
+    assertTrue(pairs.isolated(some).contains(Feature.LIBRARY));
+  }
+
+  @Test
+  void everyExclusionNeedsAReason() {
+    for (String line : List.of("operation get 108", "option ttl + *", "option ttl + *: ")) {
+      assertThrows(IllegalArgumentException.class, () -> ExpectedPairs.parse(line), line);
+    }
   }
 
   @Test
   void everyLineNamesSomething() {
-    Set<String> unknown = new TreeSet<>(expected.met().keySet());
-    Feature.ALL.forEach(feature -> unknown.remove(feature.toString()));
+    Set<String> unknown = new TreeSet<>();
     for (ExpectedPairs.Senseless each : expected.senseless()) {
       if (Pairs.all().stream().noneMatch(each::holds)) {
         unknown.add(each.toString());
