@@ -2,6 +2,7 @@ package dev.gamut.node;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -303,6 +304,7 @@ final class ReplicaRegistry {
         || Defect.DROP_WHILE_BEHIND.isPlanted()) {
       return true;
     }
+    DefensiveBranch.REPLICA_DROP_AWAITS_CATALOG.taken();
     askForNewest(version);
     return false;
   }

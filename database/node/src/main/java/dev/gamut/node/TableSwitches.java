@@ -1,5 +1,6 @@
 package dev.gamut.node;
 
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -168,6 +169,7 @@ final class TableSwitches {
   private void giveUp(Table table, long attempt) {
     Table now = catalog.table(table.id());
     if (now != null && TableCopy.switching(now.spec()) == attempt) {
+      DefensiveBranch.ABANDONED_CUTOVER_ABORTED.taken();
       proposals.make(new CatalogChange.ProceedCopy(table.id(), CopyStep.UNLOCK, attempt));
       // Another node may lead the catalog by now, or the proposal be lost.
       seen.remove(attempt);

@@ -2,6 +2,7 @@ package dev.gamut.jobs.copy;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.PartitionId;
@@ -180,6 +181,7 @@ final class CopySwitch {
           if (answers.stream().allMatch(this::hasAllDots)) {
             drain();
           } else {
+            DefensiveBranch.CUTOVER_AWAITS_CONVERGENCE.taken();
             again(PAUSE_NANOS, this::converge);
           }
         });
@@ -261,6 +263,7 @@ final class CopySwitch {
                   if (isRead || Defect.READ_END_BEFORE_LOCK.isPlanted()) {
                     drained(true);
                   } else if (isDrained && surroundings.nowNanos() + pauseNanos < untilNanos) {
+                    DefensiveBranch.CUTOVER_AWAITS_CHANGES.taken();
                     surroundings.later(pauseNanos, this::catchUp);
                   } else {
                     drained(false);
@@ -294,6 +297,7 @@ final class CopySwitch {
           } else if (earliest.compareTo(latest) > 0) {
             replace();
           } else {
+            DefensiveBranch.CUTOVER_AWAITS_CLOCK.taken();
             again((latest.millis() - earliest.millis() + 1) * 1_000_000, this::open);
           }
         });

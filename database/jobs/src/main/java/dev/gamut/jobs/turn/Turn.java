@@ -1,5 +1,6 @@
 package dev.gamut.jobs.turn;
 
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.LockCall;
@@ -78,6 +79,7 @@ public final class Turn {
       return;
     }
     if (surroundings.nowNanos() >= leaseEndNanos) {
+      DefensiveBranch.WORKER_LEASE_EXPIRED.taken();
       end();
       return;
     }

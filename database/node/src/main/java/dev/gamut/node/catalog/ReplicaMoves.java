@@ -3,6 +3,7 @@ package dev.gamut.node.catalog;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
@@ -174,6 +175,7 @@ final class ReplicaMoves {
   static Catalog advance(Catalog catalog, long version, CatalogChange.AdvanceMove of) {
     PartitionDescriptor partition = catalog.partitions().get(of.partition());
     if (partition == null || partition.stage() != of.stage()) {
+      DefensiveBranch.STALE_MOVE_STEP_IGNORED.taken();
       return catalog;
     }
     Move under = partition.peers().move();

@@ -3,6 +3,7 @@ package dev.gamut.node.statemachine;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.storage.Store;
@@ -98,6 +99,7 @@ public final class CopyMarks {
   public Result.@Nullable Refused admit(CopyRequest.OfCopy request) {
     CopyRequest.Copier copier = request.copier();
     if (copier.token() < token || (copier.token() == token && copier.step() < step)) {
+      DefensiveBranch.STALE_COPY_STEP_REJECTED.taken();
       return OVERTAKEN;
     }
     if (openedFor > copier.catalogVersion() && !(request instanceof CopyRequest.Open)) {

@@ -3,6 +3,7 @@ package dev.gamut.node.statemachine;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
@@ -175,6 +176,7 @@ public final class CopySteps {
       transactions.locks().lockAll(id(attempt));
     }
     if (!transactions.prepared().isEmpty() && !Defect.SWITCH_WHILE_PREPARED.isPlanted()) {
+      DefensiveBranch.CUTOVER_AWAITS_TRANSACTIONS.taken();
       return UNFINISHED;
     }
     ByteWriter seen = new ByteWriter();

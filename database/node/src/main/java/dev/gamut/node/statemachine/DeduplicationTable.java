@@ -4,6 +4,7 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.CallerWrites;
@@ -138,12 +139,14 @@ public final class DeduplicationTable {
     }
     if (isExpired(id.expires(), now, Math.max(grantedMillis, ahead.grantedMillis()))
         && !Defect.APPLY_EXPIRED.isPlanted()) {
+      DefensiveBranch.EXPIRED_CLIENT_REJECTED.taken();
       return new Outcome.Unknown(Outcome.Cause.EXPIRED);
     }
     ClientOutcomes client = clientOrNull(id.client());
     long lowest =
         Math.max(ahead.lowestUnfinished(), client == null ? 0 : client.lowestUnfinished());
     if (id.sequence() < lowest) {
+      DefensiveBranch.FINISHED_WRITE_REJECTED.taken();
       return new Outcome.Unknown(Outcome.Cause.FORGOTTEN);
     }
     Outcome known = client == null ? null : client.find(id.sequence());

@@ -3,6 +3,7 @@ package dev.gamut.node.statemachine;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
 import dev.gamut.model.FencingTokens;
@@ -65,6 +66,7 @@ public final class Fences {
   @Nullable String pass(String lock, long token, Store.Batch batch) {
     Seen seen = locks.get(lock);
     if (token < (seen == null ? floor : seen.token())) {
+      DefensiveBranch.STALE_FENCING_TOKEN.taken();
       return fault(lock, token, seen);
     }
     if (seen == null || token > seen.token()) {

@@ -1,6 +1,7 @@
 package dev.gamut.node.statemachine;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.Version;
@@ -114,6 +115,7 @@ public final class TableStateMachine implements StateMachine {
       known = transactions.committed(command, known);
     }
     if (known != null) {
+      DefensiveBranch.DUPLICATE_WRITE_RECOGNIZED.taken();
       return retries.isReused(command)
           ? Result.Refused.idReused(command.id())
           : new Result.Written(known);
@@ -129,6 +131,7 @@ public final class TableStateMachine implements StateMachine {
   private void apply(
       Operation.Write write, Command command, LogEntry entry, Store.Batch batch, Done done) {
     if (transactions.locks().isLocked(write.encodedKey())) {
+      DefensiveBranch.WRITE_TO_LOCKED_KEY.taken();
       done.result(TransactionLocks.LOCKED);
       return;
     }

@@ -4,6 +4,7 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
@@ -332,6 +333,7 @@ public final class Transactions {
   private Result abort(Outcome.Aborted why, Command command, LogEntry entry) {
     CommitRecord record = decided.get(idOf(command));
     if (record != null) {
+      DefensiveBranch.ABORT_AFTER_COMMIT.taken();
       return new Result.Written(new Outcome.Applied(record.version()));
     }
     Outcome known = outcomes.find(command, entry.time());
@@ -356,6 +358,7 @@ public final class Transactions {
       StateMachine.Done done) {
     Prepared known = prepared.get(id);
     if (known == null || isDroppedAsForgotten(known, entry)) {
+      DefensiveBranch.DUPLICATE_FINISH_IGNORED.taken();
       done.result(new Result.Missing());
       return;
     }

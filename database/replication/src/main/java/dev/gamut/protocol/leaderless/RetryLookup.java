@@ -3,6 +3,7 @@ package dev.gamut.protocol.leaderless;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
@@ -211,6 +212,7 @@ final class RetryLookup {
     if (!replicaSet.isQuorum(saying, needed, replicaSet.canHandOff())
         || (!found && !one.of.isOfSite() && mayBeElsewhere(saying, needed))) {
       if (!found && haveAllAnswered(one)) {
+        DefensiveBranch.RETRY_OUTCOME_FORGOTTEN.taken();
         state.add(new LeaderlessEffect.WriteForgotten(one.of.call()));
         return true;
       }
@@ -220,6 +222,7 @@ final class RetryLookup {
     if (found && isToBeShown(one, counted)) {
       return false;
     }
+    DefensiveBranch.RETRY_FOUND_ON_REPLICAS.takenIf(found);
     boolean isForgotten = !found && one.of.ageNanos() >= UNKNOWN_AGE_NANOS;
     if (!found && !isForgotten) {
       recentWrites.isNew(one.of.name());

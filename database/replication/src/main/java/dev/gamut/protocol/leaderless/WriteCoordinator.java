@@ -1,6 +1,7 @@
 package dev.gamut.protocol.leaderless;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.leaderless.message.Continuation;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
@@ -99,6 +100,7 @@ final class WriteCoordinator {
   void stored(NodeId from, long id) {
     Pending one = pending.get(id);
     boolean again = one != null && one.stored.contains(from);
+    DefensiveBranch.DUPLICATE_ACKNOWLEDGMENT_IGNORED.takenIf(again);
     if (one != null && (!again || Defect.COUNT_HOME_TWICE.isPlanted())) {
       one.stored.add(from);
       if (isDone(one)) {

@@ -2,6 +2,7 @@ package dev.gamut.protocol.leaderless;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
@@ -133,6 +134,7 @@ final class WriteDeduplication {
             false,
             put.quorum(),
             put.deadlineNanos());
+    DefensiveBranch.CONCURRENT_ATTEMPT_DEFERRED.taken();
     retryLookup.begin(lookup, seen);
     return true;
   }

@@ -4,6 +4,7 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.MalformedException;
 import org.jspecify.annotations.Nullable;
 
@@ -128,6 +129,7 @@ public record AcceptorState(Ballot promised, Ballot accepted, Bytes proposal, Ba
 
     private static AcceptorResult refused(
         long id, Ballot ballot, AcceptorState before, BallotFloor floor) {
+      DefensiveBranch.STALE_BALLOT_REJECTED.taken();
       Ballot least = floor.promised();
       Ballot promised = before.promised().compareTo(least) > 0 ? before.promised() : least;
       return new AcceptorResult(before, new PaxosMessage.Refused(id, ballot, promised));

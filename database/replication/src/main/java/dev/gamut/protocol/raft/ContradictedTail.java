@@ -1,6 +1,7 @@
 package dev.gamut.protocol.raft;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.protocol.raft.log.Entry;
 import dev.gamut.protocol.raft.message.RaftEffect;
 import dev.gamut.protocol.raft.message.RaftMessage.LostTail;
@@ -47,6 +48,7 @@ final class ContradictedTail {
     }
     boolean isUnderWay = state.nowNanos() - sentNanos < 2 * state.config.heartbeatNanos();
     if (next != sentFrom || !isUnderWay) {
+      DefensiveBranch.TAIL_REPORTED_BEFORE_TRUNCATION.taken();
       tell(next);
     }
     return false;

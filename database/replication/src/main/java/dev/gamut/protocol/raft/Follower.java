@@ -1,6 +1,7 @@
 package dev.gamut.protocol.raft;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
@@ -32,11 +33,13 @@ final class Follower {
 
   void append(NodeId from, AppendEntries message) {
     if (state.installing) {
+      DefensiveBranch.APPEND_DURING_SNAPSHOT.taken();
       refuse(from, message, 0, 0);
       return;
     }
     long covered = Math.max(message.prevIndex(), state.log.baseIndex());
     if (message.prevIndex() >= state.log.baseIndex() && !matches(message)) {
+      DefensiveBranch.LOG_MISMATCH.taken();
       refuseWithHint(from, message);
       return;
     }
@@ -125,6 +128,7 @@ final class Follower {
         "the leader of term %d contradicts entry %d, which is committed",
         state.term,
         index);
+    DefensiveBranch.CONFLICTING_ENTRIES_TRUNCATED.taken();
     state.log.truncateFrom(index);
     state.durability.truncatedFrom(index);
     state.follow(state.members.truncateFrom(index));

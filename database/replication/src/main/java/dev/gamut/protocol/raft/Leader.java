@@ -1,6 +1,7 @@
 package dev.gamut.protocol.raft;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.raft.FollowerStatus.Stage;
@@ -169,6 +170,7 @@ final class Leader {
     Progress follower = contacted(from);
     if (follower != null) {
       if (follower.counted) {
+        DefensiveBranch.RECOVERING_FOLLOWER_NOT_COUNTED.taken();
         snapshots.end(follower);
       }
       follower.recovering(readIndex.latest());
@@ -346,6 +348,7 @@ final class Leader {
     long copies = followers.agreed(follower -> follower.matchIndex, ownCopy(), 0);
     long agreed = Math.min(copies, followers.matchOfReplaced(ownCopy()));
     boolean own = agreed >= state.ownFirstIndex || Defect.COMMIT_OLDER_TERM.isPlanted();
+    DefensiveBranch.OLDER_TERM_NOT_COMMITTED.takenIf(agreed > state.commit && !own);
     if (agreed > state.commit && own) {
       state.advanceCommit(agreed);
       heartbeats.committed();
@@ -419,6 +422,7 @@ final class Leader {
       beginRound();
       return false;
     }
+    DefensiveBranch.LEADER_LOST_QUORUM.takenIf(silent);
     return silent && !Defect.SKIP_CHECK_QUORUM.isPlanted();
   }
 

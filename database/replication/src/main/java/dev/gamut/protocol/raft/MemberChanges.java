@@ -1,6 +1,7 @@
 package dev.gamut.protocol.raft;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.raft.message.Membership;
 import dev.gamut.protocol.raft.message.Membership.MemberRole;
@@ -32,6 +33,7 @@ final class MemberChanges {
     }
     boolean hasCommittedOwn = state.commit >= state.ownFirstIndex;
     if (!hasCommittedOwn && !Defect.CHANGE_MEMBERS_BEFORE_OWN_COMMIT.isPlanted()) {
+      DefensiveBranch.RECONFIGURATION_BEFORE_OWN_COMMIT.taken();
       return ChangeRefusal.OWN_TERM_UNCOMMITTED;
     }
     if (state.members.pending() != null) {
@@ -55,6 +57,7 @@ final class MemberChanges {
         return ChangeRefusal.NO_LEARNER;
       }
       if (!hasNearlyAll(learner) && !Defect.PROMOTE_EARLY.isPlanted()) {
+        DefensiveBranch.LAGGING_LEARNER_NOT_PROMOTED.taken();
         return ChangeRefusal.LEARNER_BEHIND;
       }
     }
@@ -62,6 +65,7 @@ final class MemberChanges {
       return ChangeRefusal.VOTER_RECOVERING;
     }
     boolean goesOn = hasLiveMajority(present) && hasLiveMajority(present.with(node, role));
+    DefensiveBranch.RECONFIGURATION_WITHOUT_MAJORITY.takenIf(!goesOn);
     return goesOn ? null : ChangeRefusal.NO_LIVE_MAJORITY;
   }
 

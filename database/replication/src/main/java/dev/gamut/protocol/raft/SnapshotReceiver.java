@@ -1,6 +1,7 @@
 package dev.gamut.protocol.raft;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.raft.log.SnapshotPoint;
 import dev.gamut.protocol.raft.message.RaftEffect;
@@ -40,6 +41,7 @@ final class SnapshotReceiver {
   void chunk(NodeId from, InstallSnapshot chunk) {
     boolean takesAny = Defect.TAKE_OLDER_SNAPSHOT.isPlanted();
     if (!state.installing && !takesAny && isKnown(chunk.point())) {
+      DefensiveBranch.OBSOLETE_SNAPSHOT_IGNORED.taken();
       acknowledge(from);
     } else if (isOfPresent(chunk)) {
       if (chunk.chunk() == received && !wholeReceived) {
@@ -54,6 +56,7 @@ final class SnapshotReceiver {
         take(chunk);
       }
     } else {
+      DefensiveBranch.SNAPSHOT_CHUNK_OF_OTHER_TRANSFER.taken();
       answer(from, chunk.snapshotId(), 0);
     }
   }
@@ -97,6 +100,7 @@ final class SnapshotReceiver {
     state.persistIfDirty();
     // The old log is gone with the old state: nothing of it may be acknowledged any more.
     state.verified = 0;
+    DefensiveBranch.SNAPSHOT_SUPERSEDED.takenIf(underWay);
     underWay = true;
     lastId++;
     sender = from;

@@ -1,6 +1,7 @@
 package dev.gamut.protocol.raft;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.raft.log.SnapshotPoint;
@@ -36,6 +37,7 @@ final class Voter {
   void vote(NodeId from, RequestVote request) {
     if (request.term() > state.term) {
       if (state.isLeaderFresh() && !request.transfer()) {
+        DefensiveBranch.VOTE_IGNORED_WITH_LIVE_LEADER.taken();
         // §4.2.3: who has a leader does not even take note of the term.
         return;
       }
@@ -54,6 +56,7 @@ final class Voter {
         candidate.equals(state.vote)
             || (state.vote == null && state.leader == null)
             || Defect.VOTE_TWICE.isPlanted();
+    DefensiveBranch.SECOND_VOTE_DENIED.takenIf(!free);
     return free
         && canVoteFor(candidate, request.electorate())
         && covers(request.lastIndex(), request.lastTerm());

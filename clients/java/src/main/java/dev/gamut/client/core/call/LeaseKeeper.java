@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.Reply;
@@ -130,6 +131,7 @@ public final class LeaseKeeper {
   private void lose(String why) {
     if (!isEnded) {
       stop();
+      DefensiveBranch.HOLDER_LEASE_EXPIRED.taken();
       listener.lost(why);
     }
   }

@@ -1,6 +1,7 @@
 package dev.gamut.client.core.operation;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Invariant;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Outcome.Cause;
@@ -109,6 +110,7 @@ public final class OutcomeTracker {
     if (isCertain()) {
       return Verdict.FAILED;
     }
+    DefensiveBranch.REJECTION_AFTER_LOST_ATTEMPT.taken();
     return outstanding > 0 ? Verdict.WAIT : Verdict.UNKNOWN;
   }
 

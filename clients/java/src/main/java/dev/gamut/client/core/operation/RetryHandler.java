@@ -1,5 +1,6 @@
 package dev.gamut.client.core.operation;
 
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.NodeId;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.client.core.Reply;
@@ -170,6 +171,7 @@ final class RetryHandler {
   private void tryAgain(OperationAttempt attempt, Result result) {
     PendingOperation pending = attempt.pending;
     if (!isCurrent(attempt)) {
+      DefensiveBranch.SUPERSEDED_ATTEMPT_IGNORED.taken();
       return;
     }
     note(attempt, result);
@@ -186,7 +188,10 @@ final class RetryHandler {
     attempt.inVain(refused.reason(), refused.retryAfterMillis());
     switch (refused.reason()) {
       case NOT_LEADER -> followLeader(attempt, refused, now);
-      case STALE_EPOCH, NOT_FOUND -> dispatcher.awaitCatalog(pending, now);
+      case STALE_EPOCH, NOT_FOUND -> {
+        DefensiveBranch.STALE_ROUTE_REFRESHED.taken();
+        dispatcher.awaitCatalog(pending, now);
+      }
       case OVERLOADED, TOO_LATE -> {
         pending.retryCharged = true;
         dispatcher.rest(pending, nanos(refused.retryAfterMillis()), now);

@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.consensus;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Level;
@@ -100,6 +101,7 @@ final class LinearizableReads {
     if (appliedIndex >= index || Defect.READ_BEFORE_APPLIED.isPlanted()) {
       serve(round, appliedIndex);
     } else {
+      DefensiveBranch.READ_AWAITS_APPLY.taken();
       confirmed.add(new Confirmed(index, round));
     }
     return round.askedNanos();

@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.consensus;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SessionMark;
@@ -78,6 +79,7 @@ final class ReplicaReads {
           }
           case LINEARIZABLE, CAUSAL, REGULAR, OF_TABLE, ATOMIC -> false;
         };
+    DefensiveBranch.REPLICA_TOO_STALE_FOR_READ.takenIf(!isGiven);
     return isGiven ? asked.kind() : null;
   }
 

@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
@@ -108,6 +109,7 @@ final class CopyGate {
       call.answer(isRepeated ? Result.Refused.NEVER_CARRIED_OUT : Refusals.REPLACED, null);
     } else {
       long now = host.monotonicNanos();
+      DefensiveBranch.REQUEST_HELD_DURING_CUTOVER.taken();
       call.waitsFor(Wait.LOCK, now);
       held.add(new Held(call, now + (call.deadlineNanos() - now) / 2));
     }

@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.leaderless;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
@@ -145,6 +146,7 @@ final class CopyParticipant {
     } else if (!TableCopy.isLocked(gate.table(), lock.attempt())) {
       call.answer(CopySteps.TAKEN_BACK, null);
     } else if (!isAtRest() && !Defect.LOCK_WHILE_WRITING.isPlanted()) {
+      DefensiveBranch.CUTOVER_AWAITS_WRITES.taken();
       var _ = host.loop().schedule(now + LOOK_NANOS, () -> onceAtRest(call, lock));
     } else {
       if (pagedFor != lock.attempt()) {

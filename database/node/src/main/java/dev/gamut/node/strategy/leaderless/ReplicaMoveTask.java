@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.leaderless;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
@@ -209,6 +210,7 @@ final class ReplicaMoveTask {
 
   private boolean hasJoined() {
     if (!replica.core().antiEntropy().isCaughtUp()) {
+      DefensiveBranch.JOIN_AWAITS_CATCH_UP.taken();
       return false;
     }
     scan.proceed();

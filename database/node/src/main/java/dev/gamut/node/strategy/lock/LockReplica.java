@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.lock;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.lock.ClaimId;
@@ -127,10 +128,12 @@ public final class LockReplica extends WrappedReplica {
     ClaimState claim = locks.find(renew.claim());
     long now = now();
     if (claim == null) {
+      DefensiveBranch.RENEWAL_OF_ENDED_CLAIM.taken();
       call.answer(new Result.LockResult(LockAnswer.of(LockAnswer.State.GONE)), null);
     } else if (leases.isEnding(claim, now)) {
       call.answer(LockViews.ENDING, null);
     } else if (leases.isShortened(claim, now) && !Defect.RENEW_WITHOUT_NOTE.isPlanted()) {
+      DefensiveBranch.RENEWAL_AWAITS_LOG.taken();
       restore(call, renew, claim);
     } else {
       keepAlive(call, renew, claim);

@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.lock;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Text;
 import dev.gamut.model.Limits;
 import dev.gamut.model.lock.Claim;
@@ -79,6 +80,7 @@ final class LockTable {
   private Result acquire(ClaimState claim, boolean waits) {
     ClaimState known = claims.get(claim.claim.id());
     if (known != null) {
+      DefensiveBranch.DUPLICATE_CLAIM_RECOGNIZED.taken();
       return claim.claim.repeats(known.claim) || Defect.KNOW_CLAIM_BY_ID_ALONE.isPlanted()
           ? new Result.LockResult(known.answer())
           : otherClaim(known.claim);

@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.transaction;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.statemachine.CommitRecord;
 import dev.gamut.node.statemachine.Transactions;
@@ -135,6 +136,7 @@ final class DecisionHold implements OpenViews.Cuts {
   /// @param partitions those in which the transaction has keys
   void decide(Set<PartitionId> partitions, Runnable propose) {
     if (isHeld(partitions) && !Defect.CUT_WITHOUT_HOLD.isPlanted()) {
+      DefensiveBranch.DECISION_HELD_FOR_SNAPSHOT.taken();
       heldBack.add(new Decision(partitions, propose));
     } else {
       proposed.add(partitions);

@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.transaction;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.node.statemachine.Transactions;
@@ -45,6 +46,7 @@ final class LeftLocks {
       Long since = seenNanos.putIfAbsent(each.id(), nowNanos);
       if (since != null && nowNanos - since >= ASK_AFTER_NANOS) {
         seenNanos.put(each.id(), nowNanos);
+        DefensiveBranch.ORPHANED_LOCKS_RESOLVED.taken();
         askHome(each);
       }
     }

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.transaction;
 
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
@@ -199,6 +200,7 @@ final class PendingTransaction {
   }
 
   private void timeIsUp() {
+    DefensiveBranch.PREPARE_TIMED_OUT.taken();
     List.copyOf(awaited).forEach(each -> answered(each, missing(each)));
   }
 

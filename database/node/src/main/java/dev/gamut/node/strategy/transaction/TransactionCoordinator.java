@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.transaction;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.model.OperationId;
@@ -123,8 +124,10 @@ public final class TransactionCoordinator {
     switch (request) {
       case TransactionRequest.Commit commit -> commit(call, commit);
       case TransactionRequest.Abort(int of, _, _)
-          when deciding.containsKey(TransactionId.of(operation, of)) ->
-          call.answer(UNDECIDED, null);
+          when deciding.containsKey(TransactionId.of(operation, of)) -> {
+        DefensiveBranch.ABORT_DURING_DECISION.taken();
+        call.answer(UNDECIDED, null);
+      }
       case TransactionRequest.AwaitTurn(int of, List<KeyUse> keys) -> {
         queue.await(
             TransactionId.of(operation, of),
@@ -247,6 +250,7 @@ public final class TransactionCoordinator {
     TransactionId id = TransactionId.of(call.request().envelope().operation(), checksum);
     PendingTransaction before = deciding.get(id);
     if (before != null) {
+      DefensiveBranch.DUPLICATE_COMMIT_JOINED.taken();
       before.join(call);
       return;
     }

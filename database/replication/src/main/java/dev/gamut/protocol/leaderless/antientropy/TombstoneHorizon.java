@@ -1,6 +1,7 @@
 package dev.gamut.protocol.leaderless.antientropy;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
@@ -75,6 +76,7 @@ final class TombstoneHorizon {
     }
     for (HybridTime floor : floors.values()) {
       if (floor.compareTo(time) < 0 && !Defect.IGNORE_FALLBACK_FLOOR.isPlanted()) {
+        DefensiveBranch.TOMBSTONES_AWAIT_HANDOFF_NODE.taken();
         return false;
       }
     }
