@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads what nodes say to each other, for faults that hold back certain messages.
 final class MessageInspector implements SimulatedNetwork.Contents {
   /// Partitions have small numbers; beyond them nodes speak of other things.
-  private static final long PARTITION_MAX = 1L << 32;
+  static final long PARTITION_MAX = 1L << 32;
 
   private final SimulatedCluster cluster;
   private final OvertakenMessages overtaken;
@@ -92,7 +92,7 @@ final class MessageInspector implements SimulatedNetwork.Contents {
   }
 
   /// Null where that is not known.
-  private @Nullable Boolean isLeaderless(long partition) {
+  @Nullable Boolean isLeaderless(long partition) {
     if (partition <= PartitionId.CATALOG.value() || partition >= PARTITION_MAX) {
       return false;
     }

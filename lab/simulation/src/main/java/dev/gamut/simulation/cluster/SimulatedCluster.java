@@ -251,6 +251,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
 
   private void told(NodeId self, String what) {
     world.note(self + ": " + what);
+    world.network().steps().logged(machine(self), what);
     if (what.startsWith("serving")) {
       served.add(self);
     }

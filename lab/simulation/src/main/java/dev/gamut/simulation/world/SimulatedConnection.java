@@ -19,6 +19,7 @@ public final class SimulatedConnection implements Connection {
   private long number;
   private long acceptedAtNanos = UNKNOWN;
   private Caller caller = Caller.ANYBODY;
+  private boolean isClientEnd;
   private boolean over;
   private boolean closedHere;
 
@@ -36,6 +37,7 @@ public final class SimulatedConnection implements Connection {
   void join(SimulatedConnection server, long newNumber, long openedAt) {
     SimulatedStream out = new SimulatedStream(world, this, server, openedAt);
     SimulatedStream back = new SimulatedStream(world, server, this, openedAt);
+    isClientEnd = true;
     outgoing = out;
     incoming = back;
     server.outgoing = back;
@@ -54,6 +56,7 @@ public final class SimulatedConnection implements Connection {
   @Override
   public void send(Bytes frame) {
     if (!over && owner.isAlive()) {
+      world.network().steps().connectionFrame(this, incoming().source.owner.machine(), frame);
       outgoing().add(frame);
     }
   }
@@ -130,6 +133,10 @@ public final class SimulatedConnection implements Connection {
 
   long number() {
     return number;
+  }
+
+  boolean isClientEnd() {
+    return isClientEnd;
   }
 
   boolean isOver() {

@@ -32,6 +32,7 @@ public final class SimulatedNetwork {
   private final SeededRandom draws;
   private final ExitNotifications endNotices;
   private final LateFrames lateFrames;
+  private final ProtocolSteps steps = new ProtocolSteps();
   private final Map<String, List<SimulatedProcess.Listener>> listeners = new TreeMap<>();
   private final List<SimulatedConnection> connections = new ArrayList<>();
   private SimulatedLink[][] links = new SimulatedLink[0][0];
@@ -66,6 +67,10 @@ public final class SimulatedNetwork {
     default @Nullable BooleanSupplier event(Bytes frame, SimulatedMachine to) {
       return null;
     }
+  }
+
+  public ProtocolSteps steps() {
+    return steps;
   }
 
   /// Without this, no frame is held back for what it carries.
@@ -176,6 +181,7 @@ public final class SimulatedNetwork {
     if (target == null) {
       return;
     }
+    steps.peerFrame(from, target, frame);
     SimulatedLink link = link(from, target);
     if (link.isCut()) {
       blocked(link, from, target, frame);

@@ -1,0 +1,192 @@
+package dev.gamut.simulation.cluster;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.PartitionId;
+import dev.gamut.node.statemachine.Command;
+import dev.gamut.node.strategy.leaderless.LeaderlessReplica;
+import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
+import dev.gamut.protocol.paxos.PaxosCodec;
+import dev.gamut.protocol.raft.log.Entry;
+import dev.gamut.protocol.raft.message.RaftCodec;
+import dev.gamut.protocol.raft.message.RaftMessage;
+import dev.gamut.simulation.world.ProtocolStep;
+import dev.gamut.simulation.world.ProtocolSteps;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.MessageBatch;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Request;
+import dev.gamut.wire.Response;
+import dev.gamut.wire.Result;
+import dev.gamut.wire.SendTime;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Names the [ProtocolStep] of each message after its type, so that a new message is a new step.
+///
+/// | Name | Step |
+/// |---|---|
+/// | `Copy.LockAll` | A request of a client, a background worker or another node |
+/// | `Copy.LockAll.reply`, `Copy.LockAll.rejected` | The response to it |
+/// | `Copy.LockAll.append` | A leader replicates the log entry |
+/// | `Copy.LockAll.accepted` | A follower acknowledges the entry, which may commit it |
+/// | `Raft.RequestVote`, `Paxos.Commit`, `Leaderless.Fetch` | Any other message between replicas |
+final class StepDecoder implements ProtocolSteps.Decoder {
+  private final ProtocolSteps steps;
+  private final LongFunction<@Nullable Boolean> isLeaderless;
+  private final Map<RequestId, ProtocolStep> unanswered = new HashMap<>();
+  private final Map<Follower, ArrayDeque<SentEntry>> unacknowledged = new HashMap<>();
+
+  private record RequestId(long connection, long request) {}
+
+  private record Follower(PartitionId partition, String node) {}
+
+  private record SentEntry(long index, String name) {}
+
+  /// @param isLeaderless of a partition number; null for one that is not in the catalog
+  StepDecoder(ProtocolSteps steps, LongFunction<@Nullable Boolean> isLeaderless) {
+    this.steps = steps;
+    this.isLeaderless = isLeaderless;
+  }
+
+  @Override
+  public void requests(long connection, SimulatedMachine from, SimulatedMachine to, Bytes frame) {
+    forEachMessage(
+        SendTime.messages(frame),
+        message -> {
+          Request request = Request.read(message);
+          var step =
+              new ProtocolStep(name(request.operation()), from, to, request.envelope().partition());
+          unanswered.put(new RequestId(connection, request.envelope().requestId()), step);
+          steps.reached(step);
+        });
+  }
+
+  @Override
+  public void responses(long connection, SimulatedMachine from, SimulatedMachine to, Bytes frame) {
+    forEachMessage(
+        SendTime.messages(frame),
+        message -> {
+          Response response = Response.read(message);
+          ProtocolStep request = unanswered.remove(new RequestId(connection, response.requestId()));
+          if (request != null) {
+            String suffix = response.result() instanceof Result.Refused ? ".rejected" : ".reply";
+            steps.reached(new ProtocolStep(request.name() + suffix, from, to, request.partition()));
+          }
+        });
+  }
+
+  @Override
+  public void peerFrame(SimulatedMachine from, SimulatedMachine to, Bytes frame) {
+    forEachMessage(
+        new ByteReader(frame),
+        message -> {
+          long number = message.varint();
+          message.varint();
+          if (number >= MessageInspector.PARTITION_MAX) {
+            String channel = "Node.channel" + (Long.MAX_VALUE - number);
+            steps.reached(new ProtocolStep(channel, from, to, null));
+            return;
+          }
+          Boolean leaderless = isLeaderless.apply(number);
+          Route route = new Route(from, to, new PartitionId(number));
+          if (Boolean.TRUE.equals(leaderless)) {
+            reached(leaderlessName(message), route);
+          } else if (leaderless != null) {
+            raft(RaftCodec.read(message), route);
+          }
+        });
+  }
+
+  private record Route(SimulatedMachine from, SimulatedMachine to, PartitionId partition) {}
+
+  private void reached(String name, Route route) {
+    steps.reached(new ProtocolStep(name, route.from(), route.to(), route.partition()));
+  }
+
+  private void raft(RaftMessage message, Route route) {
+    switch (message) {
+      case RaftMessage.AppendEntries append -> {
+        ArrayDeque<SentEntry> sent = sentTo(route.to(), route.partition());
+        while (!sent.isEmpty() && sent.getLast().index() > append.prevIndex()) {
+          sent.removeLast();
+        }
+        for (Entry entry : append.entries()) {
+          String name = name(entry);
+          sent.add(new SentEntry(entry.index(), name));
+          reached(name + ".append", route);
+        }
+      }
+      case RaftMessage.AppendEntriesAccepted accepted -> {
+        ArrayDeque<SentEntry> sent = sentTo(route.from(), route.partition());
+        while (!sent.isEmpty() && sent.getFirst().index() <= accepted.matchIndex()) {
+          reached(sent.removeFirst().name() + ".accepted", route);
+        }
+      }
+      case RaftMessage.InstallSnapshot chunk -> {
+        String part = chunk.last() ? "last" : chunk.chunk() == 0 ? "first" : "middle";
+        reached("Raft.InstallSnapshot." + part, route);
+      }
+      default -> reached("Raft." + typeOf(message), route);
+    }
+  }
+
+  private ArrayDeque<SentEntry> sentTo(SimulatedMachine node, PartitionId partition) {
+    return unacknowledged.computeIfAbsent(
+        new Follower(partition, node.name()), _ -> new ArrayDeque<>());
+  }
+
+  private static String leaderlessName(ByteReader message) throws MalformedException {
+    return switch (message.u8()) {
+      case LeaderlessReplica.PLAIN -> "Leaderless." + typeOf(LeaderlessCodec.read(message));
+      case LeaderlessReplica.PAXOS -> "Paxos." + typeOf(PaxosCodec.read(message));
+      default -> "Move.message" + message.u8();
+    };
+  }
+
+  private static String name(Entry entry) {
+    if (entry.kind() != Entry.Kind.COMMAND || entry.payload().isEmpty()) {
+      return "Raft." + entry.kind();
+    }
+    try {
+      return name(Command.decode(entry.payload()).operation());
+    } catch (MalformedException e) {
+      throw new IllegalStateException("a leader sent an entry that cannot be decoded", e);
+    }
+  }
+
+  private static String name(Operation operation) {
+    return switch (operation) {
+      case Operation.OfTransaction(var request) -> "Transaction." + typeOf(request);
+      case Operation.OfCopy(var request) -> "Copy." + typeOf(request);
+      case Operation.OfLocks(var request) -> "Lock." + typeOf(request);
+      case Operation.OfCut cut -> "Cut." + cut.step();
+      case CatalogChange.ProceedCopy proceed -> "Catalog.ProceedCopy." + proceed.step();
+      case CatalogChange change -> "Catalog." + typeOf(change);
+      default -> "Request." + typeOf(operation);
+    };
+  }
+
+  private static String typeOf(Object message) {
+    return message.getClass().getSimpleName();
+  }
+
+  private interface MessageReader {
+    void read(ByteReader message) throws MalformedException;
+  }
+
+  private static void forEachMessage(ByteReader frame, MessageReader reader) {
+    try {
+      while (frame.remaining() > 0) {
+        reader.read(new ByteReader(MessageBatch.next(frame)));
+      }
+    } catch (MalformedException e) {
+      throw new IllegalStateException("a message that was sent cannot be decoded", e);
+    }
+  }
+}
