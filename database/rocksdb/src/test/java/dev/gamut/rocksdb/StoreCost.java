@@ -10,6 +10,7 @@ import dev.gamut.storage.Store.Range;
 import dev.gamut.storage.TestLoop;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// The thread's time is what the loop pays; the process's includes flushes and compactions, which
 /// are waited for.
+@Tag("benchmark")
 final class StoreCost {
   private static final int KEYS = Integer.getInteger("keys", 200_000);
   private static final int PUTS = Integer.getInteger("puts", 1_000_000);

@@ -37,11 +37,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes as processes run them, one of which has damaged blocks in its store.
+@Tag("slow")
 final class DamagedStoreTest {
   private static final int NODES = 3;
   private static final int KEYS = 200;

@@ -34,6 +34,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A cluster whose connections come to be encrypted, and whose certificates change, while clients
 /// write: none of them may notice.
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class SecureClusterTest {
   private static final int NODES = 3;
   private static final int MEBIBYTE = 1 << 20;

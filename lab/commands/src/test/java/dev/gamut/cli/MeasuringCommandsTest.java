@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `gamut latency` and `gamut capacity` on node processes.
 @Timeout(300)
 @ExtendWith(PreparedNodes.class)
+@Tag("slow")
 final class MeasuringCommandsTest {
   private static final String[] CAPACITY = {
     "capacity", "stock", "--keys", "100", "--warm-up-seconds", "1", "--seconds", "0.2"

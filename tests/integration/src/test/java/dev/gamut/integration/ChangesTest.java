@@ -33,12 +33,14 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The changes of a table, as programs follow them.
 @GamutCluster(nodes = 3, http = true, shared = true)
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class ChangesTest {
   private static final Duration DAY = Duration.ofDays(1);
 

@@ -30,6 +30,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Consumer lag, measured as if ten minutes had passed since the last write.
 @Timeout(value = 90, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class ConsumerLagTest {
   private static final Duration DAY = Duration.ofDays(1);
   private static final long LATER_MILLIS = 600_000;

@@ -28,11 +28,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// However a consumer is stopped cleanly, its successor receives no change that it had handled.
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class ConsumerShutdownTest {
   private static EmbeddedCluster cluster;
 

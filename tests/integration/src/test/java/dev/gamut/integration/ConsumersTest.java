@@ -26,12 +26,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Programs that handle the changes of a table together.
 @GamutCluster(nodes = 3, shared = true)
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class ConsumersTest {
   private static final Duration DAY = Duration.ofDays(1);
 

@@ -25,12 +25,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Indexes with partitions of their own.
 @GamutCluster(nodes = 3, http = true, shared = true)
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class GlobalIndexesTest {
   record Order(String customer, String day, int price) {}
 

@@ -24,12 +24,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Documents are found by their fields, under every strategy.
 @GamutCluster(nodes = 3, shared = true)
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class IndexesTest {
 
   private static List<TableSpec> specs(String name) {

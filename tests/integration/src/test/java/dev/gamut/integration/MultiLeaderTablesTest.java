@@ -40,6 +40,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -52,6 +53,7 @@ import org.junit.jupiter.params.provider.EnumSource;
     nodes = 4,
     sites = {"eu", "us"})
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class MultiLeaderTablesTest {
   private final EmbeddedCluster cluster;
   private final Gamut eu;

@@ -17,11 +17,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// What goes on by itself once the cluster is back.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class OutagesTest {
   private final EmbeddedCluster cluster = Gamut.embedded();
   private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();

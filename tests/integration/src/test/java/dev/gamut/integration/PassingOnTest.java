@@ -35,11 +35,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Five nodes of which three keep a table, and a client that reaches one of the other two alone.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class PassingOnTest {
   private static final int KEYS = 100;
 

@@ -26,6 +26,7 @@ import dev.gamut.model.Value;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A replica moves to another node, on real stores, while a client writes; and the cluster comes
 /// back from its disks as it was then.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class ReplicasMoveTest {
   private static final int KEYS = 300;
 

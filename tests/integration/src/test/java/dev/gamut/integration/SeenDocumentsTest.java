@@ -26,12 +26,14 @@ import java.util.ArrayList;
 import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Documents that are written a while after they were read, when others may have written too.
 @GamutCluster(nodes = 3)
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class SeenDocumentsTest {
   private static final Quorums ONE = new Quorums(1, 1, false, ConflictPolicy.SIBLINGS);
 

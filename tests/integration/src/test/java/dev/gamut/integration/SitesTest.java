@@ -13,6 +13,7 @@ import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
 import dev.gamut.testkit.GamutCluster;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
     nodes = 2,
     sites = {"eu", "us"})
 @Timeout(120)
+@Tag("slow")
 final class SitesTest {
   private static Gamut client(EmbeddedCluster cluster, String site) {
     return Gamut.connect(ClientOptions.of(cluster.addresses().toArray(String[]::new)).inSite(site));

@@ -23,12 +23,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Tables that get another strategy or other partitions while they are used.
 @GamutCluster(nodes = 3, http = true, shared = true)
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class TableCopiesTest {
   private static final Duration WAIT = Duration.ofSeconds(60);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Properties of generated tables: `select *` equals a scan, and backup then restore is the
 /// identity. `-Dseed=N` replays one seed, and `-Dseeds=N` runs the first N.
+@Tag("slow")
 final class RoundTripPropertiesTest {
   private static final EmbeddedConfig CLUSTER =
       EmbeddedConfig.inMemory().withSites("eu", "us", "asia");

@@ -17,6 +17,7 @@ import dev.gamut.protocol.leaderless.merkle.MerkleTree;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What the hashes of a replica cost: with every put, in batches of 64, keys of 16 bytes and values
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /// anything, so it runs only when asked for:
 ///
 ///     ./gamut test -pl :gamut-protocol -am -Dtest=HashTreeCost
+@Tag("benchmark")
 final class HashTreeCost {
   private static final int ITEMS = 1 << 8;
   private static final int PUTS = 1 << 21;

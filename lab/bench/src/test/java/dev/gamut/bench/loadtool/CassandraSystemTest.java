@@ -8,7 +8,6 @@ import dev.gamut.bench.ClosedLoop.LoadResult;
 import dev.gamut.bench.OperationType;
 import dev.gamut.bench.comparison.SystemUnderTest.PeerSettings;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
-import dev.gamut.bench.loadtool.CassandraSystem.CassandraInstall;
 import dev.gamut.bench.loadtool.CassandraSystem.Java17;
 import dev.gamut.real.program.Programs;
 import java.io.IOException;
@@ -22,15 +21,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three real nodes, where Cassandra has been fetched before: no test fetches it.
-@Tag("peer")
+/// Three real Cassandra nodes. The first run downloads Cassandra.
+@Tag("benchmark")
 final class CassandraSystemTest {
   @TempDir private Path folder;
 
   @Test
-  @Timeout(value = 5, unit = TimeUnit.MINUTES)
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void whatIsWrittenAtAQuorumIsRead() throws Exception {
-    requireCassandra();
+    requireJava17();
     LoadPlan plan = new LoadPlan(8, 100, 32, Duration.ofSeconds(1), 1);
     Path data = folder.resolve("data");
     try (CassandraSystem peer =
@@ -47,20 +46,11 @@ final class CassandraSystemTest {
     }
   }
 
-  private static void requireCassandra() throws IOException {
-    Assumptions.assumeTrue(
-        Boolean.getBoolean("gamut.peers"),
-        "SKIPPED: three Cassandra nodes take minutes; -Dgamut.peers=true runs this");
-    boolean isThere = new CassandraInstall(Programs.cache(), _ -> {}).isThere();
-    Assumptions.assumeTrue(
-        isThere,
-        "SKIPPED: Cassandra "
-            + CassandraInstall.VERSION
-            + " has not been fetched; `./gamut bench peers --against cassandra` does");
+  private static void requireJava17() throws IOException {
     try {
       Java17.find();
     } catch (SystemUnavailableException missing) {
-      Assumptions.abort("SKIPPED: " + missing.getMessage());
+      Assumptions.abort(String.valueOf(missing.getMessage()));
     }
   }
 }

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -27,6 +28,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// The lab on three node processes, through its HTTP port.
 @Timeout(300)
 @ExtendWith(PreparedNodes.class)
+@Tag("slow")
 final class LabTest {
   private static final JsonMapper JSON = new JsonMapper();
   private static final int MEMORY_MEBIBYTES = 192;

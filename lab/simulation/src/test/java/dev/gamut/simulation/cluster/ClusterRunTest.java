@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.workload.RunParameters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Whole clusters by seed. `-Dseed=F` begins elsewhere, `-Dseeds=N` runs more of them.
+@Tag("slow")
 final class ClusterRunTest {
   private static final long FIRST_SEED = Long.getLong("seed", 1);
   private static final int SEEDS = Integer.getInteger("seeds", 25);

@@ -3,9 +3,11 @@ package dev.gamut.simulation.cluster;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// That acceptors keep nothing in the end proves something only where they had something.
+@Tag("slow")
 final class CollectedStatesTest {
   private static final int SEEDS = 12;
 

@@ -23,10 +23,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Transactions of many callers on the same three items, which lie in three partitions. In the
 /// simulator computing costs no time: what it shows is how they wait for each other.
+@Tag("slow")
 final class MeetingCallersTest {
   private static final long SECOND = 1_000_000_000L;
   private static final long TIMEOUT_NANOS = 5 * SECOND;

@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A seed is worth something only if it replays: in another JVM, and whoever runs beside it.
+@Tag("slow")
 final class ReplayTest {
   private static final int SEEDS = 4;
 

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import picocli.CommandLine;
 
 /// Backups of a cluster in which nodes fail and tables change.
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class BackupRunTest {
   private static final int ITEMS = 120;
 

@@ -28,10 +28,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Restores the backup of a cluster with two sites into a single node.
+@Tag("slow")
 final class ClusterRestoreTest {
   private static final String LONG_KEY = "k".repeat(4_096);
 

@@ -23,11 +23,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `gamut backup prune` in a process of its own, because the settings are environment
 /// variables. One server on loopback stands in for S3, STS and SSO; `.ci/s3` uses a real S3 server.
+@Tag("slow")
 final class S3SettingsTest {
   private static final String MANIFEST = "backups/2026-12-26T04-10-42.937Z-68204255740f.json";
   private static final String CREDENTIALS =

@@ -24,10 +24,12 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The commands with real files, and what a TLS peer says of these.
+@Tag("slow")
 final class CertCommandTest {
   @TempDir private static Path made = Path.of("replaced");
   @TempDir private Path folder = Path.of("replaced");

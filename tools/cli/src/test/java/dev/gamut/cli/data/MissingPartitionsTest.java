@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// A local table of three nodes, of which the third has ended with what only it had.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class MissingPartitionsTest {
   private static final int ITEMS = 300;
 

@@ -12,11 +12,13 @@ import dev.gamut.client.Gamut;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// What commands say of nodes that are named by their addresses.
 @Timeout(120)
+@Tag("slow")
 final class UnreachedClusterTest {
   @Test
   void aMinoritySaysWhichNodesToStart() {

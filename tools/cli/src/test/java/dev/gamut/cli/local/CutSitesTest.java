@@ -25,12 +25,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Six processes in two sites that are 80 ms apart, and then cut off from each other.
 @ExtendWith(PreparedNodes.class)
+@Tag("slow")
 final class CutSitesTest {
   private static final String TABLE = "profiles";
   private static final int MEMORY_MEBIBYTES = 192;

@@ -14,12 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the shell blocks of `docs/how-to/operate/disaster-recovery.md` against real nodes with TLS,
 /// starting from the CA key and the backup alone. Each host of the page is a directory and a pair
 /// of ports here.
+@Tag("slow")
 final class DisasterRecoveryTest {
   private static final Path PAGE = Path.of("../../docs/how-to/operate/disaster-recovery.md");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)^```$");

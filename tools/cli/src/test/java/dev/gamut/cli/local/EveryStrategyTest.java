@@ -28,8 +28,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,9 +37,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// callers.
 ///
 /// It goes from each strategy to each other one, twice: the second time a node is killed at some
-/// moment of every change. That takes six minutes, so it runs only with `-Dpairs=all`.
-@EnabledIfSystemProperty(named = "pairs", matches = "all")
+/// moment of every change.
 @ExtendWith(PreparedNodes.class)
+@Tag("alone")
 final class EveryStrategyTest {
   private static final String TABLE = "events";
   private static final int CALLERS = 20;

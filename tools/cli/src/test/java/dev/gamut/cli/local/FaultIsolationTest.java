@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,9 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// three processes as `gamut up` starts them, and real sockets.
 ///
 /// Latencies on a busy machine vary by themselves. So every round measures before and during the
-/// trouble, and the medians of the rounds are compared. Latencies are judged only with
-/// `-Dgamut.isolation.rounds=N`, on a machine that does nothing else; how long a frozen leader
-/// holds up its requests is judged always.
+/// trouble, and the medians of the rounds are compared. The tests that compare latencies need an
+/// otherwise idle machine and are tagged `benchmark`. `-Dgamut.isolation.rounds=N` sets the number
+/// of rounds.
 @Tag("alone")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -90,7 +89,7 @@ final class FaultIsolationTest {
 
   /// Latencies of some milliseconds need a machine that does nothing else.
   @Test
-  @EnabledIfSystemProperty(named = "gamut.isolation.rounds", matches = "[1-9][0-9]*")
+  @Tag("benchmark")
   void aFrozenNodeHoldsUpNothingElse() throws Exception {
     Frozen frozen = freeze();
     judgeOthers("of requests that do not need the frozen node", frozen.samples(), frozen.rounds());
@@ -154,7 +153,7 @@ final class FaultIsolationTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "gamut.isolation.rounds", matches = "[1-9][0-9]*")
+  @Tag("benchmark")
   void aFloodedTableLeavesOthersTheirShare() throws Exception {
     create(TableSpec.leaderless("events").lastWriterWins());
     create(TableSpec.leaderless("settings").lastWriterWins());

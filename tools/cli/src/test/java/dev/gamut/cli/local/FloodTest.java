@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// can take: each within the limits, or refused for them.
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
 @ExtendWith(PreparedNodes.class)
+@Tag("slow")
 final class FloodTest {
   private static final int ROUNDS = 3;
   private static final int AT_ONCE = 8;

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// who keeps a position sees each change once and in order, and consumers miss none.
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
 @ExtendWith(PreparedNodes.class)
+@Tag("slow")
 final class FollowedChangesTest {
   private static final int WRITERS = 50;
   private static final int WRITES_OF_EACH = 1_000;

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three processes as `gamut up` starts them, each on a small disk that fills up under load: first
 /// one node's, which leads some partitions and follows in the others, then all of them.
 @ExtendWith(PreparedNodes.class)
+@Tag("slow")
 final class FullDiskTest {
   private static final int DISK_MEBIBYTES = 1280;
   private static final String TABLE = "registers";

@@ -27,17 +27,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three processes, and 20 callers whose new keys go to one partition of a range table, until
 /// `gamut table alter` has cured that.
 ///
-/// It runs only when asked: `-Dseconds=15` measures for so long, and prints the manual's figures.
-@EnabledIfSystemProperty(named = "seconds", matches = "\\d+")
+/// `-Dseconds=15` measures for longer, as for the figures in the manual.
 @ExtendWith(PreparedNodes.class)
+@Tag("alone")
 final class HotRangeTest {
   private static final long MEASURE_NANOS = TimeUnit.SECONDS.toNanos(Long.getLong("seconds", 2));
   private static final int CALLERS = 20;

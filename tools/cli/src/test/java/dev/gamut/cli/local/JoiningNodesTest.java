@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// with its disk, while programs write: nothing that was acknowledged is lost.
 @Timeout(value = 300, unit = TimeUnit.SECONDS)
 @ExtendWith(PreparedNodes.class)
+@Tag("slow")
 final class JoiningNodesTest {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final List<String> TABLES = List.of("ordered", "leaderless");

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Run;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What commands say while processes of a local cluster are killed and frozen.
 @ExtendWith(PreparedNodes.class)
+@Tag("slow")
 final class MissingNodesTest {
   private static final String WAITS = "60";
 

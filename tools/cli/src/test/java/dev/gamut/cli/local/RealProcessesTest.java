@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// for a finer look at the outages; then with `-Dgamut.kill.pauseMillis=25`, so that the history
 /// does not become too long.
 @ExtendWith(PreparedNodes.class)
+@Tag("slow")
 final class RealProcessesTest {
   private static final String TABLE = "registers";
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);

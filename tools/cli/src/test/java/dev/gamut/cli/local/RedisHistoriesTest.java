@@ -38,6 +38,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Redis clients of all nodes count and take locks, while each node is killed in turn and with it
 /// the leaders that it has.
 @ExtendWith(PreparedNodes.class)
+@Tag("slow")
 final class RedisHistoriesTest {
   private static final int CALLERS = 6;
   private static final int KEYS = 3;

@@ -24,12 +24,14 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three processes of which one copies a table that callers use, and is killed at that.
 @ExtendWith(PreparedNodes.class)
+@Tag("slow")
 final class ReplacedTableTest {
   private static final String TABLE = "stock";
   private static final int CALLERS = 6;

@@ -13,12 +13,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Who leads while the cluster is out of reach.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class ElectCommandTest {
   /// More than the command takes to lose its lead, and to give up a call after that.
   private static final long OUTAGE_SECONDS = 8;

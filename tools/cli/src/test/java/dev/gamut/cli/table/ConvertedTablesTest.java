@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `gamut table alter` where it takes a copy of the table.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class ConvertedTablesTest {
   private final TestNode node = new TestNode();
 
