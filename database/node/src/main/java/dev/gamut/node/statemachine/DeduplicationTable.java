@@ -163,16 +163,17 @@ public final class DeduplicationTable {
   /// says that all others are finished: releases must apply a log alike, and the first ones do so.
   /// Hence whoever orders the writes keeps the last of the room for those that make some.
   ///
+  /// @param unappliedMax an upper bound of `unapplied`
   /// @param unapplied how many of the client's writes are in the log and not applied; asked rarely
-  @Nullable Outcome refusal(OperationId id, IntSupplier unapplied) {
+  @Nullable Outcome refusal(OperationId id, int unappliedMax, IntSupplier unapplied) {
     ClientOutcomes client = clientOrNull(id.client());
-    if (client == null || client.count() < perClientMax / 2) {
+    int free = perClientMax - (client == null ? 0 : client.count());
+    int reserved = Math.min(RESERVED_MAX, perClientMax / 4);
+    if (id.client() == NOBODY || free - unappliedMax > reserved || stored(id) != null) {
       return null;
     }
-    int room = perClientMax - client.count() - unapplied.getAsInt();
-    int reserved =
-        client.isAnyBelow(id.lowestUnfinished()) ? 0 : Math.min(RESERVED_MAX, perClientMax / 4);
-    return room > reserved || client.find(id.sequence()) != null
+    boolean makesRoom = client != null && client.isAnyBelow(id.lowestUnfinished());
+    return free - unapplied.getAsInt() > (makesRoom ? 0 : reserved)
         ? null
         : new Outcome.Unknown(Outcome.Cause.TOO_MANY_UNFINISHED);
   }

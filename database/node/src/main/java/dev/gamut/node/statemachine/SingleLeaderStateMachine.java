@@ -227,8 +227,8 @@ public final class SingleLeaderStateMachine implements StateMachine {
   }
 
   @Override
-  public @Nullable Outcome refusal(OperationId id, IntSupplier unapplied) {
-    return table.refusal(id, unapplied);
+  public @Nullable Outcome refusal(OperationId id, int unappliedMax, IntSupplier unapplied) {
+    return table.refusal(id, unappliedMax, unapplied);
   }
 
   /// Keeps what is needed to tell later that a write is not lost, or that nobody wants it back.

@@ -19,8 +19,9 @@ public interface StateMachine {
   /// What a write is answered with instead of getting into the log, by what is applied; null if it
   /// may get there. Asked only by the replica that orders the writes.
   ///
+  /// @param unappliedMax an upper bound of `unapplied` that costs nothing to compute
   /// @param unapplied how many writes of the same client are in the log and not applied
-  default @Nullable Outcome refusal(OperationId id, IntSupplier unapplied) {
+  default @Nullable Outcome refusal(OperationId id, int unappliedMax, IntSupplier unapplied) {
     return null;
   }
 

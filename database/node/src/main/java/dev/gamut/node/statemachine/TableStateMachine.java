@@ -168,8 +168,8 @@ public final class TableStateMachine implements StateMachine {
   }
 
   @Override
-  public @Nullable Outcome refusal(OperationId id, IntSupplier unapplied) {
-    return outcomes.refusal(id, unapplied);
+  public @Nullable Outcome refusal(OperationId id, int unappliedMax, IntSupplier unapplied) {
+    return outcomes.refusal(id, unappliedMax, unapplied);
   }
 
   ReplicaLimits limits() {

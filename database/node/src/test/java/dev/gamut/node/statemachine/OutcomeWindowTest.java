@@ -178,17 +178,45 @@ final class OutcomeWindowTest {
     DeduplicationTable few = new DeduplicationTable(PREFIX, 8);
     Outcome refusal = unknown(Outcome.Cause.TOO_MANY_UNFINISHED);
     long sequence = 1;
-    while (few.refusal(name(1, sequence, 1), () -> 0) == null) {
+    while (few.refusal(name(1, sequence, 1), 0, () -> 0) == null) {
       few.remember(name(1, sequence, 1), applied(sequence));
       sequence++;
     }
     assertEquals(7, sequence);
-    assertNull(few.refusal(name(1, 1, 1), () -> 2), "a repetition of a known one");
-    assertNull(few.refusal(name(1, sequence, sequence), () -> 1));
-    assertEquals(refusal, few.refusal(name(1, sequence, sequence), () -> 2));
+    assertNull(few.refusal(name(1, 1, 1), 2, () -> 2), "a repetition of a known one");
+    assertNull(few.refusal(name(1, sequence, sequence), 1, () -> 1));
+    assertEquals(refusal, few.refusal(name(1, sequence, sequence), 2, () -> 2));
     assertNull(few.find(name(1, sequence, sequence), NOW));
     few.remember(name(1, sequence, sequence), applied(sequence));
-    assertNull(few.refusal(name(1, sequence + 1, sequence), () -> 0));
+    assertNull(few.refusal(name(1, sequence + 1, sequence), 0, () -> 0));
+  }
+
+  @Test
+  void aBurstOfUnappliedWritesLeavesRoomForTheWriteThatEndsIt() {
+    for (int applied = 0; applied <= 3; applied++) {
+      DeduplicationTable few = new DeduplicationTable(PREFIX, 8);
+      for (int sequence = 1; sequence <= applied; sequence++) {
+        few.remember(name(1, sequence, 1), applied(sequence));
+      }
+      int admitted = 0;
+      for (int sequence = applied + 1; sequence <= 20; sequence++) {
+        int unapplied = admitted;
+        admitted += few.refusal(name(1, sequence, 1), unapplied, () -> unapplied) == null ? 1 : 0;
+      }
+      assertEquals(6, applied + admitted);
+      for (int sequence = applied + 1; sequence <= applied + admitted; sequence++) {
+        few.remember(name(1, sequence, 1), applied(sequence));
+      }
+      assertNull(few.refusal(name(1, 21, 21), 0, () -> 0));
+      assertNull(few.find(name(1, 21, 21), NOW));
+    }
+  }
+
+  @Test
+  void unappliedWritesOfOtherClientsAndWritesWithoutAnIdTakeNoRoom() {
+    DeduplicationTable few = new DeduplicationTable(PREFIX, 8);
+    assertNull(few.refusal(name(1, 1, 1), 100, () -> 0));
+    assertNull(few.refusal(OperationId.NONE, 100, () -> 100));
   }
 
   @Test

@@ -91,7 +91,8 @@ final class PendingWrites {
         refusals.add(() -> call.answer(Refusals.TOO_LATE, null));
         continue;
       }
-      Result refusal = Refusals.beforeLog(machine, call, this::unapplied);
+      Result refusal =
+          Refusals.beforeLog(machine, call, proposed.size() + appended.size(), this::unapplied);
       if (refusal != null) {
         refusals.add(() -> call.answer(refusal, null));
         continue;

@@ -155,7 +155,8 @@ public final class LocalReplica implements Replica {
     List<LogEntry> entries = new ArrayList<>(arrived.size());
     while (!arrived.isEmpty()) {
       NodeCall call = arrived.poll();
-      Result refusal = Refusals.beforeLog(machine, call, () -> unanswered.values().stream());
+      Result refusal =
+          Refusals.beforeLog(machine, call, unanswered.size(), () -> unanswered.values().stream());
       if (refusal != null) {
         call.answer(refusal, null);
         continue;

@@ -26,16 +26,22 @@ public final class Refusals {
   /// The answer to a write that does not get into the log; null if it may. What ends a transaction
   /// always may: others have locked keys for it.
   ///
+  /// @param unappliedCount the size of `unapplied`
   /// @param unapplied those that are in the log and not applied
   public static @Nullable Result beforeLog(
-      StateMachine machine, NodeCall write, Supplier<Stream<NodeCall>> unapplied) {
+      StateMachine machine,
+      NodeCall write,
+      int unappliedCount,
+      Supplier<Stream<NodeCall>> unapplied) {
     if (write.request().operation().kind() == OperationKind.END_TRANSACTION) {
       return null;
     }
     OperationId id = write.request().envelope().operation();
     Outcome refusal =
         machine.refusal(
-            id, () -> (int) unapplied.get().filter(each -> clientOf(each) == id.client()).count());
+            id,
+            unappliedCount,
+            () -> (int) unapplied.get().filter(each -> clientOf(each) == id.client()).count());
     return refusal == null ? null : new Result.Written(refusal);
   }
 
