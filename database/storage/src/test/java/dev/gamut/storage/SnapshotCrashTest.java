@@ -1,8 +1,8 @@
 package dev.gamut.storage;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -15,12 +15,12 @@ import dev.gamut.storage.Store.Batch;
 import dev.gamut.storage.Store.Entry;
 import dev.gamut.storage.Store.Range;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// An installation that is cut short after each of its steps, with every number of lost batches,
 /// leaves the old state, the new state, or the mark; and after the mark, a second installation that
@@ -43,11 +43,6 @@ final class SnapshotCrashTest {
   private int statesOld;
   private int statesMarked;
   private int statesNew;
-
-  @AfterEach
-  void clear() {
-    Defect.clear();
-  }
 
   private static List<Bytes> chunks() {
     List<Entry> entries = new ArrayList<>();
@@ -155,10 +150,10 @@ final class SnapshotCrashTest {
       assertFalse(run.finished, "told that it was installed");
     } else if (run.begun || wasMarked) {
       statesNew++;
-      assertEquals(withOthers(NEW), content);
+      assertEquals(withOthers(NEW), content, "the new state is incomplete");
     } else {
       statesOld++;
-      assertEquals(withOthers(OLD), content);
+      assertEquals(withOthers(OLD), content, "the old state is incomplete");
     }
     return marked.getFirst();
   }
@@ -209,15 +204,13 @@ final class SnapshotCrashTest {
     assertTrue(statesOld >= 4 && statesMarked > 400 && statesNew > 40, states);
   }
 
-  @Test
-  void plantedDefectsAreFound() {
-    for (Defect defect :
-        List.of(
-            Defect.DELETE_BEFORE_DURABLE_MARK,
-            Defect.TELL_INSTALLED_BEFORE_DURABLE,
-            Defect.UNMARK_APART_FROM_POSITION)) {
-      Defect.plant(EnumSet.of(defect));
-      assertThrows(AssertionError.class, () -> crashEverywhere(false), defect.name());
-    }
+  @ParameterizedTest
+  @CsvSource({
+    "DELETE_BEFORE_DURABLE_MARK, the (old|new) state is incomplete",
+    "TELL_INSTALLED_BEFORE_DURABLE, told that it was installed",
+    "UNMARK_APART_FROM_POSITION, the new state is incomplete"
+  })
+  void injectedBugsAreDetected(Defect bug, String check) {
+    assertDetected(bug, check, () -> new SnapshotCrashTest().crashEverywhere(false));
   }
 }

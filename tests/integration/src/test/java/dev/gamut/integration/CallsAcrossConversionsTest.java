@@ -1,5 +1,7 @@
 package dev.gamut.integration;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -36,7 +38,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +45,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +56,7 @@ import org.junit.jupiter.params.provider.ValueSource;
     nodes = 2,
     sites = {"eu", "us"})
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class CallsAcrossConversionsTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -99,7 +102,6 @@ final class CallsAcrossConversionsTest {
 
   @AfterEach
   void close() {
-    Defect.clear();
     application.close();
     assertNull(steps.action, "the conversion did not run, or failed");
   }
@@ -179,9 +181,16 @@ final class CallsAcrossConversionsTest {
   }
 
   @Test
-  void theInjectedBugLosesAnUpdate() {
-    Defect.plant(Set.of(Defect.IGNORE_REJECTED_UPDATE));
-    assertEquals("ac", updateOvertakenBy(TableSpec.multiLeader("u4"), TableSpec.consensus("u4")));
+  void aLostUpdateIsDetected() {
+    Iterator<String> tables = List.of("u4", "u5").iterator();
+    assertDetected(
+        Defect.IGNORE_REJECTED_UPDATE,
+        "expected: <abc> but was: <ac>",
+        () -> {
+          String name = tables.next();
+          assertEquals(
+              "abc", updateOvertakenBy(TableSpec.multiLeader(name), TableSpec.consensus(name)));
+        });
   }
 
   private Documents<Integer> convertedAfterTheWrite(String name) {
@@ -194,17 +203,18 @@ final class CallsAcrossConversionsTest {
 
   @Test
   void aFailedFollowUpReadDoesNotFailAnAppliedWrite() {
-    Documents<Integer> numbers = convertedAfterTheWrite("f1");
-    assertEquals(1, numbers.update("k", 0, count -> count + 1));
-    assertEquals(Optional.of(1), numbers.get("k"));
-  }
-
-  @Test
-  void theInjectedBugFailsAnAppliedWrite() {
-    Defect.plant(Set.of(Defect.FAIL_AFTER_APPLIED_WRITE));
-    Documents<Integer> numbers = convertedAfterTheWrite("f2");
-    assertThrows(GamutException.class, () -> numbers.update("k", 0, count -> count + 1));
-    assertEquals(Optional.of(1), numbers.get("k"));
+    Iterator<String> tables = List.of("f1", "f2").iterator();
+    assertDetected(
+        Defect.FAIL_AFTER_APPLIED_WRITE,
+        "an applied update succeeds",
+        () -> {
+          Documents<Integer> numbers = convertedAfterTheWrite(tables.next());
+          int updated =
+              assertDoesNotThrow(
+                  () -> numbers.update("k", 0, count -> count + 1), "an applied update succeeds");
+          assertEquals(1, updated);
+          assertEquals(Optional.of(1), numbers.get("k"));
+        });
   }
 
   @Test

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// What is measured: a restarted node reads its store and is compared with both others; then a
 /// thousand keys more, of which each replica loses some, are found. Embedded nodes begin a
 /// comparison every second, instead of every ten.
+@Tag("benchmark")
 final class ComparingCost {
   private static final int KEYS = Integer.getInteger("keys", 100_000);
   private static final PartitionBy ORDER = PartitionBy.valueOf(System.getProperty("order", "HASH"));

@@ -1,5 +1,6 @@
 package dev.gamut.integration;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,28 +17,28 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes compare what they hold of leaderless tables, on their real stores; `/metrics` says so.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class ReplicasComparedTest {
   private static final String COMPARISONS = "gamut_replica_comparisons_total{table=\"carts\"}";
   private static final String DIFFERENCES = "gamut_replica_differences_total{table=\"carts\"}";
 
-  @TempDir private Path folder = Path.of("replaced");
+  /// With the injected bug, both other replicas lose every fourth of 300 writes.
+  private static final String LOST_WRITES_REPORTED =
+      "differences between replicas.*was: <(9\\d|1[0-5]\\d)\\.0>";
 
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
+  @TempDir private Path folder = Path.of("replaced");
 
   private double sum(EmbeddedCluster cluster, String sample)
       throws IOException, InterruptedException {
@@ -76,36 +77,26 @@ final class ReplicasComparedTest {
       }
       table.delete("k7");
       awaitComparisons(cluster, 24);
-      assertEquals(0, sum(cluster, DIFFERENCES));
-    }
-  }
-
-  private void different(EmbeddedConfig config, PartitionBy order)
-      throws IOException, InterruptedException {
-    Defect.plant(EnumSet.of(Defect.LOSE_TAKEN_VALUE));
-    try (EmbeddedCluster cluster = Gamut.embedded(config.withNodes(3).withHttp())) {
-      Table table = carts(cluster, order);
-      for (int i = 0; i < 200; i++) {
-        table.put("k" + i, "v" + i);
-      }
-      while (sum(cluster, DIFFERENCES) == 0) {
-        Thread.onSpinWait();
-      }
-      // Every fourth write of each home is lost by both others.
-      awaitComparisons(cluster, 24);
-      double found = sum(cluster, DIFFERENCES);
-      assertTrue(found > 60 && found <= 100, found + " differences");
+      assertEquals(0, sum(cluster, DIFFERENCES), "differences between replicas");
     }
   }
 
   @Test
-  void replicasThatAreEqualAreFoundEqualOnDisk() throws IOException, InterruptedException {
-    equal(EmbeddedConfig.onDisk(folder), PartitionBy.HASH);
+  void onlyLostWritesAreReportedOnDisk() {
+    assertDetected(
+        Defect.LOSE_TAKEN_VALUE,
+        LOST_WRITES_REPORTED,
+        () ->
+            equal(
+                EmbeddedConfig.onDisk(Files.createTempDirectory(folder, "run")), PartitionBy.HASH));
   }
 
   @Test
-  void replicasThatAreEqualAreFoundEqualInMemory() throws IOException, InterruptedException {
-    equal(EmbeddedConfig.inMemory(), PartitionBy.RANGE);
+  void onlyLostWritesAreReportedInMemory() {
+    assertDetected(
+        Defect.LOSE_TAKEN_VALUE,
+        LOST_WRITES_REPORTED,
+        () -> equal(EmbeddedConfig.inMemory(), PartitionBy.RANGE));
   }
 
   @Test
@@ -143,15 +134,5 @@ final class ReplicasComparedTest {
         .filter(node -> !partition.participants().contains(node))
         .findFirst()
         .orElseThrow();
-  }
-
-  @Test
-  void whatAReplicaLostIsFoundOnDisk() throws IOException, InterruptedException {
-    different(EmbeddedConfig.onDisk(folder), PartitionBy.RANGE);
-  }
-
-  @Test
-  void whatAReplicaLostIsFoundInMemory() throws IOException, InterruptedException {
-    different(EmbeddedConfig.inMemory(), PartitionBy.HASH);
   }
 }

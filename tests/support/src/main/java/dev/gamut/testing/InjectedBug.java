@@ -3,6 +3,7 @@ package dev.gamut.testing;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.gamut.base.Defect;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,10 @@ import org.opentest4j.TestAbortedException;
 
 /// Asserts that a test scenario detects an injected bug, and that the expected check detects it.
 public final class InjectedBug {
+  /// Messages that do not identify a check: none at all, and JUnit's defaults.
+  private static final List<String> UNSPECIFIC_MESSAGES =
+      List.of("", "null", "expected: <true> but was: <false>", "expected: <false> but was: <true>");
+
   private InjectedBug() {}
 
   /// A randomized scenario that throws when one of its checks fails.
@@ -33,14 +38,18 @@ public final class InjectedBug {
   /// @return the seed that detected the bug
   public static long assertDetected(Defect bug, String check, int seeds, SeededScenario scenario) {
     Pattern expected = Pattern.compile(check);
+    if (UNSPECIFIC_MESSAGES.stream().anyMatch(expected.asPredicate())) {
+      return fail("/" + check + "/ does not identify the check that must detect " + bug);
+    }
     Throwable otherFailure = null;
     long hits = 0;
     for (long seed = 1; seed <= seeds; seed++) {
       Defect.plant(Set.of(bug));
       Throwable failure = failure(scenario, seed);
+      boolean isReached = bug.hits() > 0;
       hits += bug.hits();
       Defect.clear();
-      if (failure != null && hits > 0 && matches(expected, failure)) {
+      if (failure != null && isReached && matches(expected, failure)) {
         Throwable control = failure(scenario, seed);
         return control == null
             ? seed

@@ -55,16 +55,9 @@ public final class TestScript {
         .map(path -> DynamicTest.dynamicTest(nameOf(path), () -> read(path).run(players.get())));
   }
 
-  /// Plays one story and says whether it went as it is told: for tests that plant a defect.
-  public static boolean holds(String directory, String name, Player player) {
-    try {
-      read(Path.of("src", "test", "resources", directory, name + ".txt")).compare(player);
-      return true;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (Exception | AssertionError e) {
-      return false;
-    }
+  /// Runs one script, and fails unless its output is the expected one. Never rewrites it.
+  public static void check(String directory, String name, Player player) throws Exception {
+    read(Path.of("src", "test", "resources", directory, name + ".txt")).compare(player);
   }
 
   private static String nameOf(Path file) {
@@ -89,8 +82,29 @@ public final class TestScript {
   }
 
   private void compare(Player player) throws Exception {
+    List<String> actual = play(player);
     Assertions.assertEquals(
-        String.join("\n", lines), String.join("\n", play(player)), () -> file.toString());
+        String.join("\n", lines), String.join("\n", actual), () -> firstDifference(actual));
+  }
+
+  private String firstDifference(List<String> actual) {
+    int line = 0;
+    while (line < Math.min(lines.size(), actual.size())
+        && lines.get(line).equals(actual.get(line))) {
+      line++;
+    }
+    return file
+        + ":"
+        + (line + 1)
+        + ": wanted "
+        + answer(lines, line)
+        + "; got "
+        + answer(actual, line);
+  }
+
+  private static String answer(List<String> script, int line) {
+    boolean isAnswer = line < script.size() && script.get(line).startsWith(ANSWER);
+    return isAnswer ? script.get(line).substring(ANSWER.length()).strip() : "no more output";
   }
 
   private List<String> play(Player player) {

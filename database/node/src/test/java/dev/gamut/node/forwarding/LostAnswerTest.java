@@ -4,6 +4,7 @@ import static dev.gamut.node.RelayWorld.get;
 import static dev.gamut.node.RelayWorld.leads;
 import static dev.gamut.node.RelayWorld.put;
 import static dev.gamut.node.RelayWorld.refusal;
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,7 +21,6 @@ import dev.gamut.node.request.RequestCounters;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
-import java.util.EnumSet;
 import org.junit.jupiter.api.Test;
 
 /// What a node says of requests that it passed on, and whose answers do not come.
@@ -34,31 +34,30 @@ final class LostAnswerTest {
   /// The answer may be lost after the write took effect, so "refused" would be a lie.
   @Test
   void aWriteWhoseAnswerIsLostIsUnknown() {
+    assertLostResponseIsUnknown();
+  }
+
+  private void assertLostResponseIsUnknown()  {
     Asked write = world.ask(put());
     Asked read = world.ask(get());
     world.loop.settle();
     world.node(1).end();
     world.loop.settle();
     assertEquals(
-        new Result.Written(new Outcome.Unknown(Outcome.Cause.DISCONNECTED)), write.answer());
+        new Result.Written(new Outcome.Unknown(Outcome.Cause.DISCONNECTED)),
+        write.answer(),
+        "a forwarded write may have been applied");
     assertEquals(Result.Reason.NOT_REACHED, refusal(read));
     assertEquals(1, world.counts.count(RequestCounters.PassedOn.UNKNOWN));
     assertEquals(1, world.counts.count(RequestCounters.PassedOn.REFUSED));
   }
 
-  /// What the planted defect makes of it, and the test above would not let pass.
   @Test
-  void aNodeThatCallsItRefusedIsFound() {
-    Defect.plant(EnumSet.of(Defect.REFUSE_WHAT_WAS_LOST_ON_THE_WAY));
-    try {
-      Asked write = world.ask(put());
-      world.loop.settle();
-      world.node(1).end();
-      world.loop.settle();
-      assertEquals(Result.Reason.NOT_REACHED, refusal(write));
-    } finally {
-      Defect.clear();
-    }
+  void reportingItAsRejectedIsDetected() {
+    assertDetected(
+        Defect.REFUSE_WHAT_WAS_LOST_ON_THE_WAY,
+        "a forwarded write may have been applied",
+        () -> new LostAnswerTest().assertLostResponseIsUnknown());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.gamut.node.statemachine;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -28,10 +29,8 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.world.StepLoop;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// A program counts its writes from 1 again with a client id that it had stored, or two of its
@@ -49,11 +48,6 @@ final class ReusedOperationIdTest {
       new MemoryStore(loop, MemoryStore.Options.of(MemoryStore.Flushing.AT_ONCE));
   private TableStateMachine machine = machine();
   private long index;
-
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
 
   private TableStateMachine machine() {
     return new TableStateMachine(store, DESCRIPTOR, new LocalIndexes(DESCRIPTOR, List.of(), 0));
@@ -98,7 +92,8 @@ final class ReusedOperationIdTest {
   }
 
   private static void assertReused(Result result) {
-    Result.Refused refused = assertInstanceOf(Result.Refused.class, result);
+    Result.Refused refused =
+        assertInstanceOf(Result.Refused.class, result, "a reused operation ID is rejected");
     assertEquals(Result.Reason.OPERATION_ID_REUSED, refused.reason());
   }
 
@@ -114,6 +109,10 @@ final class ReusedOperationIdTest {
 
   @Test
   void anotherWriteWithAUsedIdIsRefusedAndChangesNothing() {
+    assertReusedIdsAreRejected();
+  }
+
+  private void assertReusedIdsAreRejected()  {
     Result first = apply(9, 1, FIRST);
     assertInstanceOf(
         Outcome.Applied.class, assertInstanceOf(Result.Written.class, first).outcome());
@@ -193,10 +192,10 @@ final class ReusedOperationIdTest {
   }
 
   @Test
-  void aDefectThatKnowsARepetitionByItsIdAloneIsFound() {
-    Result first = apply(9, 1, FIRST);
-    Defect.plant(EnumSet.of(Defect.KNOW_REPETITION_BY_ID));
-    assertEquals(first, apply(9, 1, put("b", ALWAYS, Value.text("two"))), "done, and not there");
-    assertNull(stored("b"));
+  void recognizingARetryByItsIdAloneIsDetected() {
+    assertDetected(
+        Defect.KNOW_REPETITION_BY_ID,
+        "a reused operation ID is rejected",
+        () -> new ReusedOperationIdTest().assertReusedIdsAreRejected());
   }
 }

@@ -1,7 +1,7 @@
 package dev.gamut.node.statemachine;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -18,12 +18,9 @@ import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Result;
 import dev.gamut.world.StepLoop;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Applying an entry depends on the log and the stored state, on nothing else. So replicas that
@@ -46,11 +43,6 @@ final class SameLogTest {
           Integer.MAX_VALUE,
           1);
 
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
-
   @Test
   void replicasThatDifferInAllButTheLogComeToTheSame() {
     long only = Long.getLong("seed", -1);
@@ -61,9 +53,7 @@ final class SameLogTest {
 
   @Test
   void countingWhatIndexesReadIsFound() {
-    Defect.plant(EnumSet.of(Defect.COUNT_BY_OWN_INDEXES));
-    assertThrows(
-        AssertionError.class, () -> LongStream.range(0, SEEDS).forEach(SameLogTest::compare));
+    assertDetected(Defect.COUNT_BY_OWN_INDEXES, "outcomes differ", SEEDS, SameLogTest::compare);
   }
 
   private static void compare(long seed) {
@@ -76,7 +66,13 @@ final class SameLogTest {
       assertEquals(
           plain.results.get(entry.index()),
           other.results.get(entry.index()),
-          () -> "-Dseed=" + seed + ", entry " + entry.index() + ": " + Command.of(entry));
+          () ->
+              "outcomes differ, -Dseed="
+                  + seed
+                  + ", entry "
+                  + entry.index()
+                  + ": "
+                  + Command.of(entry));
     }
     assertEquals(plain.state(), other.state(), () -> "-Dseed=" + seed);
   }

@@ -1,9 +1,9 @@
 package dev.gamut.protocol.leaderless;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -32,9 +32,7 @@ import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Who takes part where others did before learns first how late they have stamped: deletes that are
@@ -46,11 +44,6 @@ public final class BeginningTest {
   private static final NodeId B = new NodeId(4);
   private static final Now NOW = new Now(1_000_000_000L, 1_000);
   private static final Bytes PLACE = Bytes.utf8("k");
-
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
 
   private static List<LeaderlessEffect> effects(Leaderless core, LeaderlessEvent event) {
     List<LeaderlessEffect> effects = new ArrayList<>();
@@ -69,7 +62,7 @@ public final class BeginningTest {
     }
     LeaderlessEffect.Log stated =
         new LeaderlessEffect.Log(new LogRecord.ClockFloor(late), new Continuation.Floor(late));
-    assertTrue(effects.contains(stated));
+    assertTrue(effects.contains(stated), "the latest timestamp of the others is logged");
     assertFalse(core.antiEntropy().isCaughtUp(), "a crash may lose it yet");
     core.step(new LeaderlessEvent.Applied(stated.purpose(), null, Frontier.EMPTY), NOW, effects);
     assertTrue(core.antiEntropy().isCaughtUp());
@@ -83,8 +76,10 @@ public final class BeginningTest {
 
   @Test
   void toStampBeforeThatIsFound() {
-    Defect.plant(EnumSet.of(Defect.STAMP_BEFORE_TOLD));
-    assertThrows(AssertionError.class, BeginningTest::learnsHowLateOthersStamped);
+    assertDetected(
+        Defect.STAMP_BEFORE_TOLD,
+        "the latest timestamp of the others is logged",
+        BeginningTest::learnsHowLateOthersStamped);
   }
 
   /// A handoff node that was none before, or was another replica: the replicas have collected
@@ -175,7 +170,6 @@ public final class BeginningTest {
 
   @Test
   void oneThatStampsBeforeThatIsNoticed() {
-    Defect.plant(EnumSet.of(Defect.STAMP_BEFORE_TOLD));
-    assertThrows(AssertionError.class, BeginningTest::storyOfABeginner);
+    assertDetected(Defect.STAMP_BEFORE_TOLD, "no home was heard", BeginningTest::storyOfABeginner);
   }
 }

@@ -1,7 +1,7 @@
 package dev.gamut.protocol.leaderless;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
@@ -23,9 +23,7 @@ import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// When a tombstone may go. It is not enough that every replica has seen it: a write with an
@@ -57,11 +55,6 @@ final class CollectingTest {
 
   private static MerkleTree tree() {
     return new MerkleTree(new MerkleBuckets(PartitionBy.RANGE, Bytes.EMPTY, null));
-  }
-
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
   }
 
   private List<Frontier> collectable(LeaderlessEvent event) {
@@ -105,8 +98,10 @@ final class CollectingTest {
 
   @Test
   void oneThatGoesAsSoonAsAllHaveSeenItIsNoticed() {
-    Defect.plant(EnumSet.of(Defect.COLLECT_TOMBSTONE_EARLY));
-    assertThrows(AssertionError.class, this::story);
+    assertDetected(
+        Defect.COLLECT_TOMBSTONE_EARLY,
+        "what it wrote before that is not here",
+        () -> new CollectingTest().story());
   }
 
   /// A replica alone but for a handoff node, which stands in for it and has a slow clock.
@@ -156,7 +151,6 @@ final class CollectingTest {
 
   @Test
   void oneThatDoesNotIsNoticed() {
-    Defect.plant(EnumSet.of(Defect.IGNORE_FALLBACK_FLOOR));
-    assertThrows(AssertionError.class, this::storyOfAFallback);
+    assertDetected(Defect.IGNORE_FALLBACK_FLOOR, "unstated", this::storyOfAFallback);
   }
 }

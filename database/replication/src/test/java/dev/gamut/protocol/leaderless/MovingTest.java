@@ -1,9 +1,9 @@
 package dev.gamut.protocol.leaderless;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -32,9 +32,7 @@ import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import dev.gamut.protocol.leaderless.state.ReplicaSet.Members;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// A replica takes the place of another: what counts as a quorum meanwhile, and when the one that
@@ -67,11 +65,6 @@ public final class MovingTest {
             new MerkleTree(new MerkleBuckets(PartitionBy.RANGE, Bytes.EMPTY, null))));
   }
 
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
-
   @Test
   void aQuorumIsOneBeforeAndAfter() {
     ReplicaSet replicaSet = new ReplicaSet(C, JOINING);
@@ -92,7 +85,7 @@ public final class MovingTest {
   private static void countsNobodyWhoIsRebuilt() {
     ReplicaSet replicaSet = new ReplicaSet(C, REBUILDING);
     assertTrue(replicaSet.isQuorum(List.of(C, D), 2, false));
-    assertFalse(replicaSet.isQuorum(List.of(A, C), 2, false));
+    assertFalse(replicaSet.isQuorum(List.of(A, C), 2, false), "A is being rebuilt");
     assertFalse(replicaSet.isQuorum(List.of(A, D), 2, false));
     assertFalse(replicaSet.isQuorum(List.of(A, C, D), 3, false), "as many as ever are needed");
     assertEquals(List.of(C), replicaSet.counted(List.of(A, C), false));
@@ -112,8 +105,8 @@ public final class MovingTest {
 
   @Test
   void toCountItIsFound() {
-    Defect.plant(EnumSet.of(Defect.COUNT_BEFORE_REBUILT));
-    assertThrows(AssertionError.class, MovingTest::countsNobodyWhoIsRebuilt);
+    assertDetected(
+        Defect.COUNT_BEFORE_REBUILT, "A is being rebuilt", MovingTest::countsNobodyWhoIsRebuilt);
   }
 
   private static void tells(Leaderless core, NodeId from, Frontier seen) {
@@ -141,8 +134,7 @@ public final class MovingTest {
 
   @Test
   void toJoinBeforeThatIsFound() {
-    Defect.plant(EnumSet.of(Defect.JOIN_BEFORE_CAUGHT_UP));
-    assertThrows(AssertionError.class, MovingTest::catchUp);
+    assertDetected(Defect.JOIN_BEFORE_CAUGHT_UP, "one home was not heard yet", MovingTest::catchUp);
   }
 
   private static void catchUp() {
@@ -281,8 +273,7 @@ public final class MovingTest {
 
   @Test
   void toCountTheOldHomesAloneIsFound() {
-    Defect.plant(EnumSet.of(Defect.COUNT_QUORUM_ONCE_IN_MOVE));
-    assertThrows(AssertionError.class, this::writeInMove);
+    assertDetected(Defect.COUNT_QUORUM_ONCE_IN_MOVE, "who stays has it alone", this::writeInMove);
   }
 
   @Test

@@ -1,23 +1,17 @@
 package dev.gamut.protocol.leaderless;
 
-import static org.junit.jupiter.api.Assertions.fail;
+import static dev.gamut.testing.InjectedBug.assertDetected;
 
 import dev.gamut.base.Defect;
 import dev.gamut.model.ConflictPolicy;
 import java.util.List;
-import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Every deliberate defect of the leaderless core is found by random schedules.
 class PlantedDefectsTest {
   private static final int SCHEDULES_MAX = 1_500;
-
-  @AfterEach
-  void clear() {
-    Defect.clear();
-  }
 
   /// What concerns all policies shows soonest with the first two.
   private static List<ConflictPolicy> policies(Defect defect) {
@@ -30,68 +24,52 @@ class PlantedDefectsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(
-      names = {
-        "STORED_BEFORE_APPLIED",
-        "SKIP_GAP_OF_FRONTIER",
-        "SKIP_READ_QUORUM",
-        "IGNORE_CONTEXT_OF_HELD",
-        "REUSE_QUESTION_ID",
-        "SHOW_FORGOTTEN_AS_SUPERSEDED",
-        "FORGET_BEFORE_HANDED_OVER",
-        "END_WALK_EARLY",
-        "RETRY_WITHOUT_LOOKING",
-        "TAKE_FORGOTTEN_FOR_NEW",
-        "IGNORE_TWINS",
-        "COUNT_REFUSED_ATTEMPT",
-        "COUNT_AGAIN_AFTER_QUORUM",
-        "COUNT_WHAT_OTHERS_COUNTED",
-        "COUNT_LATE_ATTEMPT",
-        "LOSE_WITHOUT_LEDGER",
-        "DELETE_UNSEEN_ADDS",
-        "REPLACE_EQUAL_ADDS",
-        "ANSWER_BEFORE_WRITE_BACK"
-      })
-  void schedulesFind(Defect defect) {
-    Defect.plant(Set.of(defect));
-    for (long seed = 1; seed <= SCHEDULES_MAX; seed++) {
-      for (ConflictPolicy policy : policies(defect)) {
-        int replicaSet = seed % 4 == 0 ? 5 : 3;
-        try {
-          new LeaderlessSchedule(seed, replicaSet, policy).run(400);
-          if (policy != ConflictPolicy.COUNTER) {
-            int handoffNodes = 1 + (int) (seed % replicaSet);
-            new LeaderlessSchedule(seed, replicaSet, handoffNodes, policy).run(400);
-          }
-        } catch (RuntimeException | AssertionError e) {
-          IO.println(defect + " was found by schedule " + seed + " with " + policy.label());
-          return;
-        }
+  @CsvSource({
+    "STORED_BEFORE_APPLIED, not seen by",
+    "SKIP_GAP_OF_FRONTIER, unexpected Differs",
+    "SKIP_READ_QUORUM, not seen by",
+    "IGNORE_CONTEXT_OF_HELD, unexpected Differs",
+    "REUSE_QUESTION_ID, is lost from",
+    "SHOW_FORGOTTEN_AS_SUPERSEDED, unexpected Differs",
+    "FORGET_BEFORE_HANDED_OVER, is lost from",
+    "END_WALK_EARLY, unexpected Differs",
+    "RETRY_WITHOUT_LOOKING, was acknowledged and is to take effect again",
+    "TAKE_FORGOTTEN_FOR_NEW, was acknowledged and is to take effect again",
+    "IGNORE_TWINS, took effect once more",
+    "COUNT_REFUSED_ATTEMPT, is lost from",
+    "COUNT_AGAIN_AFTER_QUORUM, counted more than once",
+    "COUNT_WHAT_OTHERS_COUNTED, counted more than once",
+    "COUNT_LATE_ATTEMPT, counted more than once",
+    "LOSE_WITHOUT_LEDGER, is lost and in no ledger",
+    "DELETE_UNSEEN_ADDS, and was to delete",
+    "REPLACE_EQUAL_ADDS, no delete had seen it",
+    "ANSWER_BEFORE_WRITE_BACK, inversion: .* was read before"
+  })
+  void schedulesFind(Defect defect, String check) {
+    assertDetected(defect, check, SCHEDULES_MAX, seed -> run(seed, policies(defect)));
+  }
+
+  private static void run(long seed, List<ConflictPolicy> policies) {
+    int replicas = seed % 4 == 0 ? 5 : 3;
+    for (ConflictPolicy policy : policies) {
+      new LeaderlessSchedule(seed, replicas, policy).run(400);
+      if (policy != ConflictPolicy.COUNTER) {
+        int handoffNodes = 1 + (int) (seed % replicas);
+        new LeaderlessSchedule(seed, replicas, handoffNodes, policy).run(400);
       }
     }
-    fail(SCHEDULES_MAX + " schedules did not find " + defect);
   }
 
   /// Replicas find by themselves that they differ, whatever else does.
   @ParameterizedTest
   @EnumSource(names = {"LOSE_TAKEN_VALUE", "CORRUPT_TAKEN_VALUE", "SKIP_GAP_OF_FRONTIER"})
   void comparingFinds(Defect defect) {
-    Defect.plant(Set.of(defect));
     for (ConflictPolicy policy : policies(defect)) {
-      IO.println(defect + " was found by schedule " + found(policy) + " with " + policy.label());
+      assertDetected(
+          defect,
+          "unexpected Differs",
+          SCHEDULES_MAX,
+          seed -> new LeaderlessSchedule(seed, 3, policy).run(400));
     }
-  }
-
-  private static long found(ConflictPolicy policy) {
-    for (long seed = 1; seed <= SCHEDULES_MAX; seed++) {
-      try {
-        new LeaderlessSchedule(seed, 3, policy).run(400);
-      } catch (RuntimeException | AssertionError e) {
-        if (String.valueOf(e.getMessage()).contains("unexpected Differs")) {
-          return seed;
-        }
-      }
-    }
-    return fail("comparing found nothing in " + SCHEDULES_MAX + " schedules");
   }
 }

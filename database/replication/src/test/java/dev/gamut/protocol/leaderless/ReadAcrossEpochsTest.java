@@ -1,8 +1,8 @@
 package dev.gamut.protocol.leaderless;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -22,9 +22,7 @@ import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// A read that is under way when a joining replica becomes a full one: what that one had answered
@@ -34,11 +32,6 @@ final class ReadAcrossEpochsTest {
   private static final NodeId B = new NodeId(4);
   private static final Now NOW = new Now(1_000_000_000L, 1_000);
   private static final Bytes PLACE = Bytes.utf8("k");
-
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
 
   private static List<LeaderlessEffect> step(Leaderless core, LeaderlessEvent event) {
     List<LeaderlessEffect> effects = new ArrayList<>();
@@ -123,9 +116,10 @@ final class ReadAcrossEpochsTest {
 
   @Test
   void whatALostReplicaHeldDoesNotCountOnceItIsRebuilt() {
-    readWhileTheOnlyHolderIsRebuilt();
-    Defect.plant(EnumSet.of(Defect.COUNT_ANSWERS_OF_OLD_EPOCH));
-    assertThrows(AssertionError.class, ReadAcrossEpochsTest::readWhileTheOnlyHolderIsRebuilt);
+    assertDetected(
+        Defect.COUNT_ANSWERS_OF_OLD_EPOCH,
+        "only this replica holds it",
+        ReadAcrossEpochsTest::readWhileTheOnlyHolderIsRebuilt);
   }
 
   @Test
@@ -135,7 +129,9 @@ final class ReadAcrossEpochsTest {
 
   @Test
   void toCountItIsFound() {
-    Defect.plant(EnumSet.of(Defect.COUNT_ANSWERS_OF_OLD_EPOCH));
-    assertThrows(AssertionError.class, ReadAcrossEpochsTest::readWhileOneJoins);
+    assertDetected(
+        Defect.COUNT_ANSWERS_OF_OLD_EPOCH,
+        "B had not caught up when it answered",
+        ReadAcrossEpochsTest::readWhileOneJoins);
   }
 }

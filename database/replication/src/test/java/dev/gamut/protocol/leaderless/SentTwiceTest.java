@@ -1,10 +1,9 @@
 package dev.gamut.protocol.leaderless;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
@@ -28,11 +27,9 @@ import dev.gamut.protocol.leaderless.message.Write;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// A write that was sent more than once, at one of three replicas (n1); quorums of two.
@@ -138,16 +135,14 @@ final class SentTwiceTest {
     }
   }
 
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
-
   @Test
   void anAcknowledgementThatComesTwiceCountsOnce() {
-    assertFalse(isAcknowledgedByTwo());
-    Defect.plant(EnumSet.of(Defect.COUNT_HOME_TWICE));
-    assertTrue(isAcknowledgedByTwo());
+    assertDetected(
+        Defect.COUNT_HOME_TWICE,
+        "acknowledged without a quorum",
+        () ->
+            assertFalse(
+                new SentTwiceTest().isAcknowledgedByTwo(), "acknowledged without a quorum"));
   }
 
   @Test
@@ -357,12 +352,18 @@ final class SentTwiceTest {
   @Test
   void whatOthersHaveIsTakenForTheRepeatedWriteOnlyIfItIsTheSame() {
     Version version = attemptElsewhere().sibling().version();
-    assertEquals(List.of(reused(1)), lookedUpWhereNothingCame(OTHER));
+    assertEquals(List.of(reused(1)), lookedUpWhereNothingCame(OTHER), "a reused ID is rejected");
     assertEquals(
         List.of(new LeaderlessEffect.Written(1, version, List.of(TWO, THREE))),
         lookedUpWhereNothingCame(VALUE));
-    Defect.plant(EnumSet.of(Defect.KNOW_REPETITION_BY_ID));
-    assertNotEquals(List.of(reused(1)), lookedUpWhereNothingCame(OTHER));
+  }
+
+  @Test
+  void recognizingARetryByItsIdAloneIsDetected() {
+    assertDetected(
+        Defect.KNOW_REPETITION_BY_ID,
+        "a reused ID is rejected",
+        this::whatOthersHaveIsTakenForTheRepeatedWriteOnlyIfItIsTheSame);
   }
 
   @Test
@@ -402,10 +403,10 @@ final class SentTwiceTest {
   @Test
   void whoAcknowledgedAWriteKnowsItAlthoughItWasSupersededBefore() {
     var stored = LeaderlessMessage.RetryLookupResponse.Kind.STORED;
-    assertEquals(stored, lookedUpAfterItWasSuperseded());
-    sent.clear();
-    Defect.plant(EnumSet.of(Defect.ACKNOWLEDGE_WITHOUT_NAME));
-    assertNotEquals(stored, lookedUpAfterItWasSuperseded());
+    assertDetected(
+        Defect.ACKNOWLEDGE_WITHOUT_NAME,
+        "expected: <STORED> but was: <NEVER_CAME>",
+        () -> assertEquals(stored, new SentTwiceTest().lookedUpAfterItWasSuperseded()));
   }
 
   /// The others were away when it came, and have never forgotten anything.

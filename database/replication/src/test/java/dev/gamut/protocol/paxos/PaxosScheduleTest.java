@@ -1,14 +1,12 @@
 package dev.gamut.protocol.paxos;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
-import java.util.EnumSet;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Many random schedules; `-Dseed=N` runs the one that failed.
 final class PaxosScheduleTest {
@@ -29,11 +27,6 @@ final class PaxosScheduleTest {
       throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
     }
     return schedule;
-  }
-
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
   }
 
   @Test
@@ -86,39 +79,24 @@ final class PaxosScheduleTest {
   }
 
   @ParameterizedTest
-  @EnumSource(
-      value = Defect.class,
-      names = {"JOIN_WITHOUT_PROMISES", "COUNT_QUORUM_ONCE_IN_MOVE"})
-  void plantedDefectsOfMovesAreFound(Defect defect) {
-    isFound(defect, 2);
+  @CsvSource({
+    "JOIN_WITHOUT_PROMISES, two orders|Chain.* before Chain",
+    "COUNT_QUORUM_ONCE_IN_MOVE, two orders"
+  })
+  void injectedBugsInMovesAreDetected(Defect bug, String check) {
+    assertDetected(bug, check, DEFECT_SEEDS, seed -> run(seed, 2));
   }
 
   @ParameterizedTest
-  @EnumSource(
-      value = Defect.class,
-      names = {
-        "PROMISE_ANY_BALLOT",
-        "ACCEPT_ANY_BALLOT",
-        "FORGET_WHAT_IS_IN_DOUBT",
-        "FORGET_LATER_PROPOSAL",
-        "DROP_PROMISE_WITHOUT_FLOOR",
-        "COLLECT_STATE_UNSETTLED"
-      })
-  void plantedDefectsAreFound(Defect defect) {
-    isFound(defect, 0);
-  }
-
-  private static void isFound(Defect defect, int spare) {
-    Defect.plant(EnumSet.of(defect));
-    long seed = 1;
-    boolean found = false;
-    while (!found && seed <= DEFECT_SEEDS) {
-      try {
-        run(seed++, spare);
-      } catch (AssertionError e) {
-        found = true;
-      }
-    }
-    assertEquals(true, found, defect + " is not found within " + DEFECT_SEEDS + " seeds");
+  @CsvSource({
+    "PROMISE_ANY_BALLOT, two orders",
+    "ACCEPT_ANY_BALLOT, two orders",
+    "FORGET_WHAT_IS_IN_DOUBT, two orders",
+    "FORGET_LATER_PROPOSAL, two orders|Chain.* before Chain",
+    "DROP_PROMISE_WITHOUT_FLOOR, two orders",
+    "COLLECT_STATE_UNSETTLED, an operation hangs"
+  })
+  void injectedBugsAreDetected(Defect bug, String check) {
+    assertDetected(bug, check, DEFECT_SEEDS, PaxosScheduleTest::run);
   }
 }

@@ -1,5 +1,6 @@
 package dev.gamut.protocol.raft;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,10 +22,8 @@ import dev.gamut.protocol.raft.message.RaftMessage;
 import dev.gamut.protocol.raft.message.RaftMessage.Electorate;
 import dev.gamut.protocol.raft.message.Role;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// A voter that restarts in the middle of a snapshot, and gave up a log up to entry 5 of term 2.
@@ -38,11 +37,6 @@ class GivenUpLogTest {
   private final List<RaftEffect> effects = new ArrayList<>();
   private Raft raft = begin(GIVEN_UP);
   private long nanos = LATER_NANOS;
-
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
 
   private static SnapshotPoint point(long index, long term) {
     return new SnapshotPoint(index, term, HybridTime.ofMillis(index));
@@ -89,6 +83,10 @@ class GivenUpLogTest {
 
   @Test
   void whoHasAllThatWasGivenUpGetsTheVote() {
+    assertVotesByDiscardedLog();
+  }
+
+  private void assertVotesByDiscardedLog()  {
     assertFalse(votes(3, 4, 2), "an entry less");
     assertFalse(votes(4, 9, 1), "a longer log of an older term");
     assertTrue(votes(5, 5, 2), "the same");
@@ -161,8 +159,10 @@ class GivenUpLogTest {
   }
 
   @Test
-  void thePlantedDefectIsFound() {
-    Defect.plant(EnumSet.of(Defect.FORGET_GIVEN_UP_LOG));
-    assertTrue(votes(3, 4, 2));
+  void votingForAShorterLogIsDetected() {
+    assertDetected(
+        Defect.FORGET_GIVEN_UP_LOG,
+        "an entry less",
+        () -> new GivenUpLogTest().assertVotesByDiscardedLog());
   }
 }

@@ -1,5 +1,6 @@
 package dev.gamut.server.redis;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the Redis interface promises beyond the answers of single commands.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -48,7 +51,6 @@ final class RedisGatewayTest {
 
   @AfterEach
   void reset() throws IOException {
-    Defect.clear();
     assertEquals("+RESET", client.ask("reset"));
   }
 
@@ -97,9 +99,15 @@ final class RedisGatewayTest {
 
   @Test
   void theCommandsOfAPipelineKeepTheirOrderForEachKey() throws IOException {
-    assertTrue(isPipelineInOrder());
-    Defect.plant(Set.of(Defect.REORDER_REDIS_PIPELINE));
-    assertFalse(isPipelineInOrder());
+    assertTrue(isPipelineInOrder(), "pipelined commands run in order");
+  }
+
+  @Test
+  void reorderingAPipelineIsDetected() {
+    assertDetected(
+        Defect.REORDER_REDIS_PIPELINE,
+        "pipelined commands run in order",
+        this::theCommandsOfAPipelineKeepTheirOrderForEachKey);
   }
 
   private boolean keepsEnd(String change) throws IOException {
@@ -111,16 +119,13 @@ final class RedisGatewayTest {
     return end > 0 && end == client.number("pexpiretime k");
   }
 
-  @Test
-  void aKeyThatIsChangedKeepsItsEndExactly() throws IOException {
-    List<String> changes = List.of("incr k", "hincrby k f 1", "zincrby k 0.5 m");
-    for (String change : changes) {
-      assertTrue(keepsEnd(change), change);
-    }
-    Defect.plant(Set.of(Defect.FORGET_REDIS_DEADLINE));
-    for (String change : changes) {
-      assertFalse(keepsEnd(change), change);
-    }
+  @ParameterizedTest
+  @ValueSource(strings = {"incr k", "hincrby k f 1", "zincrby k 0.5 m"})
+  void aKeyThatIsChangedKeepsItsEndExactly(String change) {
+    assertDetected(
+        Defect.FORGET_REDIS_DEADLINE,
+        "the expiration time is unchanged",
+        () -> assertTrue(keepsEnd(change), "the expiration time is unchanged"));
   }
 
   @Test

@@ -1,7 +1,7 @@
 package dev.gamut.storage.journal;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// One thing on the disk goes bad while the journal is down, everything in it being durable and
@@ -24,11 +23,6 @@ class JournalDamageTest {
   private static final long SEEDS = Long.getLong("journal.seeds", 40);
   private static final int TRIALS = 60;
   private static final int SECTOR = 512;
-
-  @AfterEach
-  void noDefects() {
-    Defect.clear();
-  }
 
   private enum Kind {
     FLIPPED_BIT,
@@ -82,21 +76,21 @@ class JournalDamageTest {
   }
 
   @Test
-  void findsThatCuttingTheLogAtTheFirstBadRecordLosesWhatWasDurable() throws IOException {
-    Defect.plant(EnumSet.of(Defect.TRUNCATE_AT_FIRST_BAD_RECORD));
-    String difference = null;
-    for (long seed = 0; seed < SEEDS && difference == null; seed++) {
-      RandomSource entropy = RandomSource.seeded(~seed);
-      JournalRun run = new JournalRun(seed, Weather.FAIR);
-      run.runToRest(150);
-      Map<String, byte[]> now = content(run.disk());
-      for (int trial = 0; trial < TRIALS && difference == null; trial++) {
-        MemoryDisk disk = diskOf(now);
-        damage(Kind.FLIPPED_BIT, disk, now, entropy);
-        difference = run.difference(open(run, disk));
-      }
+  void findsThatCuttingTheLogAtTheFirstBadRecordLosesWhatWasDurable() {
+    assertDetected(
+        Defect.TRUNCATE_AT_FIRST_BAD_RECORD, "silent data loss", 40, JournalDamageTest::flipBits);
+  }
+
+  private static void flipBits(long seed) throws IOException {
+    RandomSource entropy = RandomSource.seeded(~seed);
+    JournalRun run = new JournalRun(seed, Weather.FAIR);
+    run.runToRest(150);
+    Map<String, byte[]> now = content(run.disk());
+    for (int trial = 0; trial < TRIALS; trial++) {
+      MemoryDisk disk = diskOf(now);
+      damage(Kind.FLIPPED_BIT, disk, now, entropy);
+      assertNull(run.difference(open(run, disk)), "silent data loss");
     }
-    assertNotNull(difference);
   }
 
   private static boolean isDamaged(RecoveredJournal recovered) {

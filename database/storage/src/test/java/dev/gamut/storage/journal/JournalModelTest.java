@@ -1,24 +1,17 @@
 package dev.gamut.storage.journal;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
-import java.util.EnumSet;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Replay one with `-Dseed=N`, explore more with `-Djournal.seeds=N`.
 class JournalModelTest {
   private static final long SEEDS = Long.getLong("journal.seeds", 300);
   private static final long ONLY = Long.getLong("seed", -1);
-
-  @AfterEach
-  void noDefects() {
-    Defect.clear();
-  }
 
   @Test
   void holdsWhatItAcknowledgedThroughEveryCrash() {
@@ -71,24 +64,13 @@ class JournalModelTest {
   }
 
   @ParameterizedTest
-  @EnumSource(
-      value = Defect.class,
-      names = {
-        "SKIP_SYNC",
-        "PERSISTED_OUT_OF_ORDER",
-        "FORGET_STATE_ON_RECYCLE",
-        "RECYCLE_TOO_EARLY"
-      })
-  void findsThePlantedDefect(Defect defect) {
-    Defect.plant(EnumSet.of(defect));
-    boolean survived = true;
-    for (long seed = 0; seed < SEEDS && survived; seed++) {
-      try {
-        new JournalRun(seed, Weather.FAIR).run();
-      } catch (RuntimeException | Error found) {
-        survived = false;
-      }
-    }
-    assertFalse(survived, defect + " was not found");
+  @CsvSource({
+    "SKIP_SYNC, the journal holds what no prefix makes",
+    "PERSISTED_OUT_OF_ORDER, the journal holds what no prefix makes",
+    "FORGET_STATE_ON_RECYCLE, has lost the record of its start",
+    "RECYCLE_TOO_EARLY, has lost entries"
+  })
+  void injectedBugsAreDetected(Defect bug, String check) {
+    assertDetected(bug, check, 300, seed -> new JournalRun(seed, Weather.FAIR).run());
   }
 }

@@ -1,5 +1,6 @@
 package dev.gamut.simulation.cluster;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,12 +30,10 @@ import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// A replica of a leaderless partition is moved away from its node, power goes everywhere, and only
@@ -53,11 +52,6 @@ final class DroppedReplicaTest {
         4, 1, 1, 1, 1, 1, 1, 3, StrategyKind.LEADERLESS, PartitionBy.HASH, ANY_ONE, false, false);
   }
 
-  @AfterEach
-  void noDefects() {
-    Defect.clear();
-  }
-
   @Test
   void takesNoWritesAfterARestartByACatalogThatStillCountsIt() {
     int misled = 0;
@@ -70,13 +64,12 @@ final class DroppedReplicaTest {
   }
 
   @Test
-  void wouldTakeThemIfItDidNotKeepThatItLeft() {
-    Defect.plant(EnumSet.of(Defect.FORGET_DEPARTURE));
-    boolean found = false;
-    for (long seed = 0; seed < SEEDS && !found; seed++) {
-      found = new Scenario(seed).takesWrites();
-    }
-    assertTrue(found);
+  void forgettingTheDepartureIsDetected() {
+    assertDetected(
+        Defect.FORGET_DEPARTURE,
+        "a dropped replica accepts writes",
+        SEEDS,
+        seed -> assertFalse(new Scenario(seed).takesWrites(), "a dropped replica accepts writes"));
   }
 
   private static final class Scenario {

@@ -1,5 +1,6 @@
 package dev.gamut.simulation.cluster;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -31,14 +32,12 @@ import dev.gamut.simulation.world.StorageImage;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,11 +47,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// cluster: it would take writes that are lost.
 final class FoundingNodeTest {
   private static final long SECOND = 1_000_000_000L;
-
-  @AfterEach
-  void noDefects() {
-    Defect.clear();
-  }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
@@ -105,17 +99,23 @@ final class FoundingNodeTest {
 
   @Test
   void aMoveToANodeThatIsDownIsFound() {
-    Defect.plant(EnumSet.of(Defect.MOVE_TO_SILENT));
-    assertFalse(LongStream.rangeClosed(1, 4).allMatch(seed -> drainsBesideOneThatIsDown(seed)));
+    assertDetected(
+        Defect.MOVE_TO_SILENT,
+        "the drain completes",
+        10,
+        seed -> assertTrue(drainsBesideOneThatIsDown(seed), "the drain completes"));
   }
 
   @Test
-  void aPlantedDefectIsFound() {
-    Defect.plant(EnumSet.of(Defect.BEGIN_IN_EMPTY_FOLDER));
-    Scenario scenario = new Scenario(1, 1);
-    scenario.replaceDisksOfFounders();
-    assertTrue(scenario.knowsCatalog(1, 20));
-    assertFalse(scenario.hasTable(1));
+  void startingASecondClusterIsDetected() {
+    assertDetected(
+        Defect.BEGIN_IN_EMPTY_FOLDER,
+        "the founder started a second cluster",
+        () -> {
+          Scenario scenario = new Scenario(1, 1);
+          scenario.replaceDisksOfFounders();
+          assertFalse(scenario.knowsCatalog(1, 20), "the founder started a second cluster");
+        });
   }
 
   private static final class Scenario {

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
@@ -19,11 +19,9 @@ import dev.gamut.simulation.nemesis.Nemesis;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// A node's disk is copied, a leaderless table is made that the copy does not know, and the node
@@ -34,11 +32,6 @@ final class OlderCopyTest {
   private static final int SEEDS = 8;
   private static final Quorums TWO = new Quorums(2, 2, false, ConflictPolicy.LAST_WRITER_WINS);
 
-  @AfterEach
-  void noDefects() {
-    Defect.clear();
-  }
-
   @Test
   void aHomeThatTheCopyDoesNotKnowIsRebuilt() {
     for (int seed = 0; seed < SEEDS; seed++) {
@@ -47,9 +40,11 @@ final class OlderCopyTest {
   }
 
   @Test
-  void aPlantedDefectIsFound() {
-    Defect.plant(EnumSet.of(Defect.TRUST_OLDER_COPY));
-    assertFalse(new Scenario(0).isRebuilt());
+  void trustingTheOlderCopyIsDetected() {
+    assertDetected(
+        Defect.TRUST_OLDER_COPY,
+        "the replica is rebuilt",
+        () -> assertTrue(new Scenario(0).isRebuilt(), "the replica is rebuilt"));
   }
 
   private static final class Scenario {

@@ -1,5 +1,6 @@
 package dev.gamut.simulation.cluster;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
@@ -19,12 +20,9 @@ import dev.gamut.simulation.nemesis.Nemesis;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -36,11 +34,6 @@ final class ReplacedDiskTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int STEPS = 50;
   private static final Quorums TWO = new Quorums(2, 2, false, ConflictPolicy.LAST_WRITER_WINS);
-
-  @AfterEach
-  void noDefects() {
-    Defect.clear();
-  }
 
   private static boolean isRebuilt(int step) {
     return new Scenario(step).isRebuiltAfter(step * SECOND / 1_000);
@@ -55,9 +48,12 @@ final class ReplacedDiskTest {
 
   @ParameterizedTest
   @EnumSource(names = {"TAKE_LOST_FOR_NEW", "FORGET_EMPTY_DISK"})
-  void plantedDefectsAreFound(Defect defect) {
-    Defect.plant(EnumSet.of(defect));
-    assertTrue(IntStream.range(0, STEPS).anyMatch(step -> !isRebuilt(step)));
+  void injectedBugsAreDetected(Defect bug) {
+    assertDetected(
+        bug,
+        "the replica is rebuilt",
+        STEPS,
+        seed -> assertTrue(isRebuilt((int) seed - 1), "the replica is rebuilt"));
   }
 
   private static final class Scenario {

@@ -1,5 +1,6 @@
 package dev.gamut.simulation.cluster;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -25,11 +26,9 @@ import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.simulation.world.StorageImage;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// A cluster of three is copied, a fourth node joins and takes its share, and all items change.
@@ -39,11 +38,6 @@ final class RestoredClusterTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int KEYS = 24;
   private static final int SEEDS = 4;
-
-  @AfterEach
-  void noDefects() {
-    Defect.clear();
-  }
 
   @Test
   void aNodeThatJoinedAfterTheBackupIsNotHeardAndEnds() {
@@ -55,13 +49,16 @@ final class RestoredClusterTest {
   }
 
   @Test
-  void aPlantedDefectIsFound() {
-    Defect.plant(EnumSet.of(Defect.HEAR_STRANGERS));
-    boolean isFound = false;
-    for (int seed = 1; seed <= SEEDS && !isFound; seed++) {
-      isFound = !new Scenario(seed).valuesAfterRestoring().equals(Set.of("old"));
-    }
-    assertTrue(isFound);
+  void followingTheLaterNodeIsDetected() {
+    assertDetected(
+        Defect.HEAR_STRANGERS,
+        "values after the restore",
+        4 * SEEDS,
+        seed ->
+            assertEquals(
+                Set.of("old"),
+                new Scenario(seed).valuesAfterRestoring(),
+                "values after the restore"));
   }
 
   private static final class Scenario {

@@ -1,10 +1,10 @@
 package dev.gamut.simulation.cluster;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.time.Duration.ofHours;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
@@ -22,9 +22,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// A retry gets its first answer and a reused operation id is refused, whatever the table has
@@ -41,11 +39,6 @@ final class RetriesAcrossConversionsTest {
 
   /// @param others different requests that the same partition decides
   private record Sent(OperationId id, Call write, List<Outcome> outcomes, List<Call> others) {}
-
-  @AfterEach
-  void removeDefects() {
-    Defect.clear();
-  }
 
   private static TableSpec hashed(TableSpec table, int partitions) {
     return table.withReplicas(3).withPartitions(partitions);
@@ -98,7 +91,7 @@ final class RetriesAcrossConversionsTest {
           assertTrue(
               reply instanceof Reply.Failed(Failure why)
                   && why.reason() == Failure.Reason.OPERATION_ID_REUSED,
-              () -> other + " was answered " + reply);
+              () -> "a reused ID was accepted: " + other + " was answered " + reply);
         }
       }
       Reply again = cluster.call(new Call.Named(each.write(), each.id()));
@@ -243,20 +236,23 @@ final class RetriesAcrossConversionsTest {
 
   @Test
   void anInheritedOutcomeThatAnswersAnyTransactionIsDetected() {
-    Defect.plant(EnumSet.of(Defect.COMMIT_BY_INHERITED_OUTCOME));
-    createAccounts();
-    sendTransactions("");
-    cluster.convert(hashed(TableSpec.consensus("a"), 2));
-    assertThrows(AssertionError.class, this::assertRetriesAreRecognized);
-    assertEquals("50", cluster.read("b", "eve"), "half of the other transaction");
+    assertDetected(
+        Defect.COMMIT_BY_INHERITED_OUTCOME,
+        "a reused ID was accepted",
+        () -> new RetriesAcrossConversionsTest().retryTransactionsAfterConverting("a"));
   }
 
   @Test
   void aFingerprintThatCoversTableIdsIsDetected() {
-    Defect.plant(EnumSet.of(Defect.FINGERPRINT_BY_TABLE_ID));
+    assertDetected(
+        Defect.FINGERPRINT_BY_TABLE_ID,
+        "reason=OPERATION_ID_REUSED",
+        () -> new RetriesAcrossConversionsTest().retryTransactionsAfterConverting("b"));
+  }
+
+  private void retryTransactionsAfterConverting(String table) {
     createAccounts();
     sendTransactions("");
-    cluster.convert(hashed(TableSpec.consensus("b"), 2));
-    assertThrows(AssertionError.class, this::assertRetriesAreRecognized);
+    convertAndRetry(hashed(TableSpec.consensus(table), 2));
   }
 }

@@ -1,5 +1,6 @@
 package dev.gamut.simulation.cluster;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,9 +22,7 @@ import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
-import java.util.EnumSet;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// A node stands still for a while. Its work goes to the other replicas, and comes back.
@@ -51,11 +50,6 @@ final class ReturningNodeTest {
             "items", StrategyKind.LEADERLESS, PartitionBy.HASH, 1, 3, List.of(), MAJORITIES);
     client.await(new Call.CreateTable(table, SECOND), reply -> reply instanceof Reply.Changed);
     client.await(put(), reply -> reply instanceof Reply.Written);
-  }
-
-  @AfterEach
-  void noDefects() {
-    Defect.clear();
   }
 
   private Call put() {
@@ -95,6 +89,10 @@ final class ReturningNodeTest {
 
   @Test
   void workGoesPastAFrozenNodeAndComesBack() {
+    assertRequestsReturnAfterPause();
+  }
+
+  private void assertRequestsReturnAfterPause()  {
     String before = writeFor(SECOND);
     SimulatedMachine frozen = first(before);
     frozen.pause(20 * SECOND);
@@ -103,16 +101,14 @@ final class ReturningNodeTest {
     assertTrue(!meanwhile.equals(before), meanwhile);
     writeFor(18 * SECOND);
     assertTrue(slowestNanos < SECOND, slowestNanos / MILLI + " ms");
-    assertEquals(before, writeFor(45 * SECOND));
+    assertEquals(before, writeFor(45 * SECOND), "requests return to the recovered node");
   }
 
   @Test
-  void neverComesBackWhenBreakersStayOpen() {
-    Defect.plant(EnumSet.of(Defect.KEEP_BREAKER_OPEN));
-    String before = writeFor(SECOND);
-    first(before).pause(20 * SECOND);
-    writeFor(20 * SECOND);
-    String after = writeFor(45 * SECOND);
-    assertTrue(!before.equals(after), after);
+  void aBreakerThatStaysOpenIsDetected() {
+    assertDetected(
+        Defect.KEEP_BREAKER_OPEN,
+        "requests return to the recovered node",
+        () -> new ReturningNodeTest().assertRequestsReturnAfterPause());
   }
 }

@@ -1,23 +1,17 @@
 package dev.gamut.simulation.fallacies;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static dev.gamut.testing.InjectedBug.assertDetected;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
-import java.util.EnumSet;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// What `gamut simulate fallacies` runs.
 final class FallacyTest {
-  @AfterEach
-  void noDefects() {
-    Defect.clear();
-  }
-
   private static boolean isWorseWithout(Figure figure) {
     Double without = figure.without();
     return without != null && without > figure.value();
@@ -33,8 +27,12 @@ final class FallacyTest {
 
   @Test
   void replicasThatForgetWhatBecameOfWritesAreFound() {
-    Defect.plant(EnumSet.of(Defect.IGNORE_OUTCOMES));
-    List<Figure> figures = Fallacy.SECURE.measure(1);
-    assertFalse(figures.stream().allMatch(Figure::holds), figures.toString());
+    assertDetected(
+        Defect.IGNORE_OUTCOMES,
+        "replayed writes applied again",
+        () ->
+            assertEquals(
+                List.of(),
+                Fallacy.SECURE.measure(1).stream().filter(figure -> !figure.holds()).toList()));
   }
 }

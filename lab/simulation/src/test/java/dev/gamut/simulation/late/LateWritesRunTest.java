@@ -1,25 +1,20 @@
 package dev.gamut.simulation.late;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
 import dev.gamut.model.TableSpec;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("slow")
 final class LateWritesRunTest {
   private static final long SEEDS = Long.getLong("lateSeeds", 5);
   private static final long NANOS = 60_000_000_000L;
-
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
 
   static List<TableSpec> tables() {
     return List.of(
@@ -41,9 +36,10 @@ final class LateWritesRunTest {
   @ParameterizedTest
   @MethodSource("tables")
   void aNodeThatTrustsTheTimeLeftIsFound(TableSpec table) {
-    Defect.plant(Set.of(Defect.TRUST_TIME_LEFT));
-    assertTrue(
-        LongStream.rangeClosed(1, 4 * SEEDS)
-            .anyMatch(seed -> !new LateWritesRun(seed, table).run(NANOS).isEmpty()));
+    assertDetected(
+        Defect.TRUST_TIME_LEFT,
+        "came back after",
+        20,
+        seed -> assertEquals(List.of(), new LateWritesRun(seed, table).run(NANOS)));
   }
 }

@@ -1,15 +1,16 @@
 package dev.gamut.simulation.overload;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
-import java.util.EnumSet;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A short overload; `gamut simulate overload` has one of any length.
+@Tag("slow")
 final class OverloadRunTest {
   /// A tenth by the budget, and what was saved before.
   private static final double RETRY_SHARE_MAX = 0.2;
@@ -18,11 +19,6 @@ final class OverloadRunTest {
 
   private static double retryShare(OverloadReport report) {
     return report.during().retries() / report.during().offered();
-  }
-
-  @AfterEach
-  void noDefects() {
-    Defect.clear();
   }
 
   @Test
@@ -48,8 +44,14 @@ final class OverloadRunTest {
 
   @Test
   void aBudgetThatCountsNothingIsFound() {
-    Defect.plant(EnumSet.of(Defect.SPEND_NO_RETRY_BUDGET));
-    OverloadReport report = new OverloadRun(SHORT, Protections.ALL).run();
-    assertTrue(retryShare(report) > 1, () -> "during: " + report.during());
+    assertDetected(
+        Defect.SPEND_NO_RETRY_BUDGET,
+        "retries exceed the budget",
+        () -> {
+          OverloadReport report = new OverloadRun(SHORT, Protections.ALL).run();
+          assertTrue(
+              retryShare(report) < RETRY_SHARE_MAX,
+              "retries exceed the budget: " + report.during());
+        });
   }
 }

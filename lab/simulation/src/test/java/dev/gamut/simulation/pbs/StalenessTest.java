@@ -1,26 +1,20 @@
 package dev.gamut.simulation.pbs;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
 import dev.gamut.base.RandomSource;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class StalenessTest {
   private static final long MILLI = 1_000_000;
   private static final Latencies CONSTANT =
       new Latencies(LatencyFit.constant(10), LatencyFit.constant(1));
-
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
 
   private static double[] simulated(int read, int write, int trials, Long... afterNanos) {
     PartialQuorum quorum = new PartialQuorum(read, write);
@@ -52,10 +46,10 @@ final class StalenessTest {
 
   @Test
   void aReadThatAsksNobodyIsNoticed() {
-    PartialQuorum quorum = new PartialQuorum(2, 1);
-    assertTrue(agree(quorum));
-    Defect.plant(java.util.EnumSet.of(Defect.SKIP_READ_QUORUM));
-    assertFalse(agree(quorum));
+    assertDetected(
+        Defect.SKIP_READ_QUORUM,
+        "staleness matches the model",
+        () -> assertTrue(agree(new PartialQuorum(2, 1)), "staleness matches the model"));
   }
 
   private static boolean agree(PartialQuorum quorum) {

@@ -1,8 +1,8 @@
 package dev.gamut.client.core.call;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -24,9 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -58,11 +56,6 @@ final class QuorumScanTest {
             }
           };
     }
-  }
-
-  @AfterEach
-  void clear() {
-    Defect.clear();
   }
 
   private void hold(int store, String key, int version) {
@@ -130,7 +123,7 @@ final class QuorumScanTest {
     for (int stale = 1; stale <= 3; stale++) {
       Map<String, String> wanted = holdBack(stale);
       for (int countMax : List.of(3, 100)) {
-        assertEquals(wanted, all(countMax, REGULAR), "without " + stale);
+        assertEquals(wanted, all(countMax, REGULAR), "scan with stale replica " + stale);
       }
       ReadTerms ofTwo = new ReadTerms(Level.OF_TABLE, false, 2, 2 * ToyCluster.SECOND);
       assertEquals(wanted, all(7, ofTwo));
@@ -140,8 +133,12 @@ final class QuorumScanTest {
   @Test
   void aRegularScanShowsAllThatWasAcknowledgedWhicheverReplicaIsBehind() {
     showAllThatWasAcknowledged();
-    Defect.plant(Set.of(Defect.SCAN_ONE_REPLICA));
-    assertThrows(AssertionError.class, this::showAllThatWasAcknowledged);
+  }
+
+  @Test
+  void aScanOfOneReplicaIsDetected() {
+    assertDetected(
+        Defect.SCAN_ONE_REPLICA, "scan with stale replica", this::showAllThatWasAcknowledged);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -17,11 +18,9 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// A write to a leaderless table has no answer yet when its client hears that a copy has taken the
@@ -32,20 +31,21 @@ final class RepeatedAfterReplacementTest {
 
   private final ToyCluster cluster = new ToyCluster(1);
 
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
-
   @Test
   void theOldTableIsAsked() {
-    assertEquals(Set.of(OLD), askedAgain());
+    assertRetryGoesToOldTable();
+  }
+
+  private void assertRetryGoesToOldTable()  {
+    assertEquals(Set.of(OLD), askedAgain(), "partitions that receive the retry");
   }
 
   @Test
-  void thePlantedDefectAsksTheCopy() {
-    Defect.plant(EnumSet.of(Defect.REPEAT_IN_COPY));
-    assertEquals(Set.of(COPY), askedAgain());
+  void aRetryInTheCopyIsDetected() {
+    assertDetected(
+        Defect.REPEAT_IN_COPY,
+        "partitions that receive the retry",
+        () -> new RepeatedAfterReplacementTest().assertRetryGoesToOldTable());
   }
 
   @Test

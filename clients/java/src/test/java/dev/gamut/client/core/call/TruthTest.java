@@ -1,7 +1,7 @@
 package dev.gamut.client.core.call;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -15,22 +15,17 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.Value;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Whatever nodes and connections do, what the client says of a write is what became of it: applied
 /// once, or never, or it says that it does not know.
 final class TruthTest {
   private static final int WRITES = 150;
-
-  @AfterEach
-  void takeDefectsOut() {
-    Defect.clear();
-  }
 
   /// What one run came to.
   private static final class Run {
@@ -149,6 +144,10 @@ final class TruthTest {
   private static Run play(long seed) {
     Run run = new Run(seed);
     run.play();
+    assertEquals(WRITES, run.replies.size(), "seed " + seed);
+    assertEquals(0, run.doubles, "writes applied twice, seed " + seed);
+    assertEquals(0, run.forgotten, "outcomes dropped too early, seed " + seed);
+    assertEquals(0, run.lies, "outcomes reported incorrectly, seed " + seed);
     return run;
   }
 
@@ -157,10 +156,7 @@ final class TruthTest {
     Map<String, Integer> counts = new HashMap<>();
     for (long seed = 1; seed <= 60; seed++) {
       Run run = play(seed);
-      assertEquals(WRITES, run.replies.size(), "seed " + seed);
-      assertEquals(0, run.lies, "seed " + seed);
-      assertEquals(0, run.doubles, "seed " + seed);
-      assertEquals(0, run.forgotten, "outcomes dropped too early, seed " + seed);
+
       run.counts.forEach((what, count) -> counts.merge(what, count, Integer::sum));
     }
     for (String what : Set.of("applied", "rejected", "unknown", "failed")) {
@@ -169,22 +165,13 @@ final class TruthTest {
     assertTrue(counts.getOrDefault("applied", 0) > 3_000, "little was done: " + counts);
   }
 
-  @Test
-  void everyPlantedDefectIsFound() {
-    Map<Defect, Boolean> found = new EnumMap<>(Defect.class);
-    for (Defect defect :
-        Set.of(
-            Defect.SETTLE_UNKNOWN_BY_LATER_REFUSAL,
-            Defect.RETRY_WITH_NEW_OPERATION_ID,
-            Defect.LOWEST_UNFINISHED_TOO_HIGH)) {
-      Defect.plant(Set.of(defect));
-      boolean isFound = false;
-      for (long seed = 1; seed <= 60 && !isFound; seed++) {
-        Run run = play(seed);
-        isFound = run.lies + run.doubles + run.forgotten > 0;
-      }
-      found.put(defect, isFound);
-    }
-    assertFalse(found.containsValue(false), found.toString());
+  @ParameterizedTest
+  @CsvSource({
+    "SETTLE_UNKNOWN_BY_LATER_REFUSAL, outcomes reported incorrectly",
+    "RETRY_WITH_NEW_OPERATION_ID, writes applied twice",
+    "LOWEST_UNFINISHED_TOO_HIGH, outcomes dropped too early"
+  })
+  void injectedBugsAreDetected(Defect bug, String check) {
+    assertDetected(bug, check, 60, TruthTest::play);
   }
 }

@@ -1,8 +1,8 @@
 package dev.gamut.client.core.operation;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
@@ -11,18 +11,11 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.model.OperationId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class ClientIdTest {
   private static final HybridTime EXPIRES = HybridTime.ofMillis(99);
-
-  @AfterEach
-  void takeDefectsOut() {
-    Defect.clear();
-  }
 
   @Test
   void theLowestUnfinishedIsAlwaysTheLowestThatIsUnfinished() {
@@ -55,7 +48,7 @@ final class ClientIdTest {
     ClientId id = new ClientId(3, EXPIRES, 0);
     long first = id.begin();
     long second = id.begin();
-    assertEquals(new OperationId(3, 2, 1, EXPIRES), id.name(second));
+    assertEquals(new OperationId(3, 2, 1, EXPIRES), id.name(second), "write 1 is unfinished");
     id.finish(first);
     assertEquals(new OperationId(3, 2, 2, EXPIRES), id.name(second));
   }
@@ -69,10 +62,10 @@ final class ClientIdTest {
   }
 
   @Test
-  void thePlantedDefectIsSeen() {
-    Defect.plant(Set.of(Defect.LOWEST_UNFINISHED_TOO_HIGH));
-    ClientId id = new ClientId(3, EXPIRES, 0);
-    id.begin();
-    assertTrue(id.name(id.begin()).lowestUnfinished() > id.lowestUnfinished());
+  void ignoringAnUnfinishedWriteIsDetected() {
+    assertDetected(
+        Defect.LOWEST_UNFINISHED_TOO_HIGH,
+        "write 1 is unfinished",
+        this::aWriteIsNamedWithWhatIsUnfinishedNow);
   }
 }

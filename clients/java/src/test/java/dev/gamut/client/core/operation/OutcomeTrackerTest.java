@@ -1,5 +1,6 @@
 package dev.gamut.client.core.operation;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,10 +20,8 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.Result.Reason;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// What may be said of an operation after every sequence of attempts, and that the whole client
@@ -68,11 +67,6 @@ final class OutcomeTrackerTest {
     REJECTED,
     UNKNOWN,
     FAILED
-  }
-
-  @AfterEach
-  void takeDefectsOut() {
-    Defect.clear();
   }
 
   /// The rule itself, written once more and otherwise: look for the first event that ends the
@@ -164,12 +158,17 @@ final class OutcomeTrackerTest {
   }
 
   @Test
-  void thePlantedDefectIsSeen() {
-    Defect.plant(Set.of(Defect.SETTLE_UNKNOWN_BY_LATER_REFUSAL));
+  void reportingALostWriteAsFailedIsDetected() {
     List<Event> events = List.of(Event.LOST, Event.OVERLOADED);
-    assertEquals(Said.UNKNOWN, rule(events));
-    assertEquals(Said.FAILED, judge(events));
-    assertEquals(Said.FAILED, play(events));
+    String check = "expected: <UNKNOWN> but was: <FAILED>";
+    assertDetected(
+        Defect.SETTLE_UNKNOWN_BY_LATER_REFUSAL,
+        check,
+        () -> assertEquals(rule(events), judge(events)));
+    assertDetected(
+        Defect.SETTLE_UNKNOWN_BY_LATER_REFUSAL,
+        check,
+        () -> assertEquals(rule(events), play(events)));
   }
 
   /// Lets a client meet these events, one an attempt, and then refusals until its time is up.

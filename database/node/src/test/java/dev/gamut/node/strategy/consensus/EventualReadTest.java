@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.consensus;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -42,7 +43,6 @@ import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.world.StepLoop;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -162,18 +162,21 @@ final class EventualReadTest {
 
   @Test
   void nothingIsMissingBecauseTheStateWasGivenUpWhileItWasRead() throws MalformedException {
-    Result.Refused refused = assertInstanceOf(Result.Refused.class, readWhileClosing());
+    assertReadWhileClosingIsRejected();
+  }
+
+  private void assertReadWhileClosingIsRejected() throws MalformedException  {
+    Result.Refused refused =
+        assertInstanceOf(Result.Refused.class, readWhileClosing(), "a read of discarded state");
     assertEquals(Result.Reason.RECOVERING, refused.reason());
   }
 
   @Test
-  void theDefectOfAReadFromGivenUpStateIsFound() throws MalformedException {
-    Defect.plant(EnumSet.of(Defect.READ_WHILE_REPLACED));
-    try {
-      assertEquals(new Result.Missing(), readWhileClosing());
-    } finally {
-      Defect.clear();
-    }
+  void aReadOfDiscardedStateIsDetected() {
+    assertDetected(
+        Defect.READ_WHILE_REPLACED,
+        "a read of discarded state.*Missing",
+        () -> new EventualReadTest().assertReadWhileClosingIsRejected());
   }
 
   @Test

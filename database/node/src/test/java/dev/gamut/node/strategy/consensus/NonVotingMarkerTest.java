@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.consensus;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -33,10 +34,8 @@ import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.RecoveredGroup;
 import dev.gamut.world.StepLoop;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// A replica of three, n3, whose journal lost what it had acknowledged, over restarts of its node:
@@ -60,11 +59,6 @@ final class NonVotingMarkerTest {
 
   /// Of the last question what the others know.
   private long nonce;
-
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
 
   private LoneReplicaHost newHost() {
     return new LoneReplicaHost(SELF, loop, new BufferingStore(disk, 1 << 20, 0));
@@ -147,7 +141,11 @@ final class NonVotingMarkerTest {
 
   @Test
   void restartsDoNotMakeItForget() throws MalformedException {
-    assertFalse(votesAfterARestart());
+    assertNoVoteAfterRestarts();
+  }
+
+  private void assertNoVoteAfterRestarts() throws MalformedException  {
+    assertFalse(votesAfterARestart(), "voted after a restart without its log");
     crashAndStart();
     assertFalse(votesIn(7));
   }
@@ -198,15 +196,21 @@ final class NonVotingMarkerTest {
 
   @Test
   void whoseJournalLostRecordsOfOthersWaitsUntilItHasCaughtUp() throws MalformedException {
-    assertFalse(votesBesideDamage());
+    assertVotesOnlyAfterCatchUp();
+  }
+
+  private void assertVotesOnlyAfterCatchUp() throws MalformedException  {
+    assertFalse(votesBesideDamage(), "voted with a damaged journal");
     catchUp(5);
     assertTrue(votesIn(6));
   }
 
   @Test
-  void whoTrustsADamagedDiskVotes() throws MalformedException {
-    Defect.plant(EnumSet.of(Defect.TRUST_DAMAGED_DISK));
-    assertTrue(votesBesideDamage());
+  void votingWithADamagedJournalIsDetected() {
+    assertDetected(
+        Defect.TRUST_DAMAGED_DISK,
+        "voted with a damaged journal",
+        () -> new NonVotingMarkerTest().assertVotesOnlyAfterCatchUp());
   }
 
   /// It has entries 1 and 2 of term 5; a leader begins to send it a snapshot, and it crashes.
@@ -280,8 +284,10 @@ final class NonVotingMarkerTest {
   }
 
   @Test
-  void thePlantedDefectIsFound() throws MalformedException {
-    Defect.plant(EnumSet.of(Defect.FORGET_BEING_BEHIND));
-    assertTrue(votesAfterARestart());
+  void votingAfterARestartIsDetected() {
+    assertDetected(
+        Defect.FORGET_BEING_BEHIND,
+        "voted after a restart without its log",
+        () -> new NonVotingMarkerTest().assertNoVoteAfterRestarts());
   }
 }

@@ -1,8 +1,8 @@
 package dev.gamut.node.strategy.leaderless;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
@@ -39,10 +39,8 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// What becomes of values that a decided write supersedes.
@@ -73,11 +71,6 @@ final class DecidingTest {
           3,
           List.of(),
           new Quorums(2, 2, false, ConflictPolicy.LAST_WRITER_WINS));
-
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
 
   /// A write under a condition that nobody waits for.
   private record Written(Request request, long deadlineNanos) implements NodeCall {
@@ -224,7 +217,7 @@ final class DecidingTest {
     Reading again = asks(home, 1, claim);
     decideAll(home);
     assertInstanceOf(Outcome.Applied.class, outcome(released));
-    assertEquals(outcome(first), outcome(again));
+    assertEquals(outcome(first), outcome(again), "a retry has the first outcome");
   }
 
   @Test
@@ -235,8 +228,10 @@ final class DecidingTest {
 
   @Test
   void toDecideItAgainIsFound() {
-    Defect.plant(EnumSet.of(Defect.DECIDE_REPETITION_AGAIN));
-    assertThrows(AssertionError.class, DecidingTest::repeatWhatWasReplaced);
+    assertDetected(
+        Defect.DECIDE_REPETITION_AGAIN,
+        "a retry has the first outcome",
+        DecidingTest::repeatWhatWasReplaced);
   }
 
   @Test
@@ -253,7 +248,9 @@ final class DecidingTest {
 
   @Test
   void notToNoteItIsFound() {
-    Defect.plant(EnumSet.of(Defect.DECIDE_WITHOUT_LEDGER));
-    assertThrows(AssertionError.class, DecidingTest::supersedeTwoThatHadNotSeenEachOther);
+    assertDetected(
+        Defect.DECIDE_WITHOUT_LEDGER,
+        "the earlier was overwritten unseen",
+        DecidingTest::supersedeTwoThatHadNotSeenEachOther);
   }
 }

@@ -1,7 +1,7 @@
 package dev.gamut.node.strategy.leaderless;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
@@ -33,9 +33,7 @@ import dev.gamut.protocol.paxos.Ballot;
 import dev.gamut.protocol.paxos.PaxosCodec;
 import dev.gamut.protocol.paxos.PaxosMessage;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// A proposal is believed as far ahead of the clock as a plain write is. Adopted, the stamp of one
@@ -71,11 +69,6 @@ final class FutureStampTest {
               List.of(),
               new Quorums(1, 1, false, ConflictPolicy.SIBLINGS)));
 
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
-
   private Bytes proposal(long aheadMillis) {
     Version version =
         new Version(
@@ -103,7 +96,8 @@ final class FutureStampTest {
   private void story() throws MalformedException {
     assertEquals(
         List.of(new LeaderlessMessage.ClockSkewRejected(0, 1)),
-        answers(new PaxosMessage.Accept(5, PLACE, BALLOT, BALLOT, proposal(AHEAD_MAX_MILLIS + 1))));
+        answers(new PaxosMessage.Accept(5, PLACE, BALLOT, BALLOT, proposal(AHEAD_MAX_MILLIS + 1))),
+        "a proposal from the future is rejected");
     assertEquals(
         List.of(new LeaderlessMessage.ClockSkewRejected(0, 1)),
         answers(new PaxosMessage.Commit(5, PLACE, BALLOT, proposal(AHEAD_MAX_MILLIS + 1))));
@@ -120,7 +114,9 @@ final class FutureStampTest {
 
   @Test
   void toAcceptItIsFound() {
-    Defect.plant(EnumSet.of(Defect.ACCEPT_ANY_STAMP));
-    assertThrows(AssertionError.class, this::story);
+    assertDetected(
+        Defect.ACCEPT_ANY_STAMP,
+        "a proposal from the future is rejected",
+        () -> new FutureStampTest().story());
   }
 }

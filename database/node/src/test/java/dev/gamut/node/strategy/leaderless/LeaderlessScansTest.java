@@ -1,31 +1,30 @@
 package dev.gamut.node.strategy.leaderless;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.model.SessionMark;
 import java.util.List;
-import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class LeaderlessScansTest {
-  @AfterEach
-  void clear() {
-    Defect.clear();
-  }
-
   /// The replica lacks the third write of origin 7, and has shown the fourth.
   @Test
   void aSessionHasSeenWhatAScanShowedBehindAGap() {
     Frontier seen = Frontier.ofRange(7, 1, 2).with(new Dot(7, 4)).join(Frontier.ofRange(8, 1, 5));
     SessionMark wanted = new SessionMark(List.of(new Dot(7, 4), new Dot(8, 5)));
-    assertEquals(wanted, LeaderlessScans.lastOf(seen, Frontier.EMPTY));
-    Defect.plant(Set.of(Defect.IGNORE_WHAT_SCANS_SHOW));
-    assertNotEquals(wanted, LeaderlessScans.lastOf(seen, Frontier.EMPTY));
+    assertEquals(wanted, LeaderlessScans.lastOf(seen, Frontier.EMPTY), "writes after a gap");
+  }
+
+  @Test
+  void ignoringWritesAfterAGapIsDetected() {
+    assertDetected(
+        Defect.IGNORE_WHAT_SCANS_SHOW,
+        "writes after a gap",
+        this::aSessionHasSeenWhatAScanShowedBehindAGap);
   }
 
   /// A partition whose replicas have moved a hundred times has a hundred origins.

@@ -1,9 +1,9 @@
 package dev.gamut.node.strategy.leaderless;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.ByteReader;
@@ -39,9 +39,7 @@ import dev.gamut.protocol.paxos.PaxosMessage;
 import dev.gamut.storage.journal.RecoveredGroup;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// A replica that lost what it had: what it does until it is rebuilt, and what becomes of the
@@ -55,11 +53,6 @@ final class RebuiltHomeTest {
   private static final long LOST_ORIGIN = 1;
   private static final int ASK = 0;
   private static final int PAGE = 4;
-
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
 
   private static PartitionDescriptor partition(List<NodeId> rebuilding) {
     return new PartitionDescriptor(
@@ -145,8 +138,10 @@ final class RebuiltHomeTest {
 
   @Test
   void toPromiseBeforeThatIsFound() {
-    Defect.plant(EnumSet.of(Defect.PROMISE_BEFORE_REBUILT));
-    assertThrows(AssertionError.class, RebuiltHomeTest::promisesNothingBeforeItIsRebuilt);
+    assertDetected(
+        Defect.PROMISE_BEFORE_REBUILT,
+        "others may have promised more",
+        RebuiltHomeTest::promisesNothingBeforeItIsRebuilt);
   }
 
   @Test
@@ -229,8 +224,10 @@ final class RebuiltHomeTest {
 
   @Test
   void toCloseWhatMayBeDecidedIsFound() {
-    Defect.plant(EnumSet.of(Defect.VOID_WHAT_IS_IN_DOUBT));
-    assertThrows(AssertionError.class, RebuiltHomeTest::leavesOpenWhatMayBeDecided);
+    assertDetected(
+        Defect.VOID_WHAT_IS_IN_DOUBT,
+        "it may be decided yet",
+        RebuiltHomeTest::leavesOpenWhatMayBeDecided);
   }
 
   @Test

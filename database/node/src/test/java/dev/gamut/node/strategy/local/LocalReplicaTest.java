@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.local;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -25,8 +26,6 @@ import dev.gamut.wire.Result;
 import dev.gamut.world.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// A node that starts again finds an acknowledged write in its journal, and not yet in its store.
@@ -41,11 +40,6 @@ final class LocalReplicaTest {
   private final MemoryStore store =
       new MemoryStore(loop, MemoryStore.Options.of(MemoryStore.Flushing.NEXT_TURN));
   private final List<Result> answers = new ArrayList<>();
-
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
 
   /// A read that comes while the store takes nothing.
   private void readEarly() {
@@ -65,17 +59,22 @@ final class LocalReplicaTest {
 
   @Test
   void aReadWaitsUntilWhatWasAcknowledgedIsAppliedAgain() {
+    assertReadWaitsForRecovery();
+  }
+
+  private void assertReadWaitsForRecovery()  {
     readEarly();
-    assertEquals(List.of(), answers);
+    assertEquals(List.of(), answers, "a read before recovery has finished");
     store.stall(false);
     loop.settle();
     assertInstanceOf(Result.Found.class, answers.getFirst());
   }
 
   @Test
-  void oneThatDoesNotWaitMissesIt() {
-    Defect.plant(Set.of(Defect.READ_BEFORE_RECOVERED));
-    readEarly();
-    assertInstanceOf(Result.Missing.class, answers.getFirst());
+  void aReadThatDoesNotWaitIsDetected() {
+    assertDetected(
+        Defect.READ_BEFORE_RECOVERED,
+        "a read before recovery has finished.*Missing",
+        () -> new LocalReplicaTest().assertReadWaitsForRecovery());
   }
 }

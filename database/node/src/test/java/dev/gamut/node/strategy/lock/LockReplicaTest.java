@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.lock;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -22,9 +23,7 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.world.StepLoop;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -54,11 +53,6 @@ final class LockReplicaTest {
     assertEquals(1, answer(held).token());
   }
 
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
-
   private static LockRequest acquire(int number) {
     Claim claim = new Claim(new ClaimId(0, number), "jobs", "", 1, LEASE_MILLIS);
     return new LockRequest.Acquire(claim, true);
@@ -77,7 +71,8 @@ final class LockReplicaTest {
 
   private static Result.Reason refusal(List<Result> answers) {
     assertEquals(1, answers.size());
-    return assertInstanceOf(Result.Refused.class, answers.getFirst()).reason();
+    return assertInstanceOf(Result.Refused.class, answers.getFirst(), "the renewal is rejected")
+        .reason();
   }
 
   /// Until only the end of the lease is left to be noted.
@@ -105,6 +100,10 @@ final class LockReplicaTest {
 
   @Test
   void aClaimWhoseEndIsOnItsWayIsNotKeptAlive() {
+    assertLateRenewalIsRejected();
+  }
+
+  private void assertLateRenewalIsRejected()  {
     List<Result> renewed = renewLate();
     log.apply(1);
     assertEquals(Result.Reason.RECOVERING, refusal(renewed));
@@ -120,11 +119,15 @@ final class LockReplicaTest {
   }
 
   @Test
-  void theDefectOfALateRenewalIsFound() {
-    Defect.plant(EnumSet.of(Defect.RENEW_UNCHECKED_AFTER_NOTE));
-    List<Result> renewed = renewLate();
-    log.apply(1);
-    assertEquals(LockAnswer.State.HELD, answer(renewed).state());
+  void aLateRenewalIsDetected() {
+    assertDetected(
+        Defect.RENEW_UNCHECKED_AFTER_NOTE,
+        "the renewal is rejected",
+        () -> {
+          LockReplicaTest test = new LockReplicaTest();
+          test.aHolderAndOneThatWaits();
+          test.assertLateRenewalIsRejected();
+        });
   }
 
   /// The next leader would count down from the later note.

@@ -1,7 +1,7 @@
 package dev.gamut.node.strategy.singleleader;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -31,9 +31,7 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.world.StepLoop;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// An `async` leader answers writes before they are applied. Whatever it said must hold then.
@@ -61,11 +59,6 @@ final class EarlyAcknowledgementTest {
   private final SingleLeaderReplica replica =
       new SingleLeaderReplica(
           new LoneReplicaHost(new NodeId(1), loop, store), log, log.view(), machine);
-
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
-  }
 
   private static OperationId id(long client, long sequence) {
     return new OperationId(client, sequence, 1, NEVER);
@@ -202,8 +195,11 @@ final class EarlyAcknowledgementTest {
   }
 
   @Test
-  void aDefectThatAcknowledgesWhatIsRefusedIsFound() {
-    Defect.plant(EnumSet.of(Defect.ACKNOWLEDGE_WHAT_IS_REFUSED));
-    assertThrows(AssertionError.class, () -> run(1));
+  void acknowledgingARejectedWriteIsDetected() {
+    assertDetected(
+        Defect.ACKNOWLEDGE_WHAT_IS_REFUSED,
+        "what its caller was told",
+        5,
+        seed -> new EarlyAcknowledgementTest().run(seed));
   }
 }

@@ -1,9 +1,9 @@
 package dev.gamut.node.strategy.transaction;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -38,7 +38,6 @@ import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.world.StepLoop;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -278,6 +277,10 @@ final class TransactionCoordinatorTest {
   /// The earlier attempt had another home, which may have rolled it back.
   @Test
   void aPrepareFromBeforeAConversionDoesNotCountAsPrepared() {
+    assertEarlierPrepareAborts();
+  }
+
+  private void assertEarlierPrepareAborts()  {
     List<Step> steps = List.of(step(1, HOME.table()));
     Caller home = send(new TransactionRequest.Prepare(OTHER, 77, steps, List.of(55)));
     log.getLast().answer(APPLIED, null);
@@ -285,13 +288,12 @@ final class TransactionCoordinatorTest {
   }
 
   @Test
-  void aDefectThatTrustsSuchAPrepareIsFound() {
-    Defect.plant(EnumSet.of(Defect.TRUST_EARLIER_PREPARE));
-    try {
-      assertThrows(AssertionError.class, this::aPrepareFromBeforeAConversionDoesNotCountAsPrepared);
-    } finally {
-      Defect.clear();
-    }
+  void trustingSuchAPrepareIsDetected() {
+    assertDetected(
+        Defect.TRUST_EARLIER_PREPARE,
+        "the transaction is aborted",
+        () ->
+            new TransactionCoordinatorTest().assertEarlierPrepareAborts());
   }
 
   @Test
@@ -318,7 +320,7 @@ final class TransactionCoordinatorTest {
 
   private static void assertAborted(Caller caller) {
     Result.Written answer = assertInstanceOf(Result.Written.class, caller.answers().getFirst());
-    assertInstanceOf(Outcome.Aborted.class, answer.outcome());
+    assertInstanceOf(Outcome.Aborted.class, answer.outcome(), "the transaction is aborted");
   }
 
   @Test

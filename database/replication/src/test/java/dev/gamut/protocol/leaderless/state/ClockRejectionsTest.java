@@ -1,5 +1,6 @@
 package dev.gamut.protocol.leaderless.state;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -18,8 +19,6 @@ import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.state.HybridClock.ClockRejections;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Whose clock is wrong: this one's, or that of whoever does not believe it.
@@ -81,17 +80,17 @@ final class ClockRejectionsTest {
     ReplicaSet.Members members =
         new ReplicaSet.Members(all, 3, List.of(), null, null, false, null, List.of());
     ClockRejections ofSites = new ClockRejections(new ReplicaSet(A, members), presence);
-    far.forEach(node -> assertFalse(ofSites.areTooFew(node, NOW)));
-    Defect.plant(Set.of(Defect.COUNT_CLOCKS_OF_ALL_SITES));
-    assertTrue(ofSites.areTooFew(far.getFirst(), NOW), "the defect is found");
-    Defect.clear();
+    far.forEach(node -> assertFalse(ofSites.areTooFew(node, NOW), "another site stops writes"));
     assertFalse(ofSites.areTooFew(B, NOW));
     assertTrue(ofSites.areTooFew(C, NOW));
   }
 
-  @AfterEach
-  void takeOut() {
-    Defect.clear();
+  @Test
+  void countingClocksOfAllSitesIsDetected() {
+    assertDetected(
+        Defect.COUNT_CLOCKS_OF_ALL_SITES,
+        "another site stops writes",
+        this::clocksOfAnotherSiteStopNobodyHere);
   }
 
   private static void refuses(Leaderless core, NodeId replica) {
