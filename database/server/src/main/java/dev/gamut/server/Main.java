@@ -2,6 +2,7 @@ package dev.gamut.server;
 
 import ch.qos.logback.classic.LoggerContext;
 import dev.gamut.base.LogLine;
+import dev.gamut.base.TestMode;
 import dev.gamut.node.NodeRemovedException;
 import dev.gamut.real.network.SiteLinks;
 import dev.gamut.server.config.FileDescriptorPlan;
@@ -23,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /// between sites is only played ([SiteLinksFollower]).
 ///
 /// Exit codes: 0 stopped when asked to, or removed from the cluster; 2 the configuration or the
-/// data directory is not usable; 70 the node found itself or its disk wrong, and halted.
+/// data directory is not usable, or the JVM is in [TestMode]; 70 the node found itself or its disk
+/// wrong, and halted.
 public final class Main {
   private static final Logger LOG = LoggerFactory.getLogger(Main.class);
   private static final int DONE = 0;
@@ -48,6 +50,13 @@ public final class Main {
     boolean hasLinks = given.size() == 4 && given.get(2).equals("--links");
     if ((given.size() != 2 && !hasLinks) || !given.getFirst().equals("--config")) {
       System.err.println("usage: --config FILE [--links DIRECTORY]");
+      System.exit(UNUSABLE);
+    }
+    if (TestMode.ENABLED) {
+      System.err.println(
+          "the node cannot start: test mode allows injected bugs; remove "
+              + TestMode.OPTION
+              + " from the JVM options, including JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS");
       System.exit(UNUSABLE);
     }
     try {

@@ -12,6 +12,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.gamut.base.TestMode;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,7 @@ final class DeterminismRules {
   private static final DescribedPredicate<JavaClass> WORLD =
       resideInAnyPackage(
               "java.io..",
+              "java.lang.management..",
               "java.net..",
               "java.nio.channels..",
               "java.nio.file..",
@@ -79,12 +81,19 @@ final class DeterminismRules {
   private static final DescribedPredicate<JavaClass> HAS_NO_THREADS =
       DescribedPredicate.describe("pass no baton", type -> !type.getName().startsWith(BATON));
 
+  /// [TestMode] reads the JVM's options once, into a constant that is the same in every simulation.
+  private static final DescribedPredicate<JavaClass> IS_NOT_TEST_MODE =
+      DescribedPredicate.not(type(TestMode.class));
+
   private static final Set<String> WORLDLY_CALLS =
       Set.of(
           "java.lang.System.nanoTime",
           "java.lang.System.currentTimeMillis",
           "java.lang.System.getenv",
           "java.lang.System.getProperty",
+          "java.lang.Boolean.getBoolean",
+          "java.lang.Integer.getInteger",
+          "java.lang.Long.getLong",
           "java.lang.System.exit",
           "java.lang.System.identityHashCode",
           "java.lang.Math.random",
@@ -111,6 +120,7 @@ final class DeterminismRules {
         .that()
         .resideInAnyPackage(DETERMINISTIC)
         .and(HAS_NO_THREADS)
+        .and(IS_NOT_TEST_MODE)
         .should()
         .dependOnClassesThat(WORLD)
         .check(GAMUT);
@@ -136,6 +146,7 @@ final class DeterminismRules {
     noClasses()
         .that()
         .resideInAnyPackage(DETERMINISTIC)
+        .and(IS_NOT_TEST_MODE)
         .should()
         .callMethodWhere(oneOf(WORLDLY_CALLS))
         .check(GAMUT);

@@ -37,7 +37,7 @@ final class LostAnswerTest {
     assertLostResponseIsUnknown();
   }
 
-  private void assertLostResponseIsUnknown()  {
+  private void assertLostResponseIsUnknown() {
     Asked write = world.ask(put());
     Asked read = world.ask(get());
     world.loop.settle();

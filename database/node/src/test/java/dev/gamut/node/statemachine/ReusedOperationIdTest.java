@@ -112,7 +112,7 @@ final class ReusedOperationIdTest {
     assertReusedIdsAreRejected();
   }
 
-  private void assertReusedIdsAreRejected()  {
+  private void assertReusedIdsAreRejected() {
     Result first = apply(9, 1, FIRST);
     assertInstanceOf(
         Outcome.Applied.class, assertInstanceOf(Result.Written.class, first).outcome());

@@ -86,7 +86,7 @@ class GivenUpLogTest {
     assertVotesByDiscardedLog();
   }
 
-  private void assertVotesByDiscardedLog()  {
+  private void assertVotesByDiscardedLog() {
     assertFalse(votes(3, 4, 2), "an entry less");
     assertFalse(votes(4, 9, 1), "a longer log of an older term");
     assertTrue(votes(5, 5, 2), "the same");

@@ -92,7 +92,7 @@ final class ReturningNodeTest {
     assertRequestsReturnAfterPause();
   }
 
-  private void assertRequestsReturnAfterPause()  {
+  private void assertRequestsReturnAfterPause() {
     String before = writeFor(SECOND);
     SimulatedMachine frozen = first(before);
     frozen.pause(20 * SECOND);

@@ -36,7 +36,7 @@ final class RepeatedAfterReplacementTest {
     assertRetryGoesToOldTable();
   }
 
-  private void assertRetryGoesToOldTable()  {
+  private void assertRetryGoesToOldTable() {
     assertEquals(Set.of(OLD), askedAgain(), "partitions that receive the retry");
   }
 

@@ -165,7 +165,7 @@ final class EventualReadTest {
     assertReadWhileClosingIsRejected();
   }
 
-  private void assertReadWhileClosingIsRejected() throws MalformedException  {
+  private void assertReadWhileClosingIsRejected() throws MalformedException {
     Result.Refused refused =
         assertInstanceOf(Result.Refused.class, readWhileClosing(), "a read of discarded state");
     assertEquals(Result.Reason.RECOVERING, refused.reason());

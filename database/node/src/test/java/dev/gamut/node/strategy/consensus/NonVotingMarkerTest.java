@@ -144,7 +144,7 @@ final class NonVotingMarkerTest {
     assertNoVoteAfterRestarts();
   }
 
-  private void assertNoVoteAfterRestarts() throws MalformedException  {
+  private void assertNoVoteAfterRestarts() throws MalformedException {
     assertFalse(votesAfterARestart(), "voted after a restart without its log");
     crashAndStart();
     assertFalse(votesIn(7));
@@ -199,7 +199,7 @@ final class NonVotingMarkerTest {
     assertVotesOnlyAfterCatchUp();
   }
 
-  private void assertVotesOnlyAfterCatchUp() throws MalformedException  {
+  private void assertVotesOnlyAfterCatchUp() throws MalformedException {
     assertFalse(votesBesideDamage(), "voted with a damaged journal");
     catchUp(5);
     assertTrue(votesIn(6));

@@ -62,7 +62,7 @@ final class LocalReplicaTest {
     assertReadWaitsForRecovery();
   }
 
-  private void assertReadWaitsForRecovery()  {
+  private void assertReadWaitsForRecovery() {
     readEarly();
     assertEquals(List.of(), answers, "a read before recovery has finished");
     store.stall(false);

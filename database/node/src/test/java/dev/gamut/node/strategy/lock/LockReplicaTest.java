@@ -103,7 +103,7 @@ final class LockReplicaTest {
     assertLateRenewalIsRejected();
   }
 
-  private void assertLateRenewalIsRejected()  {
+  private void assertLateRenewalIsRejected() {
     List<Result> renewed = renewLate();
     log.apply(1);
     assertEquals(Result.Reason.RECOVERING, refusal(renewed));

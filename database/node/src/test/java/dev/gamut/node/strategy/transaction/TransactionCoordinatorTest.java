@@ -280,7 +280,7 @@ final class TransactionCoordinatorTest {
     assertEarlierPrepareAborts();
   }
 
-  private void assertEarlierPrepareAborts()  {
+  private void assertEarlierPrepareAborts() {
     List<Step> steps = List.of(step(1, HOME.table()));
     Caller home = send(new TransactionRequest.Prepare(OTHER, 77, steps, List.of(55)));
     log.getLast().answer(APPLIED, null);
@@ -292,8 +292,7 @@ final class TransactionCoordinatorTest {
     assertDetected(
         Defect.TRUST_EARLIER_PREPARE,
         "the transaction is aborted",
-        () ->
-            new TransactionCoordinatorTest().assertEarlierPrepareAborts());
+        () -> new TransactionCoordinatorTest().assertEarlierPrepareAborts());
   }
 
   @Test
