@@ -10,7 +10,6 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /// A blocking reader of a table's change feed. See [Table#changes]. The changes of a key are
@@ -37,12 +36,12 @@ public final class Changes implements Iterable<ChangeEvent>, AutoCloseable {
   /// Finds out where now is. What is written from then on comes, whenever the first change is asked
   /// for.
   Changes begun() {
-    long untilNanos = System.nanoTime() + gamut.deadline().toNanos();
+    long untilNanos = gamut.scheduler().nanoTime() + gamut.deadline().toNanos();
     while (position.kind() == ChangePosition.Kind.NOW) {
       Reply.Changes read = await(pages.next(Duration.ZERO));
       page.addAll(read.changes());
       position = page.isEmpty() ? read.position() : page.element().read();
-      if (position.kind() == ChangePosition.Kind.NOW && System.nanoTime() > untilNanos) {
+      if (position.kind() == ChangePosition.Kind.NOW && gamut.scheduler().nanoTime() > untilNanos) {
         close();
         throw new GamutException.UnavailableException(
             "cannot determine the current position of the change feed: " + read.trouble());
@@ -107,7 +106,7 @@ public final class Changes implements Iterable<ChangeEvent>, AutoCloseable {
   private Reply.Changes await(CompletableFuture<Reply> read) {
     while (true) {
       try {
-        return Results.as(Reply.Changes.class, read.get(LOOK.toMillis(), TimeUnit.MILLISECONDS));
+        return Results.as(Reply.Changes.class, gamut.scheduler().get(read, LOOK.toNanos()));
       } catch (TimeoutException e) {
         if (gamut.isClosed()) {
           throw new GamutException.ClosedException("the client is closed");

@@ -141,7 +141,7 @@ public final class DistributedLock {
   private Attempt attempt(long waitNanos) {
     long began = System.nanoTime();
     long timeout = Math.max(waitNanos, gamut.deadline().toNanos());
-    Pauses pauses = new Pauses(0);
+    Pauses pauses = new Pauses(Scheduler.SYSTEM, 0);
     while (true) {
       Attempt attempt;
       try {

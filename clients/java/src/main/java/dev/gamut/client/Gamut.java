@@ -4,6 +4,7 @@ import static dev.gamut.base.Invariant.requireGiven;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.base.TestMode;
 import dev.gamut.channel.ChannelStatus;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
@@ -21,6 +22,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.world.ClientWorld;
 import dev.gamut.world.Credentials;
+import dev.gamut.world.Steps;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -52,7 +54,8 @@ public final class Gamut implements AutoCloseable, Locks {
 
   private final ClientWorld world;
   private final ClientCore core;
-  private final RerunQueue reruns = new RerunQueue();
+  private final RerunQueue reruns;
+  private final Scheduler scheduler;
   private final ThreadSteps steps;
   private final Mailbox mailbox;
   private final Duration deadline;
@@ -69,16 +72,19 @@ public final class Gamut implements AutoCloseable, Locks {
   /// Counted down when the core does nothing more.
   private final CountDownLatch ended = new CountDownLatch(1);
 
-  private Gamut(ClientOptions options, ClientWorld world) {
+  private Gamut(ClientOptions options, ClientWorld world, Scheduler scheduler) {
     this.world = world;
+    this.scheduler = scheduler;
+    reruns = new RerunQueue(scheduler);
     deadline = options.deadline();
     longestDeadline = options.longestDeadline();
     loops = options.hasLoopNotices() ? CallLoops.logged() : null;
     observed = options.observedCalls();
     steps = new ThreadSteps(world.loop());
+    Steps coreSteps = scheduler instanceof SimulatedScheduler simulated ? simulated.steps() : steps;
     ClientCore.Dependencies dependencies =
         new ClientCore.Dependencies(
-            world.loop(), world.clock(), world.entropy(), world.dialer(), steps, channels);
+            world.loop(), world.clock(), world.entropy(), world.dialer(), coreSteps, channels);
     core = new ClientCore(dependencies, options.config(), options.api(), Defects.END_THEIR_CALL);
     mailbox = new Mailbox(world.loop(), core);
     flags =
@@ -113,7 +119,19 @@ public final class Gamut implements AutoCloseable, Locks {
   /// Connects with the given options, using the event loop, clock and network transport of `world`.
   /// Closing the client also closes `world`.
   public static Gamut connect(ClientOptions options, ClientWorld world) {
-    return new Gamut(requireGiven(options, "options"), requireGiven(world, "world"));
+    return new Gamut(requireGiven(options, "options"), requireGiven(world, "world"), Scheduler.SYSTEM);
+  }
+
+  /// Connects a client whose blocking methods are called from `steps` and wait in the virtual time
+  /// of `world`. Intended for Gamut's simulator. Locks, flags, consumers, [AsyncDocuments] and
+  /// [#close] use threads of their own and are not supported.
+  ///
+  /// @throws IllegalStateException unless this JVM was started for testing
+  public static Gamut simulated(ClientOptions options, ClientWorld world, Steps steps) {
+    TestMode.require("a simulated client");
+    requireGiven(options, "options");
+    requireGiven(world, "world");
+    return new Gamut(options, world, new SimulatedScheduler(world, requireGiven(steps, "steps")));
   }
 
   /// Connects with a low-level configuration. Intended for Gamut's own tools; applications use
@@ -205,6 +223,10 @@ public final class Gamut implements AutoCloseable, Locks {
       Duration within, Function<Transaction, T> body) {
     ClientOptions.requireTime(within, "within");
     return new TransactionLoop(this, within).run(requireGiven(body, "body"));
+  }
+
+  Scheduler scheduler() {
+    return scheduler;
   }
 
   RerunQueue reruns() {
@@ -416,6 +438,9 @@ public final class Gamut implements AutoCloseable, Locks {
   /// [Reply.Failed].
   public Reply call(Call call) {
     requireGiven(call, "call");
+    if (TestMode.ENABLED && scheduler instanceof SimulatedScheduler simulated) {
+      return simulated.reply(send(call));
+    }
     if (world.loop().isCurrent()) {
       throw new IllegalStateException(
           "a blocking call on the client's own thread would deadlock; use the"

@@ -1,19 +1,18 @@
 package dev.gamut.client;
 
-import java.time.Duration;
-import java.util.concurrent.ThreadLocalRandom;
-
 /// The pause between two attempts at something that others were in the way of: exponential backoff
 /// with full jitter, so that those who were in each other's way do not come back together.
 final class Pauses {
   private static final long FIRST_NANOS = 2_000_000;
   private static final long NANOS_MAX = 250_000_000;
 
+  private final Scheduler scheduler;
   private final long tryNanosMax;
   private int count;
 
   /// @param tryNanosMax what the next try may need at the most, however long the last one took
-  Pauses(long tryNanosMax) {
+  Pauses(Scheduler scheduler, long tryNanosMax) {
+    this.scheduler = scheduler;
     this.tryNanosMax = tryNanosMax;
   }
 
@@ -29,14 +28,14 @@ final class Pauses {
   boolean isTimeLeft(long beganNanos, long endNanos) {
     long ceiling = Math.min(NANOS_MAX, FIRST_NANOS << Math.min(count, 10));
     count++;
-    long now = System.nanoTime();
+    long now = scheduler.nanoTime();
     long spare = endNanos - now - Math.min(tryNanosMax, now - beganNanos);
     if (spare <= 0) {
       return false;
     }
     try {
-      long pause = ThreadLocalRandom.current().nextLong(ceiling);
-      Thread.sleep(Duration.ofNanos(Math.min(pause, spare)));
+      long pause = scheduler.randomBelow(ceiling);
+      scheduler.sleep(Math.min(pause, spare));
       return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -32,8 +32,14 @@ final class Replacement {
 
   private static final long VISIBLE_NANOS_MAX = 1_000_000_000;
 
+  private final Scheduler scheduler;
+
   /// When a majority of the replicas was last found not to answer; null when it was not.
   private volatile @Nullable Long awaySinceNanos;
+
+  Replacement(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
 
   void put(Table table, Key key, Value value) {
     UpdateLoop loop = new UpdateLoop(table, key);
@@ -95,9 +101,9 @@ final class Replacement {
         });
   }
 
-  private static WriteResult await(CompletableFuture<WriteResult> sent) {
+  private WriteResult await(CompletableFuture<WriteResult> sent) {
     try {
-      return sent.get();
+      return scheduler.get(sent);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new GamutException.InterruptedCallException(
@@ -122,11 +128,11 @@ final class Replacement {
 
   boolean isMajorityAway() {
     Long since = awaySinceNanos;
-    return since != null && System.nanoTime() - since < AWAY_NANOS;
+    return since != null && scheduler.nanoTime() - since < AWAY_NANOS;
   }
 
   void majorityIsAway() {
-    awaySinceNanos = System.nanoTime();
+    awaySinceNanos = scheduler.nanoTime();
   }
 
   /// Writes on a condition, and has every later read of this table see it.
@@ -159,8 +165,8 @@ final class Replacement {
     if (mayLag && Defect.FAIL_AFTER_APPLIED_WRITE.isPlanted()) {
       ReadResult _ = table.get(key, atomic);
     }
-    long end = System.nanoTime() + time;
-    while (mayLag && System.nanoTime() < end) {
+    long end = table.scheduler().nanoTime() + time;
+    while (mayLag && table.scheduler().nanoTime() < end) {
       try {
         mayLag = !table.get(key, atomic).context().seen().covers(decided.dot());
       } catch (GamutException _) {

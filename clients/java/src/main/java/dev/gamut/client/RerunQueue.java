@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 
 /// The transactions of one client that have to run again. Where they want the same keys one runs at
 /// a time, in the order in which they came: together they would only be in each other's way again.
@@ -15,7 +17,13 @@ import java.util.concurrent.TimeUnit;
 final class RerunQueue {
   private static final long PATIENCE_NANOS = 1_000_000_000;
 
+  private final Scheduler scheduler;
   private final List<Entry> entries = new ArrayList<>();
+  private CompletableFuture<Boolean> nextRemoval = new CompletableFuture<>();
+
+  RerunQueue(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
 
   /// A class, because two with the same keys are two.
   static final class Entry {
@@ -23,9 +31,10 @@ final class RerunQueue {
     private final Thread thread = Thread.currentThread();
 
     /// When one that was in its way was last done.
-    private long movedNanos = System.nanoTime();
+    private long movedNanos;
 
-    private Entry(Set<?> keys) {
+    private Entry(Set<?> keys, long nowNanos) {
+      this.movedNanos = nowNanos;
       this.keys = keys;
     }
 
@@ -41,7 +50,7 @@ final class RerunQueue {
   }
 
   synchronized Entry add(Set<?> keys) {
-    Entry entry = new Entry(keys);
+    Entry entry = new Entry(keys, scheduler.nanoTime());
     entries.add(entry);
     return entry;
   }
@@ -49,26 +58,38 @@ final class RerunQueue {
   /// Waits for those that came before and want the same, for as long as they get on.
   ///
   /// @return false if that took until the end
-  synchronized boolean await(Entry entry, long endNanos) {
-    while (isBehindOthers(entry)) {
-      long now = System.nanoTime();
-      if (endNanos - now <= 0) {
-        return false;
+  boolean await(Entry entry, long endNanos) {
+    while (true) {
+      CompletableFuture<Boolean> removal;
+      long waitNanos;
+      synchronized (this) {
+        if (!isBehindOthers(entry)) {
+          return true;
+        }
+        long now = scheduler.nanoTime();
+        if (endNanos - now <= 0) {
+          return false;
+        }
+        long still = now - entry.movedNanos;
+        if (still >= PATIENCE_NANOS) {
+          return true;
+        }
+        removal = nextRemoval;
+        waitNanos = Math.min(endNanos - now, PATIENCE_NANOS - still);
       }
-      long still = now - entry.movedNanos;
-      if (still >= PATIENCE_NANOS) {
-        return true;
-      }
-      try {
-        long left = Math.min(endNanos - now, PATIENCE_NANOS - still);
-        TimeUnit.MILLISECONDS.timedWait(this, left / 1_000_000 + 1);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new GamutException.InterruptedCallException(
-            "not applied: interrupted between retries");
-      }
+      awaitRemoval(removal, waitNanos);
     }
-    return true;
+  }
+
+  private void awaitRemoval(CompletableFuture<Boolean> removal, long waitNanos) {
+    try {
+      Boolean _ = scheduler.get(removal, waitNanos);
+    } catch (TimeoutException | ExecutionException _) {
+      // The caller checks the queue and its deadline again.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new GamutException.InterruptedCallException("not applied: interrupted between retries");
+    }
   }
 
   private boolean isBehindOthers(Entry entry) {
@@ -87,9 +108,10 @@ final class RerunQueue {
     entries.remove(entry);
     for (Entry each : entries) {
       if (entry.isInTheWay(each.thread, each.keys)) {
-        each.movedNanos = System.nanoTime();
+        each.movedNanos = scheduler.nanoTime();
       }
     }
-    notifyAll();
+    nextRemoval.complete(true);
+    nextRemoval = new CompletableFuture<>();
   }
 }

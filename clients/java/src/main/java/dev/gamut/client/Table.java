@@ -43,7 +43,7 @@ public final class Table {
   private final Replacement replacement;
 
   Table(Gamut gamut, String name) {
-    this(gamut, new AsyncTable(gamut, name, gamut.deadline()), new Replacement());
+    this(gamut, new AsyncTable(gamut, name, gamut.deadline()), new Replacement(gamut.scheduler()));
   }
 
   private Table(Gamut gamut, AsyncTable async, Replacement replacement) {
@@ -101,6 +101,10 @@ public final class Table {
 
   Duration deadline() {
     return async.deadline();
+  }
+
+  Scheduler scheduler() {
+    return gamut.scheduler();
   }
 
   Replacement replacement() {

@@ -23,7 +23,7 @@ record TableAttempt(Table table, TableSpec spec) {
   /// Runs the steps until they end on one table. They must not throw after the write that completes
   /// the call, because they could then run again.
   static <T> T run(Table table, Intent intent, Function<TableAttempt, T> steps) {
-    long endNanos = System.nanoTime() + table.deadline().toNanos();
+    long endNanos = table.scheduler().nanoTime() + table.deadline().toNanos();
     Table timed = table;
     dev.gamut.model.Table chosen = table.known();
     while (true) {
@@ -32,7 +32,7 @@ record TableAttempt(Table table, TableSpec spec) {
       } catch (GamutException.NoSuchTableException | GamutException.BadRequestException e) {
         chosen = successor(timed, chosen, e);
       }
-      long leftNanos = endNanos - System.nanoTime();
+      long leftNanos = endNanos - table.scheduler().nanoTime();
       if (leftNanos <= 0) {
         throw new GamutException.UnavailableException(
             "not applied: table "

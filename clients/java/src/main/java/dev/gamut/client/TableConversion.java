@@ -25,7 +25,7 @@ final class TableConversion {
   }
 
   boolean run(UnaryOperator<TableSpec> change, Duration wait) {
-    long startNanos = System.nanoTime();
+    long startNanos = gamut.scheduler().nanoTime();
     dev.gamut.model.Table before = table.described();
     TableSpec now = before.spec();
     TableSpec wanted = TableCopy.forNew(changed(now, change));
@@ -40,7 +40,7 @@ final class TableConversion {
     gamut.change(new CatalogChange.CopyTable(copy.isCutLater() ? split(copy) : copy));
     // Saturates, so that a wait of any length works.
     long waitNanos = TimeUnit.NANOSECONDS.convert(wait);
-    while (System.nanoTime() - startNanos < waitNanos) {
+    while (gamut.scheduler().nanoTime() - startNanos < waitNanos) {
       if (isFinished(before.id())) {
         return true;
       }
@@ -92,9 +92,9 @@ final class TableConversion {
     return false;
   }
 
-  private static void pause() {
+  private void pause() {
     try {
-      Thread.sleep(POLL_INTERVAL);
+      gamut.scheduler().sleep(POLL_INTERVAL.toNanos());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new GamutException.InterruptedCallException(

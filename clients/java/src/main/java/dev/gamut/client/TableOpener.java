@@ -24,7 +24,7 @@ final class TableOpener {
     Table table = gamut.table(wanted.name());
     GamutException failure = null;
     for (int i = 0; i < TRIES; i++) {
-      long endNanos = System.nanoTime() + Gamut.CHANGE_DEADLINE.toNanos();
+      long endNanos = gamut.scheduler().nanoTime() + Gamut.CHANGE_DEADLINE.toNanos();
       try {
         requireSame(table.within(Gamut.CHANGE_DEADLINE).spec());
         return table;
@@ -33,7 +33,7 @@ final class TableOpener {
           throw failure;
         }
       } catch (GamutException.UnavailableException e) {
-        if (System.nanoTime() - endNanos >= 0) {
+        if (gamut.scheduler().nanoTime() - endNanos >= 0) {
           throw e;
         }
       }

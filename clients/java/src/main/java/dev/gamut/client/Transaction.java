@@ -294,6 +294,6 @@ public final class Transaction {
   /// For one call: a transaction may have more time than a call is given.
   private Duration left() {
     long longest = gamut.longestDeadline().toNanos();
-    return Duration.ofNanos(Math.clamp(endNanos - System.nanoTime(), 1, longest));
+    return Duration.ofNanos(Math.clamp(endNanos - gamut.scheduler().nanoTime(), 1, longest));
   }
 }

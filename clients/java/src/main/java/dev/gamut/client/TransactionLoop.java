@@ -12,11 +12,12 @@ final class TransactionLoop {
 
   private final Gamut gamut;
   private final long endNanos;
-  private final Pauses pauses = new Pauses(TRY_NANOS_MAX);
+  private final Pauses pauses;
 
   TransactionLoop(Gamut gamut, Duration within) {
     this.gamut = gamut;
-    this.endNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(within);
+    this.pauses = new Pauses(gamut.scheduler(), TRY_NANOS_MAX);
+    this.endNanos = gamut.scheduler().nanoTime() + TimeUnit.NANOSECONDS.convert(within);
   }
 
   <T extends @Nullable Object> T run(Function<Transaction, T> body) {
@@ -41,7 +42,7 @@ final class TransactionLoop {
     RerunQueue.Entry entry = null;
     try {
       while (true) {
-        long began = System.nanoTime();
+        long began = gamut.scheduler().nanoTime();
         Transaction transaction = new Transaction(gamut, endNanos);
         try {
           T result = body.apply(transaction);
@@ -61,7 +62,7 @@ final class TransactionLoop {
         boolean isTimeLeft;
         if (entry == null) {
           entry = queue.add(transaction.keys());
-          long tryNanos = Math.min(TRY_NANOS_MAX, System.nanoTime() - began);
+          long tryNanos = Math.min(TRY_NANOS_MAX, gamut.scheduler().nanoTime() - began);
           isTimeLeft = queue.await(entry, endNanos - tryNanos);
         } else {
           isTimeLeft = pauses.isTimeLeft(began, endNanos);

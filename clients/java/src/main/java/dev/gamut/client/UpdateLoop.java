@@ -37,7 +37,7 @@ final class UpdateLoop {
   private final Key key;
   private final long endNanos;
   private long beganNanos;
-  private final Pauses pauses = new Pauses(Long.MAX_VALUE);
+  private final Pauses pauses;
 
   /// Whether one has answered, as a linearizable read needs it.
   private boolean isMajorityThere;
@@ -47,8 +47,9 @@ final class UpdateLoop {
 
   UpdateLoop(Table table, Key key) {
     this.table = table;
+    this.pauses = new Pauses(table.scheduler(), Long.MAX_VALUE);
     this.key = Invariant.requireGiven(key, "key");
-    beganNanos = System.nanoTime();
+    beganNanos = table.scheduler().nanoTime();
     endNanos = beganNanos + table.deadline().toNanos();
   }
 
@@ -275,12 +276,12 @@ final class UpdateLoop {
   }
 
   private ReadResult read(TableAttempt attempt, Level level) {
-    beganNanos = System.nanoTime();
+    beganNanos = table.scheduler().nanoTime();
     return attempt.table().get(key, ReadOptions.DEFAULT.at(level).within(left()));
   }
 
   private ReadResult read(TableAttempt attempt) {
-    beganNanos = System.nanoTime();
+    beganNanos = table.scheduler().nanoTime();
     return attempt.table().get(key, attempt.quorumRead().within(left()));
   }
 
@@ -295,7 +296,7 @@ final class UpdateLoop {
   }
 
   private Duration left() {
-    long left = endNanos - System.nanoTime();
+    long left = endNanos - table.scheduler().nanoTime();
     if (left <= 0) {
       throw late();
     }

@@ -11,7 +11,7 @@ final class RerunQueueTest {
   /// Nobody waits so long.
   private static final long AT_ONCE = Long.MIN_VALUE / 2;
 
-  private final RerunQueue queue = new RerunQueue();
+  private final RerunQueue queue = new RerunQueue(Scheduler.SYSTEM);
 
   /// One of another caller.
   private RerunQueue.Entry add(Set<?> keys) {
