@@ -119,7 +119,8 @@ public final class Gamut implements AutoCloseable, Locks {
   /// Connects with the given options, using the event loop, clock and network transport of `world`.
   /// Closing the client also closes `world`.
   public static Gamut connect(ClientOptions options, ClientWorld world) {
-    return new Gamut(requireGiven(options, "options"), requireGiven(world, "world"), Scheduler.SYSTEM);
+    return new Gamut(
+        requireGiven(options, "options"), requireGiven(world, "world"), Scheduler.SYSTEM);
   }
 
   /// Connects a client whose blocking methods are called from `steps` and wait in the virtual time

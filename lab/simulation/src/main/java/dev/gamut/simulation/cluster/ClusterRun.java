@@ -258,6 +258,10 @@ public final class ClusterRun {
   @Nullable String end() {
     load.stop();
     world.runFor(10 * SECOND);
+    String unchecked = load.finalChecks.await(world);
+    if (unchecked != null) {
+      return unchecked;
+    }
     String moving = settling.moves();
     String lag = moving == null ? settling.lag() : moving;
     String difference = lag == null ? cluster.difference() : lag;

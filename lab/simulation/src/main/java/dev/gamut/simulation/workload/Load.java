@@ -61,6 +61,7 @@ public final class Load {
   private final boolean isIndexed;
   private Consumer<CatalogChange.CopyStep> copyListener = _ -> {};
   private final SideWorkloads operators;
+  public final FinalChecks finalChecks = new FinalChecks();
   private final AcknowledgedWrites acknowledged = new AcknowledgedWrites();
   private boolean running = true;
   private boolean created;

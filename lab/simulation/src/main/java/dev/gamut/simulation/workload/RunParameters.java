@@ -137,7 +137,7 @@ public record RunParameters(
   }
 
   /// Whether a run has a kind of work beside the usual load.
-  private boolean has(SimulatedWorld world, Workload kind) {
+  boolean has(SimulatedWorld world, Workload kind) {
     return !serverTimes && !isLoadAlone(world) && beside.contains(kind);
   }
 

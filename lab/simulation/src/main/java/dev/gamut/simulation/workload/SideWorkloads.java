@@ -37,6 +37,7 @@ final class SideWorkloads {
   private final @Nullable LeaderlessCounters likes;
   private final @Nullable LeaderlessSets sets;
   private final @Nullable TravellingTables travelling;
+  private final @Nullable TypedCalls typed;
 
   /// @param table of the load
   SideWorkloads(SimulatedWorld world, RunParameters shape, TableSpec table, RunRecords records) {
@@ -52,6 +53,10 @@ final class SideWorkloads {
     travelling =
         shape.hasTravellingTables(world)
             ? new TravellingTables(world, shape, records.writes())
+            : null;
+    typed =
+        shape.has(world, Workload.TYPED_CALLS)
+            ? new TypedCalls(world, shape, records.writes())
             : null;
   }
 
@@ -249,6 +254,9 @@ final class SideWorkloads {
     if (travelling != null && transactions != null) {
       String name = "transfers of " + client;
       new NumberedTransfers(seat, travelling, name, world.entropy(name)).begin();
+    }
+    if (typed != null) {
+      typed.start(seat, addresses);
     }
     if (shape.hasSeats(world)) {
       SeatUser user = new SeatUser(seat, table, world.entropy("seats of " + client));

@@ -2,6 +2,7 @@ package dev.gamut.simulation.workload;
 
 import dev.gamut.base.RandomSource;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /// Kinds of work that a run can have beside its usual load. Each is drawn by itself, so that any
@@ -35,7 +36,10 @@ public enum Workload {
   /// A process reads the tables of transactions, counters and sets as a backup does.
   BACKUPS,
   /// Tables are replaced by copies with another strategy or other partitions.
-  CONVERTED_TABLES;
+  CONVERTED_TABLES,
+
+  /// Applications use the update loops, transactions, counters and sets of the typed Java API.
+  TYPED_CALLS;
 
   private static final long SALT = 0x30b10adL;
   private static final int PAIR_ONE_IN = 10;
@@ -54,6 +58,12 @@ public enum Workload {
     double share = entropy.between(5, 50) / 100.0;
     for (Workload each : values()) {
       if (entropy.chance(share)) {
+        drawn.add(each);
+      }
+    }
+    // Conversions matter most to these, so they meet more often than other pairs.
+    for (Workload each : List.of(TYPED_CALLS)) {
+      if (drawn.contains(CONVERTED_TABLES) && entropy.chance(0.3)) {
         drawn.add(each);
       }
     }
