@@ -88,6 +88,7 @@
     <!-- The name of a jar on the module path. Each module sets it to its root package. -->
     <module.name>dev.gamut</module.name>
     <surefire.argLine/>
+    <forkCount>2</forkCount>
     <!-- Most test classes end before the optimizing compiler has paid for itself: with it they take
          up to twice the processor time. Modules with long searches have it. -->
     <surefire.compiler>-XX:TieredStopAtLevel=1</surefire.compiler>
@@ -423,7 +424,11 @@
             <argLine>${surefire.compiler} ${surefire.argLine} -XX:+UseSerialGC -Dgamut.testMode=true -ea -Xmx2g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
             <!-- Two classes at a time, each alone in its JVM: what one plants or clogs there, no
                  other sees. In an order that is the same everywhere. -->
-            <forkCount>2</forkCount>
+            <forkCount>${forkCount}</forkCount>
+            <!-- Every class that contains tests runs, whatever its name is. -->
+            <includes>
+              <include>**/*.java</include>
+            </includes>
             <runOrder>alphabetical</runOrder>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <trimStackTrace>false</trimStackTrace>
@@ -688,12 +693,14 @@
       </build>
     </profile>
     <profile>
-      <!-- What ./gamut runs: javac alone, in Maven's own JVM (which ./gamut makes a 25), without the
+      <!-- What ./gamut runs and tests: javac alone, in Maven's own JVM (which ./gamut makes a 25), without the
            checks. It has its own output folder, so that what it compiled unchecked is never taken
-           for checked by ./gamut test. -->
+           for checked. -->
       <id>fast</id>
       <properties>
         <gamut.target>target/fast</gamut.target>
+        <forbiddenapis.skip>true</forbiddenapis.skip>
+        <flatten.skip>true</flatten.skip>
       </properties>
       <build>
         <plugins>

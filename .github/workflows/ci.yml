@@ -18,6 +18,9 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
+        with:
+          # The rotation counts commits, and the upgrade test builds the previous release.
+          fetch-depth: 0
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
@@ -26,10 +29,14 @@ jobs:
       # .ci/s3 installs its S3 server from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run
+        env:
+          GAMUT_CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
           name: logs
           path: |
             target/gamut/*.log
+            target/gamut/parts/*.log
+            lab/simulation/failures
             tests/browser/target/pictures

@@ -120,29 +120,6 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Tests with the tag "alone" judge how long something takes, so nothing runs beside them. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludedGroups>alone</excludedGroups>
-            </configuration>
-          </execution>
-          <execution>
-            <id>alone</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups>alone</groups>
-              <forkCount>1</forkCount>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <!-- How tests type commands, for those of the commands in lab too. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -18,19 +18,21 @@ import picocli.CommandLine.Parameters;
     description = {
       "Run Gamut's own test suite.",
       "",
-      "Builds all modules with all checks (formatting, Error Prone, NullAway, import and size"
-          + " rules), runs their tests, and prints the slowest classes and Surefire's totals."
-          + " Other arguments are passed to Maven."
+      "By default, runs the first tier: unit tests, architecture rules, injected bugs, 20"
+          + " simulator seeds and a local cluster. It takes under 10 minutes on two cores. A"
+          + " skipped test fails the run unless tests/allowed-skips.txt gives a reason. Other"
+          + " arguments are passed to Maven."
     },
     footer = {
       "",
       "Examples:",
-      "  ./gamut test                                       all tests",
+      "  ./gamut test                                       the first tier",
+      "  ./gamut test --full                                everything",
+      "  ./gamut test --part static,console                 parts of the full tier",
       "  ./gamut test -pl :gamut-protocol -am               a module and its dependencies",
-      "  ./gamut test -pl :gamut-protocol -am -Dtest=Raft*  selected classes",
+      "  ./gamut test -pl :gamut-protocol -am -Dtest=Raft*  selected classes of any tier",
       "  ./gamut test -Dformat.goal=apply                   also format the sources",
       "  ./gamut test --output json                         print the totals as JSON",
-      "  ./gamut test --all-defects                         record a seed for every injected bug",
       "",
       "Exit codes: 0 all tests passed; 1 a test or check failed; 2 invalid option; 4 the JDK or"
           + " Maven is missing."
@@ -43,11 +45,23 @@ final class TestCommand implements Callable<Integer> {
   private @Nullable String output;
 
   @Option(
-      names = "--all-defects",
-      description = {
-        "Only check that the simulator detects every injected bug (a normal run checks a third of"
-            + " them), and search for new seeds for those that are no longer detected."
-      })
+      names = "--full",
+      description =
+          "Run every part in tests/parts.txt and report the time of each. After a failed or"
+              + " interrupted run, parts that passed on the same sources are not repeated.")
+  private boolean full;
+
+  @Option(names = "--restart", description = "With --full, repeat the parts that have passed.")
+  private boolean restart;
+
+  @Option(
+      names = "--part",
+      paramLabel = "NAME",
+      split = ",",
+      description = "Run only these parts of the full tier.")
+  private List<String> parts = new ArrayList<>();
+
+  @Option(names = "--all-defects", description = "Run only the tests that detect injected bugs.")
   private boolean allDefects;
 
   @Parameters(paramLabel = "ARGUMENT", description = "Arguments for Maven.", hidden = true)
@@ -65,6 +79,13 @@ final class TestCommand implements Callable<Integer> {
     if (output != null) {
       command.addAll(List.of("--output", output));
     }
+    if (full) {
+      command.add("--full");
+    }
+    if (restart) {
+      command.add("--restart");
+    }
+    parts.forEach(part -> command.add("--part=" + part));
     if (allDefects) {
       command.add("--all-defects");
     }
