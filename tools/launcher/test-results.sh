@@ -8,7 +8,9 @@ show_tests() {
     /^\[ERROR\]/ && !/Help 1|Re-run Maven|full stack trace|possible solutions|After correcting|^\[ERROR\] *$|See dump|individual test results|rf :|^\[ERROR\] Tests run: [0-9]+, .*Skipped: [0-9]+ *$/ {
       print substr($0, 9); fflush()
     }
-    /^(	at |  |Caused by|org\.|java\.)/ && !/^  *(at )?org.junit/ { print; fflush() }
+    # The message and stack trace of a failure, but not those that passing tests log.
+    /^\[/ { is_failure = /^\[ERROR\]/ }
+    is_failure && /^[^[]/ && !/^\tat (org\.junit|org\.apache\.maven|java\.base)/ { print; fflush() }
     /^\[[A-Z]+\] Tests run: [1-9][0-9]*, .*Skipped: [0-9]+ *$/ { sub(/^\[[A-Z]+\] /, ""); print; fflush() }
     # A class with its time, as in: Tests run: 3, … Time elapsed: 1.5 s -- in CLASS
     /^\[[A-Z]+\] Tests run: .* Time elapsed: .* in / {
@@ -29,7 +31,7 @@ show_tests() {
 # CLASS#METHOD. A report without tests belongs to a class that was aborted as a whole.
 read_reports() {
   for directory in "$home"/*/*/target/fast/surefire-reports; do
-    if [ -d "$directory" ]; then find "$directory" -name 'TEST-*.xml' -exec cat {} +; fi
+    if [ -d "$directory" ]; then find "$directory" -name 'TEST-*.xml' -exec awk 1 {} +; fi
   done | awk '
     function attribute(name,    value) {
       value = $0; sub(".* " name "=\"", "", value); sub(/".*/, "", value)

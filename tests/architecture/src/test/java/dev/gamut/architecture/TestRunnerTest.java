@@ -1,0 +1,157 @@
+package dev.gamut.architecture;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Runs `./gamut test` and `.ci/select` in a small checkout with its own list of parts.
+final class TestRunnerTest {
+  private static final String PARTS =
+      """
+      first always 20 -
+          echo first >>target/ran
+      second rotation 8 a
+          echo second >>target/ran; test ! -e target/broken
+      third rotation 8 b
+          echo third >>target/ran
+      fourth rotation 5 c
+          echo fourth >>target/ran
+      reports never 1 -
+          read_reports >target/results && check_results target/results
+      """;
+
+  @TempDir private Path checkout;
+
+  private record Result(int code, String output) {}
+
+  @BeforeEach
+  void createCheckout() throws IOException {
+    for (String script :
+        List.of(
+            "gamut",
+            ".ci/select",
+            ".ci/upgrade",
+            "tools/launcher/tools.sh",
+            "tools/launcher/test.sh",
+            "tools/launcher/test-parts.sh",
+            "tools/launcher/test-results.sh")) {
+      Path copy = checkout.resolve(script);
+      Files.createDirectories(copy.getParent());
+      Files.copy(Sources.ROOT.resolve(script), copy, StandardCopyOption.COPY_ATTRIBUTES);
+    }
+    write("tests/parts.txt", PARTS);
+    write("tests/allowed-skips.txt", "DiskTest#mounts: needs privileges.\n");
+    report("<testcase name=\"reads\" time=\"0\"/>");
+  }
+
+  @Test
+  void aFailedRunResumesWithThePartThatFailed() throws Exception {
+    write("target/broken", "");
+    assertEquals(1, test("--full").code());
+    assertEquals("first second third fourth", takeRan());
+
+    Files.delete(checkout.resolve("target/broken"));
+    Result resumed = test("--full", "--output", "json");
+    assertEquals(0, resumed.code(), resumed.output());
+    assertEquals("second", takeRan());
+    assertTrue(
+        resumed.output().contains("{\"name\":\"first\",\"result\":\"resumed\",\"seconds\":"));
+  }
+
+  @Test
+  void aChangedSourceACompleteRunAndRestartRepeatEveryPart() throws Exception {
+    test("--part", "first");
+    write("a/Changed.java", "");
+    test("--full");
+    assertEquals("first first second third fourth", takeRan());
+    test("--full");
+    assertEquals("first second third fourth", takeRan());
+    test("--part", "first");
+    test("--full", "--restart");
+    assertEquals("first first second third fourth", takeRan());
+  }
+
+  @Test
+  void anUnknownPartIsRejectedBeforeAnyRuns() throws Exception {
+    Result result = test("--part", "first,frist");
+    assertEquals(2, result.code());
+    assertTrue(result.output().contains("unknown part 'frist'"), result.output());
+    assertTrue(Files.notExists(checkout.resolve("target/ran")));
+  }
+
+  @Test
+  void onlyAListedSkipPasses() throws Exception {
+    String passed = "<testcase name=\"reads\" time=\"0\"/>\n  ";
+    String skipped = "(Path)[1]\">\n    <skipped message=\"no\"/>\n  </testcase>";
+    report(passed + "<testcase name=\"mounts" + skipped);
+    assertReports(0, "skipped DiskTest#mounts: needs privileges.");
+    report(passed + "<testcase name=\"writes" + skipped);
+    assertReports(1, "DiskTest#writes was skipped");
+    report("");
+    assertReports(1, "DiskTest# was skipped");
+  }
+
+  @Test
+  void aFailureOrARunWithoutTestsFails() throws Exception {
+    report("<testcase name=\"reads\">\n    <failure>wrong</failure>\n  </testcase>");
+    assertReports(1, "failed");
+    report("<testcase name=\"mounts\">\n    <skipped/>\n  </testcase>");
+    assertReports(1, "no test ran");
+  }
+
+  @Test
+  void ciRunsThePartWhoseTurnItIsAndWhatFitsInTheRemainingTime() throws Exception {
+    Result selected = run(List.of(".ci/select"));
+    assertTrue(selected.output().contains("first,second,fourth\n"), selected.output());
+    assertTrue(selected.output().contains("third is left to the full tier"), selected.output());
+  }
+
+  private void assertReports(int code, String text) throws Exception {
+    Result result = test("--part", "reports");
+    assertEquals(code, result.code(), result.output());
+    assertTrue(result.output().contains(text), result.output());
+  }
+
+  private void report(String cases) throws IOException {
+    write(
+        "group/module/target/fast/surefire-reports/TEST-p.DiskTest.xml",
+        "<testsuite name=\"p.DiskTest\">\n  " + cases + "\n</testsuite>");
+  }
+
+  private String takeRan() throws IOException {
+    Path ran = checkout.resolve("target/ran");
+    String names = String.join(" ", Files.readAllLines(ran));
+    Files.delete(ran);
+    return names;
+  }
+
+  private void write(String name, String text) throws IOException {
+    Files.createDirectories(checkout.resolve(name).getParent());
+    Files.writeString(checkout.resolve(name), text);
+  }
+
+  private Result test(String... arguments) throws Exception {
+    List<String> command = new ArrayList<>(List.of("./gamut", "test"));
+    command.addAll(List.of(arguments));
+    return run(command);
+  }
+
+  private Result run(List<String> command) throws Exception {
+    ProcessBuilder builder = new ProcessBuilder(command).directory(checkout.toFile());
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    builder.environment().put("GIT_CEILING_DIRECTORIES", String.valueOf(checkout.getParent()));
+    Process process = builder.redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    return new Result(process.waitFor(), output);
+  }
+}
