@@ -1,9 +1,11 @@
 package dev.gamut.node.statemachine;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -78,6 +80,10 @@ final class FormerLeadersTest {
 
   @Test
   void whatAFormerLeaderHadIsInDoubtUntilItIsBack() {
+    assertFormerLeadersAreInDoubt();
+  }
+
+  private void assertFormerLeadersAreInDoubt() {
     leads(1, 1);
     follows(2, false);
     assertEquals(List.of(), ranges());
@@ -90,6 +96,14 @@ final class FormerLeadersTest {
     follows(2, false);
     follows(1, false);
     assertEquals(List.of(), ranges());
+  }
+
+  @Test
+  void forgettingAFormerLeaderIsDetected() {
+    assertDetected(
+        Defect.FORGET_FORMER_LEADER,
+        "since the last entry that others have",
+        () -> new FormerLeadersTest().assertFormerLeadersAreInDoubt());
   }
 
   @Test

@@ -1,5 +1,7 @@
 package dev.gamut.node.strategy;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -41,6 +43,7 @@ public final class LoneReplicaHost implements ReplicaHost {
   private final TreeMap<Long, Bytes> log = new TreeMap<>();
   private long firstIndex = 1;
   private Bytes state = Bytes.EMPTY;
+  private @Nullable List<Runnable> awaitingDisk;
   public boolean room = true;
   public boolean dotLogFull;
   public long entriesKeptMax = Long.MAX_VALUE;
@@ -183,7 +186,21 @@ public final class LoneReplicaHost implements ReplicaHost {
 
   @Override
   public void onceDurable(Runnable task) {
-    loop.post(task);
+    if (awaitingDisk == null) {
+      loop.post(task);
+    } else {
+      awaitingDisk.add(task);
+    }
+  }
+
+  /// Nothing becomes durable until [#resumeDisk].
+  public void stallDisk() {
+    awaitingDisk = new ArrayList<>();
+  }
+
+  public void resumeDisk() {
+    requireNonNull(awaitingDisk).forEach(loop::post);
+    awaitingDisk = null;
   }
 
   @Override

@@ -24,6 +24,7 @@ import dev.gamut.protocol.leaderless.message.Continuation;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage.RetryLookupResponse;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.protocol.leaderless.message.Write;
@@ -162,8 +163,37 @@ public final class MovingTest {
     assertTrue(core.antiEntropy().isCaughtUp());
   }
 
+  /// A may have applied the write just before B replaced it. If B denied the write, its retry would
+  /// be applied a second time.
+  @Test
+  void aSuccessorDoesNotDenyWritesThatItsPredecessorMayHaveApplied() {
+    assertDetected(
+        Defect.DENY_WRITES_OF_PREDECESSOR,
+        "expected: <NOT_REMEMBERED> but was: <NEVER_CAME>",
+        () -> {
+          Leaderless core = core(B, JOINING, 0);
+          core.start(Frontier.EMPTY, List.of(), NOW, new ArrayList<>());
+          core.reconfigure(LEAVING, NOW, new ArrayList<>());
+          assertEquals(RetryLookupResponse.Kind.NOT_REMEMBERED, lookUpRetry(core));
+        });
+  }
+
+  private static RetryLookupResponse.Kind lookUpRetry(Leaderless core) {
+    var request = new LeaderlessMessage.RetryLookupRequest(9, PLACE, new WriteName(7, 1), 1_000);
+    for (LeaderlessEffect effect : receives(core, C, request)) {
+      if (effect instanceof LeaderlessEffect.Send(_, RetryLookupResponse response)) {
+        return response.kind();
+      }
+    }
+    throw new AssertionError("the lookup got no response");
+  }
+
   @Test
   void whoLeavesGoesWhenEveryHomeHasWhatItHas() {
+    assertLeavesAfterHandoff();
+  }
+
+  private void assertLeavesAfterHandoff() {
     Leaderless core = core(A, BEFORE, 2);
     Frontier own = Frontier.ofRange(1, 1, 2);
     core.start(own, List.of(), NOW, new ArrayList<>());
@@ -177,6 +207,14 @@ public final class MovingTest {
     assertFalse(core.antiEntropy().isHandedOver());
     tells(core, D, own);
     assertTrue(core.antiEntropy().isHandedOver());
+  }
+
+  @Test
+  void leavingBeforeTheHandoffIsDetected() {
+    assertDetected(
+        Defect.LEAVE_BEFORE_HANDED_OVER,
+        "what they told before was of another epoch",
+        this::assertLeavesAfterHandoff);
   }
 
   @Test

@@ -1,10 +1,12 @@
 package dev.gamut.client.core.call;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -192,6 +194,20 @@ final class SitesTest {
     connect("eu");
     assertEquals("[1]", served(() -> put("profiles", 50)));
     assertEquals("[1, 2, 3]", served(() -> read("profiles", Level.eventual(), 300)));
+  }
+
+  @Test
+  void writingToAnotherSiteIsDetected() {
+    assertDetected(
+        Defect.ASK_ANOTHER_SITE,
+        "nodes that coordinate writes",
+        () -> {
+          SitesTest test = new SitesTest();
+          test.twoSites();
+          test.connect("us");
+          assertEquals(
+              "[4]", test.served(() -> test.put("profiles", 5)), "nodes that coordinate writes");
+        });
   }
 
   @Test
