@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// Each key is searched by itself, in slices that double from round to round, so that a violation
 /// on one key is found although another key is very hard. After the round in which the first
 /// violation is found, keys that are still open stay undecided.
+///
+/// If the writes of a key have versions, their order is tried first ([WitnessBuilder]). The search
+/// runs only if that yields no valid linearization.
 public final class LinearizabilityChecker {
   private static final long FIRST_SLICE = 4096;
 
@@ -118,9 +121,11 @@ public final class LinearizabilityChecker {
     private final Model model;
     private final CheckOptions options;
     private @Nullable Problem problem;
+    private @Nullable WitnessBuilder witness;
     private @Nullable Search search;
     private Verdict verdict = Verdict.UNDECIDED;
     private long steps;
+    private long witnessSteps;
     private List<KeyResult.Placed> placed = List.of();
     private @Nullable Operation stuck;
     private int due;
@@ -132,17 +137,43 @@ public final class LinearizabilityChecker {
     }
 
     long run(long budget) {
-      if (problem == null || search == null) {
+      if (problem == null) {
         problem = model.specification().compile(partition.operations(), options);
-        search = new Search(problem);
+        witness = problem.versionOrder().writes().isEmpty() ? null : new WitnessBuilder(problem);
+      }
+      long before = steps;
+      if (witness != null) {
+        tryWitness(problem, witness, budget);
+      }
+      if (witness == null && verdict == Verdict.UNDECIDED) {
+        search(problem, Math.max(0, budget - (steps - before)));
+      }
+      return steps - before;
+    }
+
+    private void tryWitness(Problem compiled, WitnessBuilder builder, long budget) {
+      builder.run(budget);
+      witnessSteps = builder.steps();
+      steps = witnessSteps;
+      int[] order = builder.order();
+      if (order != null && Witness.isValid(compiled, order)) {
+        verdict = Verdict.LINEARIZABLE;
+        placed = compiled.placed(order, partition.operations());
+      }
+      if (builder.isFinished()) {
+        witness = null;
+      }
+    }
+
+    private void search(Problem compiled, long budget) {
+      if (search == null) {
+        search = new Search(compiled);
       }
       Search.Status status = search.run(budget);
-      long tried = search.steps() - steps;
-      steps = search.steps();
+      steps = witnessSteps + search.steps();
       if (status != Search.Status.RUNNING) {
-        decide(problem, search);
+        decide(compiled, search);
       }
-      return tried;
     }
 
     private void decide(Problem decided, Search finished) {
@@ -166,7 +197,7 @@ public final class LinearizabilityChecker {
     }
 
     int remembered() {
-      return search == null ? 0 : search.remembered();
+      return witness != null ? witness.remembered() : search == null ? 0 : search.remembered();
     }
 
     KeyResult result() {

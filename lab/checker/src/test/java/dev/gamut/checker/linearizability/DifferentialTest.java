@@ -14,7 +14,9 @@ import dev.gamut.checker.linearizability.model.Model;
 import dev.gamut.checker.linearizability.model.Specifications;
 import dev.gamut.checker.linearizability.problem.KeyResult;
 import dev.gamut.checker.linearizability.problem.KeyResult.Verdict;
+import dev.gamut.checker.linearizability.problem.Problem;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Test;
 final class DifferentialTest {
   private int good;
   private int bad;
+  private int witnessed;
 
   @Test
   void registersAgree() {
@@ -49,6 +52,22 @@ final class DifferentialTest {
   @Test
   void itemsWithManyVersionsAgree() {
     run(Model.ITEM, List.of("get", "get", "put", "put-if-version"), 8000, 15);
+  }
+
+  /// With every version recorded, the witness should decide nearly all linearizable histories.
+  @Test
+  void versionOrderWitnessesAgree() {
+    RandomSource random = RandomSource.seeded(26);
+    int histories = 6000;
+    for (int i = 0; i < histories; i++) {
+      int values = random.below(4);
+      History history =
+          RandomHistory.withAllVersions(
+              random, shape(random), () -> new RealCell(RealCell.ITEM, values));
+      judge(Model.ITEM, history, "history " + i);
+    }
+    assertTrue(bad > histories / 50, "few bad ones: " + bad);
+    assertTrue(witnessed > good * 0.95, witnessed + " witnesses for " + good + " histories");
   }
 
   @Test
@@ -114,18 +133,37 @@ final class DifferentialTest {
     RandomSource random = RandomSource.seeded(seed);
     for (int i = 0; i < histories; i++) {
       int values = random.below(4);
-      RandomHistory.Shape shape =
-          new RandomHistory.Shape(
-              2 + random.below(8),
-              1 + random.below(5),
-              0,
-              random.below(3) * 20,
-              random.below(3) * 60);
-      History history = RandomHistory.of(random, shape, () -> object.apply(values));
+      History history = RandomHistory.of(random, shape(random), () -> object.apply(values));
       judge(model, history, "seed " + seed + ", history " + i);
     }
     assertTrue(good > histories / 10, "few good ones: " + good);
     assertTrue(bad > histories / 50, "few bad ones: " + bad);
+  }
+
+  private static RandomHistory.Shape shape(RandomSource random) {
+    return new RandomHistory.Shape(
+        2 + random.below(8), 1 + random.below(5), 0, random.below(3) * 20, random.below(3) * 60);
+  }
+
+  /// Checks the witness and the search separately, because the checker runs only one of them on a
+  /// history that the witness decides.
+  private void judgeWitnessAndSearch(
+      History history, List<Operation> relevant, boolean expected, String name) {
+    Problem problem = WitnessTest.compile(history);
+    assertEquals(
+        expected ? Search.Status.LINEARIZABLE : Search.Status.VIOLATED,
+        new Search(problem).run(Integer.MAX_VALUE),
+        () -> name + "\n" + show(history));
+    int[] proposed = WitnessTest.proposedOrder(problem);
+    if (proposed != null) {
+      witnessed++;
+      assertTrue(Witness.isValid(problem, proposed), () -> name + "\n" + show(history));
+      List<Operation> order =
+          Arrays.stream(proposed).map(problem::source).mapToObj(history.operations()::get).toList();
+      assertNull(
+          BruteForce.flaw(Specifications.item(relevant), relevant, order),
+          () -> name + "\n" + show(history));
+    }
   }
 
   private void judge(Model model, History history, String name) {
@@ -136,6 +174,9 @@ final class DifferentialTest {
     boolean appends = history.operations().stream().anyMatch(o -> o.function().equals("append"));
     BruteForce.Specification specification = specification(model, relevant, appends);
     boolean expected = BruteForce.linearizable(specification, relevant);
+    if (model == Model.ITEM) {
+      judgeWitnessAndSearch(history, relevant, expected, name);
+    }
     CheckResult result = LinearizabilityChecker.check(history, model, Limits.none());
     assertEquals(
         expected ? Verdict.LINEARIZABLE : Verdict.NOT_LINEARIZABLE,

@@ -28,6 +28,7 @@ final class RandomHistory {
   private final Deque<Client> late = new ArrayDeque<>();
   private int invoked;
   private int open;
+  private boolean omitsVersions = true;
 
   private static final class Client {
     int process;
@@ -52,6 +53,13 @@ final class RandomHistory {
 
   static History of(RandomSource random, Shape shape, Supplier<RealObject> object) {
     return new RandomHistory(random, shape, object).run();
+  }
+
+  /// Returns a history in which every response includes its version.
+  static History withAllVersions(RandomSource random, Shape shape, Supplier<RealObject> object) {
+    RandomHistory history = new RandomHistory(random, shape, object);
+    history.omitsVersions = false;
+    return history.run();
   }
 
   private History run() {
@@ -147,6 +155,6 @@ final class RandomHistory {
 
   /// Versions are not always recorded.
   private @Nullable Object sometimes(@Nullable Object version) {
-    return random.below(4) > 0 ? version : null;
+    return !omitsVersions || random.below(4) > 0 ? version : null;
   }
 }

@@ -38,12 +38,14 @@ final class CellCompiler {
 
   private Problem build() {
     Set<Integer> doubtful = new CellVersions(cells, names).bind();
+    VersionedWrites versioned = new VersionedWrites(cells, names);
     List<CellOperation> kept = new CellAnalysis(cells, names).run();
     Numbering<Transition> transitions = new Numbering<>();
     Problem.Builder problem = new Problem.Builder();
     for (CellOperation cell : kept) {
       problem.add(cell.from, cell.call, cell.deadline, transitions.of(cell.transition()));
     }
+    problem.versionOrder(versioned.order(kept));
     return problem.build(
         doubtful.isEmpty()
             ? new CellMachine(names, transitions.all)

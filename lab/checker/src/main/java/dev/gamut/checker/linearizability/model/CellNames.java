@@ -34,6 +34,10 @@ final class CellNames {
     return values.add(UNNOTICED);
   }
 
+  String versionText(int version) {
+    return versions.get(version).toString();
+  }
+
   int valueCount() {
     return values.count();
   }

@@ -24,6 +24,7 @@ public final class Problem {
   private final int[] call;
   private final int[] deadline;
   private final int[] transition;
+  private final VersionOrder versionOrder;
 
   private Problem(ModelMachine machine, @Nullable Tale tale, Builder from) {
     this.machine = machine;
@@ -32,10 +33,15 @@ public final class Problem {
     this.call = from.call.toArray();
     this.deadline = from.deadline.toArray();
     this.transition = from.transition.toArray();
+    this.versionOrder = from.versionOrder;
   }
 
   public ModelMachine machine() {
     return machine;
+  }
+
+  public VersionOrder versionOrder() {
+    return versionOrder;
   }
 
   public int size() {
@@ -112,12 +118,17 @@ public final class Problem {
     private final IntStack call = new IntStack();
     private final IntStack deadline = new IntStack();
     private final IntStack transition = new IntStack();
+    private VersionOrder versionOrder = VersionOrder.NONE;
 
     public void add(int from, int calledAt, int dueBy, int by) {
       source.push(from);
       call.push(calledAt);
       deadline.push(dueBy);
       transition.push(by);
+    }
+
+    public void versionOrder(VersionOrder order) {
+      versionOrder = order;
     }
 
     public Problem build(ModelMachine machine) {
