@@ -121,6 +121,11 @@ public final class MemoryStore implements Store {
     return tree.scan(range);
   }
 
+  /// Like [#look], but without the writes that a crash could lose.
+  public Page lookFlushed(Range range) {
+    return flushed.scan(range);
+  }
+
   @Override
   public long write(Batch batch) {
     checkOpen();

@@ -175,6 +175,11 @@ public final class PartitionHost implements ReplicaHost {
 
   @Override
   public void logStart(long firstIndex) {
+    ReplicaObserver probe = probe();
+    if (probe != null) {
+      probe.steps().compacting(id, firstIndex);
+    }
+
     shard.appender().start(id, firstIndex);
     shard.pressure().logBegins(id, firstIndex);
     shard.journal().appended();

@@ -84,6 +84,11 @@ public record LogEntry(long index, long term, HybridTime time, Bytes payload) {
         in.list(1, each -> new NodeId(each.natural())));
   }
 
+  /// Returns whether the payload is a [Command].
+  public boolean isCommand() {
+    return !payload.isEmpty() && payload.get(0) != LOST && payload.get(0) != JOINED;
+  }
+
   public AppliedPosition position() {
     return new AppliedPosition(index, term, time);
   }

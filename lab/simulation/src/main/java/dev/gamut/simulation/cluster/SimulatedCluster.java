@@ -24,6 +24,7 @@ import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.invariant.AppliedStates;
 import dev.gamut.simulation.invariant.Convergence;
 import dev.gamut.simulation.invariant.CoordinatedWriteListener;
+import dev.gamut.simulation.invariant.Preconditions;
 import dev.gamut.simulation.invariant.RaftInvariants;
 import dev.gamut.simulation.invariant.ReplicaEquality;
 import dev.gamut.simulation.invariant.StoredReplicas;
@@ -78,6 +79,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
   final DamagePolicy damage;
 
   final StoredReplicas replicas;
+  final Preconditions preconditions;
   private final ReplicaEquality equality;
   private final Convergence convergence;
   final ForwardedRequests forwarded;
@@ -105,7 +107,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
     this.world = world;
     this.shape = shape;
     this.settings = new TinySettings(shape, limits, !shape.isForUsersOnly(world));
-    this.invariants = new RaftInvariants(world, writes);
+
     this.forwarded = new ForwardedRequests(world);
     world.network().clients(settings.isOpen() ? Caller.ANYBODY : Caller.ADMINISTRATOR);
     RandomSource entropy = world.entropy("cluster");
@@ -118,6 +120,8 @@ public final class SimulatedCluster implements RunRecords.Machines {
     separateSites(shape);
     replicas = new StoredReplicas(machines, shape.loops());
     equality = new ReplicaEquality(replicas);
+    preconditions = new Preconditions(world, replicas, Catalog.first(id, members), this::catalogOf);
+    invariants = new RaftInvariants(world, writes, preconditions);
     invariants.onApplied(new AppliedStates(replicas, this::partition)::applied);
     damage = DamagePolicy.some(machines, shape.damagedDisks(), world.entropy("damage"));
     boolean lossy = members.stream().anyMatch(member -> mayLose(member.id()));
@@ -268,8 +272,13 @@ public final class SimulatedCluster implements RunRecords.Machines {
       List<NodeId> all = members.stream().map(Member::id).toList();
       return new PartitionDescriptor(partition, TableId.CATALOG, 1, 1, Bytes.EMPTY, null, all);
     }
+    Catalog known = catalogOf(node);
+    return known == null ? null : known.partitions().get(partition);
+  }
+
+  private @Nullable Catalog catalogOf(NodeId node) {
     Node known = running.get(node);
-    return known == null ? null : known.catalog().partitions().get(partition);
+    return known == null ? null : known.catalog();
   }
 
   public List<SimulatedMachine> machines() {

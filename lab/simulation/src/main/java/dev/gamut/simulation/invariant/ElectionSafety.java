@@ -49,7 +49,8 @@ final class ElectionSafety {
     Vote vote = new Vote(partition, state.term(), voter);
     List<NodeId> cast = votes.computeIfAbsent(vote, _ -> new ArrayList<>(1));
     NodeId before = cast.isEmpty() ? null : cast.getFirst();
-    if (!cast.contains(candidate)) {
+    boolean isNew = !cast.contains(candidate);
+    if (isNew) {
       cast.add(candidate);
     }
     Invariant.check(
@@ -63,7 +64,7 @@ final class ElectionSafety {
         candidate,
         state.term(),
         partition);
-    return before == null;
+    return isNew;
   }
 
   /// A voter starts with the state that it found in its journal.

@@ -66,7 +66,7 @@ public final class FrontierGrowth {
         : null;
   }
 
-  private static Frontier frontier(MemoryStore store, PartitionDescriptor partition) {
+  static Frontier frontier(MemoryStore store, PartitionDescriptor partition) {
     Bytes seen = StoredReplicas.get(store, LeaderlessStateMachine.seenKey(partition));
     try {
       return seen == null ? Frontier.EMPTY : Frontier.read(new ByteReader(seen));

@@ -12,6 +12,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
+import dev.gamut.node.strategy.replica.StepObserver;
 import dev.gamut.simulation.invariant.GroupLogs.Applied;
 import dev.gamut.simulation.invariant.GroupLogs.Written;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -53,6 +54,7 @@ public final class RaftInvariants {
   private final SimulatedWorld world;
   private final CoordinatedWriteListener writes;
   private final NoDisruptiveServers disruptions;
+  private final Preconditions preconditions;
   private final ElectionSafety ballots = new ElectionSafety();
   private final Map<PartitionId, GroupLogs> groups = new HashMap<>();
   private final Set<Version> losses = new HashSet<>();
@@ -68,7 +70,9 @@ public final class RaftInvariants {
     void applied(NodeId node, PartitionId partition, long index);
   }
 
-  public RaftInvariants(SimulatedWorld world, CoordinatedWriteListener writes) {
+  public RaftInvariants(
+      SimulatedWorld world, CoordinatedWriteListener writes, Preconditions preconditions) {
+    this.preconditions = preconditions;
     this.writes = writes;
     this.world = world;
     this.disruptions = new NoDisruptiveServers(world);
@@ -127,12 +131,19 @@ public final class RaftInvariants {
     private final SimulatedMachine machine;
     private final NodeId node;
     private final boolean mayLose;
+    private final Preconditions.NodeSteps steps;
     private final Map<PartitionId, RunningReplica> seats = new HashMap<>();
 
     private Watch(SimulatedMachine machine, boolean mayLose) {
       this.machine = machine;
       this.node = Objects.requireNonNull(machine.id(), "not a node");
       this.mayLose = mayLose;
+      this.steps = preconditions.new NodeSteps(node, mayLose);
+    }
+
+    @Override
+    public StepObserver steps() {
+      return steps;
     }
 
     @Nullable List<NodeId> votersOf(PartitionId partition) {
@@ -170,6 +181,9 @@ public final class RaftInvariants {
         seat.logs.lostUnnoticed(start.lastIndex());
       }
       seat.logs.starts(start);
+      preconditions
+          .group(partition)
+          .durable(node, start.lastIndex(), start.runs().getLast().term());
     }
 
     /// A damaged disk may lose its tail as in a crash: a bad record there looks like a torn one.
@@ -245,6 +259,8 @@ public final class RaftInvariants {
       checks++;
       RunningReplica seat = seat(partition);
       seat.logs.hold(entries);
+      MembershipPreconditions membership = preconditions.group(partition);
+      entries.forEach(entry -> membership.durable(node, entry.index(), entry.term()));
       seat.logs.durable().look(world.nowNanos());
       if (ballot != null) {
         // One that was cast before may be written again, by a replica that has lost its log since.
@@ -283,6 +299,10 @@ public final class RaftInvariants {
           index,
           seat.highestApplied);
       seat.lastApplied = index;
+      if (index > 0) {
+        // An installed snapshot must equal the state of its sender.
+        states.applied(node, partition, index);
+      }
     }
 
     private boolean isIncomplete(PartitionId partition) {
@@ -295,6 +315,7 @@ public final class RaftInvariants {
     @Override
     public void restartedDurably(PartitionId partition, long index, long term) {
       seat(partition).logs.restartedDurably(index, term);
+      preconditions.group(partition).durable(node, index, term);
     }
 
     @Override
@@ -324,6 +345,7 @@ public final class RaftInvariants {
       if (first == null) {
         seat.group.applies(mine);
         seat.group.checkQuorum(partition, node, entry);
+        preconditions.committed(node, partition, entry, result);
         return;
       }
       Invariant.check(
@@ -339,6 +361,7 @@ public final class RaftInvariants {
     public void members(PartitionId partition, long index, List<NodeId> voters) {
       RunningReplica seat = seat(partition);
       seat.lists.put(index, voters);
+      preconditions.group(partition).appended(node, index, voters, seat.logs.appended);
       if (seat.group.listed(index, voters)) {
         groupChanges.accept(machine);
       }
@@ -369,6 +392,7 @@ public final class RaftInvariants {
       RunningReplica seat = seat(partition);
       seat.group.leads(seat.logs.appended.last(), term, electors);
       ballots.leads(partition, term, node, electors);
+      preconditions.group(partition).elected(electors);
       seat.group.checkComplete(partition, node, term, seat.logs.appended);
     }
 
@@ -387,6 +411,7 @@ public final class RaftInvariants {
     @Override
     public void coordinated(
         PartitionId partition, Bytes encodedKey, Item.Sibling sibling, Frontier superseded) {
+      steps.coordinated(partition, sibling.dot());
       writes.made(encodedKey, sibling, superseded);
     }
 

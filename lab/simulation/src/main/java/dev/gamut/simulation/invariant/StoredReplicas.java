@@ -1,10 +1,12 @@
 package dev.gamut.simulation.invariant;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
+import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.storage.MemoryStore;
@@ -46,6 +48,19 @@ public record StoredReplicas(List<SimulatedMachine> machines, int loops) {
   public @Nullable MemoryStore running(NodeId node, PartitionId partition) {
     SimulatedMachine machine = machine(node);
     return machine != null && machine.isRunning() ? last(node, partition) : null;
+  }
+
+  /// Returns the applied position that the store of a replica would retain in a crash, or 0.
+  long flushedIndex(NodeId node, PartitionId partition) {
+    MemoryStore store = last(node, partition);
+    Bytes key = StoreKeys.position(partition);
+    Store.Range range = new Store.Range(key, key.successor(), 1, Integer.MAX_VALUE);
+    List<Store.Entry> found = store == null ? List.of() : store.lookFlushed(range).entries();
+    try {
+      return found.isEmpty() ? 0 : AppliedPosition.decode(found.getFirst().value()).index();
+    } catch (MalformedException e) {
+      throw new IllegalStateException("the position of " + partition + " is malformed", e);
+    }
   }
 
   /// Null for a node that has joined and not begun.

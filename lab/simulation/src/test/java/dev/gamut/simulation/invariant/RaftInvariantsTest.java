@@ -9,6 +9,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.Catalog;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.strategy.replica.ReplicaObserver.Ballot;
@@ -18,6 +19,7 @@ import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.Result;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +32,14 @@ final class RaftInvariantsTest {
 
   private final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
   private final RaftInvariants invariants =
-      new RaftInvariants(world, new LeaderlessWrites(ConflictPolicy.SIBLINGS));
+      new RaftInvariants(
+          world,
+          new LeaderlessWrites(ConflictPolicy.SIBLINGS),
+          new Preconditions(
+              world,
+              new StoredReplicas(List.of(), 1),
+              Catalog.first(new UUID(0, 0), List.of()),
+              _ -> null));
   private final RaftInvariants.Watch voter =
       invariants.watch(world.addNode(new NodeId(2), 1), true);
 
@@ -140,6 +149,14 @@ final class RaftInvariantsTest {
     votes();
     voter.started(PARTITION, found(0, true));
     assertDoesNotThrow(this::votes);
+  }
+
+  @Test
+  void aSecondVoteInTheSameTermIsCheckedLikeTheFirst() {
+    voter.durable(PARTITION, List.of(), new Ballot(2, new NodeId(3)));
+    voter.started(PARTITION, found(0, true));
+
+    votesInVain();
   }
 
   @Test

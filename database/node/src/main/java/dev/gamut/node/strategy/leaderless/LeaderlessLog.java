@@ -6,11 +6,13 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.statemachine.AppliedPosition;
+import dev.gamut.node.statemachine.CopyMarks;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.Applier;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
+import dev.gamut.node.strategy.replica.StepObserver.LeaderlessProgress;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.wire.Result;
 import java.util.ArrayDeque;
@@ -24,6 +26,7 @@ import java.util.function.LongConsumer;
 final class LeaderlessLog {
   private final ReplicaHost host;
   private final LeaderlessStateMachine machine;
+  private final PartitionId partition;
   private final Applier applier;
   private final Runnable recovered;
   private Runnable listener = () -> {};
@@ -57,6 +60,7 @@ final class LeaderlessLog {
       Runnable recovered) {
     this.host = host;
     this.machine = machine;
+    this.partition = partition;
     this.recovered = recovered;
     this.applier = new Applier(host.store(), machine, partition, start.applied(), this::applied);
     LogEntry last = start.unapplied().isEmpty() ? null : start.unapplied().getLast();
@@ -180,6 +184,13 @@ final class LeaderlessLog {
   }
 
   private void applied(List<Applier.Applied> entries) {
+    ReplicaObserver probe = host.probe();
+    if (probe != null) {
+      CopyMarks marks = machine.copyRecords().marks();
+      var progress = new LeaderlessProgress(machine.seen(), marks.lockedFor(), marks.openedFor());
+      probe.steps().progressed(partition, progress);
+    }
+
     for (Applier.Applied one : entries) {
       long index = one.entry().index();
       if (index > recoveredIndex) {

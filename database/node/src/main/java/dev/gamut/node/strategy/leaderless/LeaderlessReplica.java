@@ -18,6 +18,7 @@ import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.Refusals;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.node.strategy.replica.ReplicaTimers;
 import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.protocol.leaderless.merkle.KeyQuery;
@@ -379,12 +380,19 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       case LeaderlessEffect.SetTimer(LeaderlessTimer kind, long atNanos) ->
           timers.set(kind, atNanos);
       case LeaderlessEffect.SeenByAll(Frontier common) -> machine.dotLog().forget(common);
-      case LeaderlessEffect.TombstonesCollectable(Frontier collectable) ->
-          collector.collectable(collectable);
+      case LeaderlessEffect.TombstonesCollectable(Frontier collectable) -> collect(collectable);
       case LeaderlessEffect.StateLost(NodeId by) ->
           host.logLost(by + " has later writes from this replica");
       case LeaderlessEffect.Answer answer -> calls.answer(answer);
     }
+  }
+
+  private void collect(Frontier collectable) {
+    ReplicaObserver probe = host.probe();
+    if (probe != null) {
+      probe.steps().discarding(descriptor, collectable);
+    }
+    collector.collectable(collectable);
   }
 
   private void log(LogRecord record, Continuation purpose) {

@@ -16,6 +16,7 @@ import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.leaderless.state.PaxosRecord;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.paxos.AcceptorGarbageCollection.GarbageCollectionEvent;
@@ -144,6 +145,12 @@ final class ReplicaMoveTask {
     boolean done = takesOver ? hasJoined() : hasLeft();
     if (done && isDue(suggestedNanos, SUGGEST_NANOS)) {
       suggestedNanos = host.monotonicNanos();
+      ReplicaObserver probe = host.probe();
+      if (probe != null && takesOver) {
+        probe.steps().joining(descriptor, replica.core().seen());
+      } else if (probe != null) {
+        probe.steps().leaving(descriptor, replica.core().seen());
+      }
       long epoch = descriptor.epoch();
       host.suggest(
           guest() == null

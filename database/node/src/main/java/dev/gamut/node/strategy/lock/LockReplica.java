@@ -14,6 +14,7 @@ import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.Refusals;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.node.strategy.replica.WrappedReplica;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -166,6 +167,11 @@ public final class LockReplica extends WrappedReplica {
   private void keepAlive(NodeCall call, LockRequest.Renew renew, ClaimState claim) {
     long now = now();
     leases.renewed(claim, now);
+    ReplicaObserver probe = host.probe();
+    if (probe != null) {
+      probe.steps().renewed(renew.claim(), now - call.arrivedNanos());
+    }
+
     if (claim.isHolding() || renew.waitMillis() == 0) {
       Result stands = new Result.LockResult(claim.answer());
       call.answer(views.explain(stands, claim.claim, now), null);

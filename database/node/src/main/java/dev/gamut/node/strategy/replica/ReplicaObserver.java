@@ -91,4 +91,7 @@ public interface ReplicaObserver {
 
   /// A replica of a leaderless partition has found that another differs from it where it must not.
   void differs(PartitionId partition, String what);
+
+  /// Returns the observer of the irreversible steps that no replicated log records.
+  StepObserver steps();
 }

@@ -1,0 +1,37 @@
+package dev.gamut.node.strategy.replica;
+
+import dev.gamut.base.Frontier;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.lock.ClaimId;
+
+/// Observes the irreversible steps of a node's replicas that appear in no replicated log, so that a
+/// simulation can check their preconditions. A server has none.
+public interface StepObserver {
+  /// The state of a leaderless replica or handoff node, all of which is durable in its log.
+  ///
+  /// @param lockedFor the last cutover attempt for which it was locked as a source; 0 for none
+  /// @param openedFor the last cutover attempt for which it was opened as a target; 0 for none
+  record LeaderlessProgress(Frontier seen, long lockedFor, long openedFor) {}
+
+  /// The journal is about to discard the entries of a partition before `firstIndex`.
+  void compacting(PartitionId partition, long firstIndex);
+
+  /// A leaderless replica has applied more of its log.
+  void progressed(PartitionId partition, LeaderlessProgress progress);
+
+  /// A leaderless replica is about to discard the tombstones of these writes, or a handoff node its
+  /// hints for them.
+  void discarding(PartitionDescriptor partition, Frontier writes);
+
+  /// A leaderless replica reports to the catalog that it has copied the data of the others.
+  void joining(PartitionDescriptor partition, Frontier seen);
+
+  /// A leaderless replica reports to the catalog that the others have all of its data.
+  void leaving(PartitionDescriptor partition, Frontier seen);
+
+  /// The leader of the lock table confirms a renewal.
+  ///
+  /// @param ageNanos the time since the request arrived, by the clock of the leader
+  void renewed(ClaimId claim, long ageNanos);
+}

@@ -1,0 +1,129 @@
+package dev.gamut.simulation.invariant;
+
+import dev.gamut.base.Frontier;
+import dev.gamut.base.Invariant;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.Move;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Table;
+import dev.gamut.node.strategy.replica.StepObserver.LeaderlessProgress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Checks the steps after which a leaderless partition relies on other copies of a write:
+///
+/// - a tombstone or a hint is discarded only when every replica has seen the write;
+/// - a replica leaves only when the remaining replicas of its site have seen all of its writes;
+/// - a replica joins only when it has seen what the replicas of its site had when the move began.
+///
+/// A node counts for every write that it has ever had durable, because the others cannot know of a
+/// later loss.
+final class LeaderlessPreconditions {
+  private static final LeaderlessProgress NONE = new LeaderlessProgress(Frontier.EMPTY, 0, 0);
+
+  private final CommittedCatalog catalog;
+  private final Map<Replica, LeaderlessProgress> highest = new HashMap<>();
+
+  /// What the current replica of each node has seen, if its disk cannot lose data.
+  private final Map<Replica, Frontier> retained = new HashMap<>();
+
+  /// The same when the catalog started an epoch.
+  private final Map<ReplicaInEpoch, Frontier> atEpochStart = new HashMap<>();
+
+  private record Replica(PartitionId partition, NodeId node) {}
+
+  private record ReplicaInEpoch(PartitionId partition, NodeId node, long epoch) {}
+
+  LeaderlessPreconditions(CommittedCatalog catalog) {
+    this.catalog = catalog;
+  }
+
+  /// Returns the furthest state that a node has ever reached.
+  LeaderlessProgress progress(PartitionId partition, NodeId node) {
+    return highest.getOrDefault(new Replica(partition, node), NONE);
+  }
+
+  void progressed(PartitionId partition, NodeId node, LeaderlessProgress now, boolean mayLose) {
+    LeaderlessProgress before = progress(partition, node);
+    Replica replica = new Replica(partition, node);
+    highest.put(
+        replica,
+        new LeaderlessProgress(
+            before.seen().join(now.seen()),
+            Math.max(before.lockedFor(), now.lockedFor()),
+            Math.max(before.openedFor(), now.openedFor())));
+    if (mayLose) {
+      retained.remove(replica);
+    } else {
+      retained.put(replica, now.seen());
+    }
+  }
+
+  /// The catalog has started another epoch of a partition.
+  void described(PartitionDescriptor before, PartitionDescriptor after) {
+    for (NodeId node : before.participants()) {
+      Replica replica = new Replica(after.id(), node);
+      Frontier seen = retained.get(replica);
+      if (before.originOf(node) != after.originOf(node)) {
+        retained.remove(replica);
+      } else if (seen != null) {
+        atEpochStart.put(new ReplicaInEpoch(after.id(), node, after.epoch()), seen);
+      }
+    }
+  }
+
+  void discarding(NodeId node, PartitionDescriptor partition, Frontier writes) {
+    for (NodeId replica : complete(partition, partition.replicas())) {
+      checkSeen(replica, partition, writes, "discard", node);
+    }
+  }
+
+  void leaving(NodeId node, PartitionDescriptor partition, Frontier seen) {
+    for (NodeId replica : completeInSite(partition, node)) {
+      checkSeen(replica, partition, seen, "leave", node);
+    }
+  }
+
+  private void checkSeen(
+      NodeId replica, PartitionDescriptor partition, Frontier writes, String step, NodeId actor) {
+    Frontier missing = writes.minus(progress(partition.id(), replica).seen());
+    Invariant.check(
+        missing.isEmpty(),
+        "%s precondition: %s relies on %s for the writes %s of %s, which it has never seen",
+        step,
+        actor,
+        replica,
+        missing,
+        partition.id());
+  }
+
+  void joining(NodeId node, PartitionDescriptor partition, Frontier seen) {
+    for (NodeId source : completeInSite(partition, node)) {
+      var start = new ReplicaInEpoch(partition.id(), source, partition.epoch());
+      Frontier missing = atEpochStart.getOrDefault(start, Frontier.EMPTY).minus(seen);
+      Invariant.check(
+          missing.isEmpty(),
+          "join precondition: %s joins %s without the writes %s, which %s had before",
+          node,
+          partition.id(),
+          missing,
+          source);
+    }
+  }
+
+  private List<NodeId> completeInSite(PartitionDescriptor partition, NodeId node) {
+    Table table = catalog.get().table(partition.table());
+    return table == null ? List.of() : complete(partition, partition.siteOf(node, table.spec()));
+  }
+
+  /// Omits replicas that are being rebuilt or were declared lost.
+  private static List<NodeId> complete(PartitionDescriptor partition, List<NodeId> replicas) {
+    Move move = partition.peers().move();
+    return replicas.stream()
+        .filter(node -> !partition.isRebuilding(node))
+        .filter(node -> move == null || !move.lost() || !move.from().equals(node))
+        .toList();
+  }
+}

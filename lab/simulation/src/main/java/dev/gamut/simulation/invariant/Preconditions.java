@@ -1,0 +1,203 @@
+package dev.gamut.simulation.invariant;
+
+import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.Invariant;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.lock.ClaimId;
+import dev.gamut.model.lock.LockRequest;
+import dev.gamut.node.statemachine.Command;
+import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.node.strategy.replica.StepObserver;
+import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
+import dev.gamut.wire.TransactionRequest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the precondition of each irreversible protocol step when the step is taken, with a view
+/// of all nodes. A step that is taken too early fails the run even if no fault follows that would
+/// turn it into visible damage.
+///
+/// Steps in a replicated log are checked when the first replica applies them. Nodes report the
+/// others to a [StepObserver].
+public final class Preconditions {
+  private final StoredReplicas replicas;
+  private final Function<NodeId, @Nullable Catalog> nodeCatalogs;
+  private final CommittedCatalog catalog;
+  private final Map<PartitionId, MembershipPreconditions> groups = new HashMap<>();
+  private final TransactionPreconditions transactions;
+  private final WritePreconditions writes;
+  private final LeasePreconditions leases;
+  private final LeaderlessPreconditions leaderless;
+  private final CutoverPreconditions cutovers;
+
+  /// @param first the catalog before any change
+  /// @param nodeCatalogs returns the catalog that a node has applied, or null if it is not running
+  public Preconditions(
+      SimulatedWorld world,
+      StoredReplicas replicas,
+      Catalog first,
+      Function<NodeId, @Nullable Catalog> nodeCatalogs) {
+    this.replicas = replicas;
+    this.nodeCatalogs = nodeCatalogs;
+    this.catalog = new CommittedCatalog(first);
+    this.transactions = new TransactionPreconditions(catalog);
+    this.writes = new WritePreconditions(catalog);
+    this.leases = new LeasePreconditions(world);
+    this.leaderless = new LeaderlessPreconditions(catalog);
+    this.cutovers = new CutoverPreconditions(transactions, leaderless, replicas);
+  }
+
+  /// Describes the operations that have started and not completed.
+  public List<String> pendingOperations() {
+    List<String> pending = new ArrayList<>(PendingOperations.in(catalog.get()));
+    pending.addAll(transactions.unfinished());
+    return pending;
+  }
+
+  MembershipPreconditions group(PartitionId partition) {
+    return groups.computeIfAbsent(partition, MembershipPreconditions::new);
+  }
+
+  /// `node` is the first to apply an entry of a replicated log.
+  void committed(NodeId node, PartitionId partition, LogEntry entry, Result result) {
+    if (entry.payload().isEmpty()) {
+      group(partition).applied(entry);
+    } else if (partition.equals(PartitionId.CATALOG)) {
+      Catalog next = nodeCatalogs.apply(node);
+      if (next != null && next.version() > catalog.get().version()) {
+        advance(next);
+      }
+    } else if (entry.isCommand()) {
+      committed(new CommittedCommand(partition, entry, Command.of(entry), result));
+    }
+  }
+
+  private void committed(CommittedCommand step) {
+    Operation operation = step.command().operation();
+    if (step.tookEffect()) {
+      cutovers.written(step);
+      writes.tookEffect(step, writesOf(operation));
+    }
+    if (operation instanceof Operation.OfTransaction(TransactionRequest request)) {
+      transactions.committed(step, request);
+    } else if (operation instanceof Operation.OfCopy(CopyRequest request)) {
+      cutovers.committed(step, request);
+    } else if (operation instanceof Operation.OfLocks(LockRequest request)) {
+      leases.committed(step, request);
+    }
+  }
+
+  private static List<Operation.Write> writesOf(Operation operation) {
+    return switch (operation) {
+      case Operation.Write write -> List.of(write);
+      case Operation.OfTransaction(TransactionRequest.Prepare prepare) -> writesOf(prepare.steps());
+      case Operation.OfTransaction(TransactionRequest.Decide decide) -> writesOf(decide.steps());
+      default -> List.of();
+    };
+  }
+
+  private static List<Operation.Write> writesOf(List<TransactionRequest.Step> steps) {
+    return steps.stream().map(TransactionRequest.Step::write).filter(Objects::nonNull).toList();
+  }
+
+  private void advance(Catalog next) {
+    Catalog previous = catalog.get();
+    catalog.advance(next);
+    for (Table table : previous.tables().values()) {
+      table.partitions().forEach(this::checkPlacement);
+      Table copy = previous.copyOf(table);
+      Table target = copy == null ? null : next.table(copy.id());
+      if (target != null && table.id().equals(TableCopy.replaced(target.spec()))) {
+        cutovers.replaced(table, target);
+      }
+    }
+    for (Table table : previous.dropped()) {
+      if (next.dropped().stream().noneMatch(each -> each.id().equals(table.id()))) {
+        transactions.forgotten(table);
+      }
+    }
+  }
+
+  private void checkPlacement(PartitionDescriptor before) {
+    PartitionDescriptor after = catalog.partition(before.id());
+    if (after == null || after.equals(before)) {
+      return;
+    }
+    if (after.isLeaderless()) {
+      leaderless.described(before, after);
+    } else {
+      group(after.id()).described(before, after, catalog);
+    }
+  }
+
+  /// The steps of one process of a node.
+  final class NodeSteps implements StepObserver {
+    private final NodeId node;
+    private final boolean mayLose;
+
+    /// @param mayLose whether its disk may lose synced data
+    NodeSteps(NodeId node, boolean mayLose) {
+      this.node = node;
+      this.mayLose = mayLose;
+    }
+
+    /// A log may lose only entries whose effects the store would retain in a crash.
+    @Override
+    public void compacting(PartitionId partition, long firstIndex) {
+      long flushed = replicas.flushedIndex(node, partition);
+      Invariant.check(
+          firstIndex - 1 <= flushed,
+          "compaction precondition: %s discards the log of %s up to %d, but has flushed only %d",
+          node,
+          partition,
+          firstIndex - 1,
+          flushed);
+    }
+
+    @Override
+    public void progressed(PartitionId partition, LeaderlessProgress progress) {
+      leaderless.progressed(partition, node, progress, mayLose);
+    }
+
+    @Override
+    public void discarding(PartitionDescriptor partition, Frontier dots) {
+      leaderless.discarding(node, partition, dots);
+    }
+
+    @Override
+    public void joining(PartitionDescriptor partition, Frontier seen) {
+      leaderless.joining(node, partition, seen);
+    }
+
+    @Override
+    public void leaving(PartitionDescriptor partition, Frontier seen) {
+      leaderless.leaving(node, partition, seen);
+    }
+
+    @Override
+    public void renewed(ClaimId claim, long ageNanos) {
+      leases.renewed(claim, ageNanos);
+    }
+
+    /// A disk that loses synced data may lose the record of a cutover lock too.
+    void coordinated(PartitionId partition, Dot dot) {
+      if (!mayLose) {
+        cutovers.coordinated(node, partition, dot);
+      }
+    }
+  }
+}

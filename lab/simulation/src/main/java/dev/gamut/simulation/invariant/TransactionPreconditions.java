@@ -1,0 +1,130 @@
+package dev.gamut.simulation.invariant;
+
+import dev.gamut.base.Invariant;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Table;
+import dev.gamut.wire.TransactionRequest;
+import dev.gamut.wire.TransactionRequest.TransactionId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Checks each step of two-phase commit against the logs of all partitions:
+///
+/// - a coordinator commits only while every participant is prepared;
+/// - a participant finishes only after the coordinator has decided, and with that decision;
+/// - a coordinator forgets a commit, or is forgotten with its dropped table, only after every
+///   participant has finished.
+final class TransactionPreconditions {
+  private final CommittedCatalog catalog;
+
+  /// The coordinator of each transaction that is currently prepared at a participant.
+  private final Map<Branch, PartitionId> prepared = new LinkedHashMap<>();
+
+  /// The participants of each committed transaction, by its coordinator.
+  private final Map<Branch, List<PartitionId>> committed = new HashMap<>();
+
+  /// The transactions for which a coordinator has logged any decision.
+  private final Set<Branch> decided = new HashSet<>();
+
+  /// The part of a transaction in one partition.
+  private record Branch(PartitionId partition, TransactionId id) {}
+
+  TransactionPreconditions(CommittedCatalog catalog) {
+    this.catalog = catalog;
+  }
+
+  void committed(CommittedCommand step, TransactionRequest request) {
+    Branch branch =
+        new Branch(step.partition(), TransactionId.of(step.command().id(), request.request()));
+    switch (request) {
+      case TransactionRequest.Prepare prepare -> {
+        if (step.tookEffect()) {
+          prepared.put(branch, prepare.home());
+        }
+      }
+      case TransactionRequest.Decide decide -> {
+        decided.add(branch);
+        if (step.tookEffect()) {
+          commit(step, branch, decide.others());
+        }
+      }
+      case TransactionRequest.Abort _ -> decided.add(branch);
+      case TransactionRequest.Finish(TransactionId id, boolean commits) ->
+          finish(step, new Branch(step.partition(), id), commits);
+      case TransactionRequest.Forget(List<TransactionId> ids) ->
+          ids.forEach(id -> checkFinished(new Branch(step.partition(), id)));
+      case TransactionRequest.Close _,
+          TransactionRequest.Commit _,
+          TransactionRequest.AwaitTurn _ -> {}
+    }
+  }
+
+  private void commit(CommittedCommand step, Branch coordinator, List<PartitionId> participants) {
+    for (PartitionId participant : participants) {
+      Invariant.check(
+          prepared.containsKey(new Branch(participant, coordinator.id())),
+          "commit precondition: %s commits %s, which is not prepared in %s",
+          step,
+          coordinator.id(),
+          participant);
+    }
+    committed.put(coordinator, participants);
+  }
+
+  private void finish(CommittedCommand step, Branch participant, boolean commits) {
+    PartitionId home = prepared.remove(participant);
+    if (home == null) {
+      return;
+    }
+    Branch coordinator = new Branch(home, participant.id());
+    boolean isCommitted =
+        committed.getOrDefault(coordinator, List.of()).contains(participant.partition());
+    boolean isDropped = catalog.partition(home) == null;
+    Invariant.check(
+        commits ? isCommitted : isDropped || (!isCommitted && decided.contains(coordinator)),
+        "finish precondition: %s %s %s, which its coordinator %s has %s",
+        step,
+        commits ? "commits" : "aborts",
+        participant.id(),
+        home,
+        isCommitted ? "committed" : decided.contains(coordinator) ? "aborted" : "not decided");
+  }
+
+  private void checkFinished(Branch coordinator) {
+    for (PartitionId participant : committed.getOrDefault(coordinator, List.of())) {
+      Invariant.check(
+          !prepared.containsKey(new Branch(participant, coordinator.id()))
+              || catalog.partition(participant) == null,
+          "forget precondition: %s forgets the commit of %s, which is still prepared in %s",
+          coordinator.partition(),
+          coordinator.id(),
+          participant);
+    }
+  }
+
+  /// The catalog has forgotten a dropped table, so its replicas are deleted.
+  void forgotten(Table table) {
+    for (PartitionDescriptor partition : table.partitions()) {
+      if (partition.replicas().stream().noneMatch(catalog::isLost)) {
+        prepared.keySet().forEach(each -> checkFinished(new Branch(partition.id(), each.id())));
+      }
+    }
+  }
+
+  boolean hasPrepared(PartitionId partition) {
+    return prepared.keySet().stream().anyMatch(branch -> branch.partition().equals(partition));
+  }
+
+  /// Describes the transactions that hold locks in a table that exists.
+  List<String> unfinished() {
+    return prepared.keySet().stream()
+        .filter(branch -> catalog.partition(branch.partition()) != null)
+        .map(branch -> "the recovery of " + branch.id() + " in " + branch.partition())
+        .toList();
+  }
+}
