@@ -13,6 +13,7 @@ import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.invariant.LeaderlessWrites;
 import dev.gamut.simulation.nemesis.Nemesis;
 import dev.gamut.simulation.pairs.PairRecorder;
+import dev.gamut.simulation.workload.Focus;
 import dev.gamut.simulation.workload.Load;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.workload.RunRecords;
@@ -70,7 +71,15 @@ public final class ClusterRun {
 
   /// @param also kinds of fault that strike as often as they ever do, beside those that are drawn
   public ClusterRun(long seed, Strategies strategies, Set<FaultKind> also) {
-    this(seed, strategies, also, Workload.drawnBy(seed));
+    FaultMix mix = mix(seed);
+    RunParameters shape = shape(seed, strategies, mix).with(Workload.drawnBy(seed));
+    Focus focus = FocusedRun.draw(seed, mix, shape);
+    FocusedRun focused = new FocusedRun(seed, focus);
+    boolean isOrdinary = focus == Focus.NONE;
+    this(
+        seed,
+        (isOrdinary ? aimed(seed, mix, shape) : focused.mix(mix)).withAll(also),
+        isOrdinary ? shape : focused.shape(shape));
   }
 
   /// @param beside instead of what the seed draws
@@ -207,6 +216,7 @@ public final class ClusterRun {
     cluster.onGroupChange(nemesis::groupChanges);
     load.onCopyStep(nemesis::copyProceeds);
     world.takeChances(true);
+    nemesis.preferSteps(shape.focus().stepPrefixes());
     nemesis.start();
     faultScript.accept(targets());
     for (long ran = 0; ran < faultyNanos; ran += SECOND) {

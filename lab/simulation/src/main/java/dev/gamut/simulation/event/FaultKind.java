@@ -91,6 +91,10 @@ public enum FaultKind {
   TRANSFER_LATE(Measure.CHANCE, 0.1, Mixed.SELDOM),
   /// A link or a node fails just when a copy is about to take the place of its table.
   SWITCH_DISTURBED(Measure.CHANCE, 0.8, Mixed.SELDOM),
+  /// A participant of a protocol is paused, isolated, stalled or stopped at one of its steps.
+  STEP_INTERRUPTED(Measure.PER_MINUTE, 90),
+  /// The same several times in a row: whenever the step recurs, or at each new leader.
+  STEP_REPEATED(Measure.PER_MINUTE, 12),
 
   /// A frame or stream stopped by a cut or partition.
   FRAME_BLOCKED(Measure.CONSEQUENCE, 0),

@@ -34,6 +34,8 @@ public final class Nemesis {
   private final ClockNemesis clocks;
   private final LeaderNemesis leaders;
   private final SwitchNemesis switches;
+  private final StepNemesis steps;
+  private List<String> preferredSteps = List.of();
   private int generation;
 
   /// Whether the next leader that changes its group loses its power.
@@ -50,6 +52,7 @@ public final class Nemesis {
     this.disks = new DiskNemesis(world, draws, lastings);
     this.leaders = new LeaderNemesis(world, world.network(), victims, draws, lastings);
     this.switches = new SwitchNemesis(world, victims, draws, lastings);
+    this.steps = new StepNemesis(world, targets, lastings);
     this.clocks = new ClockNemesis(world, draws, lastings);
   }
 
@@ -68,10 +71,16 @@ public final class Nemesis {
     }
   }
 
+  /// Aims most faults at steps whose names have one of these prefixes. Call it before [#start].
+  public void preferSteps(List<String> prefixes) {
+    preferredSteps = prefixes;
+  }
+
   /// Begins to send faults, and turns the chances on if they were off; after a healing, again.
   public void start() {
     generation++;
     world.takeChances(true);
+    steps.start(preferredSteps);
     for (FaultKind kind : FaultKind.values()) {
       if (kind.measure() == FaultKind.Measure.PER_MINUTE && world.mix().rate(kind) > 0) {
         scheduleNext(kind);
@@ -85,6 +94,7 @@ public final class Nemesis {
     generation++;
     world.note("everything heals");
     world.takeChances(false);
+    steps.disarm();
     lastings.endAll();
     targets.nodes().forEach(SimulatedMachine::heal);
   }
@@ -116,6 +126,7 @@ public final class Nemesis {
       case POWER_LOST_AT_DISK -> processes.crashAtDisk(victims.anyNode());
       case POWER_LOST_IN_WRITE -> processes.crashInWrite(victims.anyNode());
       case POWER_LOST_IN_MOVE -> awaitMove();
+      case STEP_INTERRUPTED, STEP_REPEATED -> steps.arm(kind);
       case DISK_REPLACED -> processes.replaceDisk(victims.damageable());
       case DISK_ROLLED_BACK -> processes.rollDiskBack(victims.damageable());
       case PROCESS_KILLED -> processes.kill(victims.running());

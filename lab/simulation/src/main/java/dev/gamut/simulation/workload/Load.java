@@ -289,6 +289,12 @@ public final class Load {
     copyListener.accept(step);
   }
 
+  /// Whether the run has a [Focus]. It then has few workloads, which should repeat their rare
+  /// operations quickly.
+  boolean isFocused() {
+    return shape.focus() != Focus.NONE;
+  }
+
   /// Whether copies take the place of tables.
   boolean isConverted() {
     return shape.isConverted(world);

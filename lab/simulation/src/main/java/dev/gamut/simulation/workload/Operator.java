@@ -21,14 +21,17 @@ import java.util.function.Predicate;
 
 /// Somebody who looks at the catalog now and then while there is load, and may change something.
 abstract class Operator extends LogicalProcess {
+  private static final int FOCUSED_SPEEDUP = 3;
+
   private final long fromNanos;
   private final long toNanos;
 
   /// @param fromNanos how long it rests at least, and at most: drawn each time
   Operator(Seat seat, RandomSource entropy, long fromNanos, long toNanos) {
     super(seat, entropy);
-    this.fromNanos = fromNanos;
-    this.toNanos = toNanos;
+    int speedup = load.isFocused() ? FOCUSED_SPEEDUP : 1;
+    this.fromNanos = fromNanos / speedup;
+    this.toNanos = toNanos / speedup;
   }
 
   abstract void act(Catalog catalog);

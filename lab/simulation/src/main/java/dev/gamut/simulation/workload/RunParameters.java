@@ -25,6 +25,7 @@ import java.util.Set;
 /// @param serverTimes whether elections, heartbeats and housekeeping take the times of a server,
 ///   instead of short ones that let more happen in a short run
 /// @param beside what there is beside the usual load, as far as the table allows it
+/// @param focus the feature that the run concentrates on
 public record RunParameters(
     int nodes,
     int loops,
@@ -39,7 +40,8 @@ public record RunParameters(
     Quorums quorums,
     boolean tight,
     boolean serverTimes,
-    Set<Workload> beside) {
+    Set<Workload> beside,
+    Focus focus) {
   private static final int SITES_MAX = 3;
 
   /// Mostly what people run; even and lone ones too.
@@ -81,7 +83,8 @@ public record RunParameters(
         quorums,
         tight,
         serverTimes,
-        Set.of());
+        Set.of(),
+        Focus.NONE);
   }
 
   public static RunParameters drawn(RandomSource entropy) {
@@ -281,7 +284,9 @@ public record RunParameters(
 
   /// Whether an operator has replicas rebuilt.
   boolean isRebuilding(RandomSource entropy) {
-    return strategy.hasQuorums() && entropy.chance(0.3) && !serverTimes;
+    return strategy.hasQuorums()
+        && entropy.chance(focus == Focus.REPAIR ? 0.7 : 0.3)
+        && !serverTimes;
   }
 
   /// How many disks may lose what they had synced: less than half of the replicas of any group, and
@@ -322,7 +327,8 @@ public record RunParameters(
         given,
         isTight,
         serverTimes,
-        beside);
+        beside,
+        focus);
   }
 
   /// The same with other work beside the usual load.
@@ -341,7 +347,8 @@ public record RunParameters(
         quorums,
         tight,
         serverTimes,
-        more);
+        more,
+        focus);
   }
 
   /// The same with a leaderless table: majorities as quorums, or any others, strict or sloppy.

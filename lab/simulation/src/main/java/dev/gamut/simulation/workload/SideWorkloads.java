@@ -251,6 +251,10 @@ final class SideWorkloads {
       Supplier<Key> keys = () -> travelling.keyOf("session of " + client, entropy);
       new TravellingSession(seat, HttpCaller.clients(seat, addresses), keys, entropy).begin();
     }
+    if (shape.focus() == Focus.MIGRATION
+        && seat.process().machine() != seat.load().machines().getFirst()) {
+      new StandbyWorker(seat, world.entropy("standby worker of " + client)).begin();
+    }
     if (travelling != null && transactions != null) {
       String name = "transfers of " + client;
       new NumberedTransfers(seat, travelling, name, world.entropy(name)).begin();

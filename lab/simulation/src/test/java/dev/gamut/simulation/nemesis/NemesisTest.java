@@ -62,6 +62,13 @@ class NemesisTest {
               if (kind == FaultKind.SWITCH_DISTURBED && cluster.world.events() % 1000 == 1) {
                 nemesis.copyProceeds(CatalogChange.CopyStep.SWITCH);
               }
+              if (cluster.world.events() % 100 == 1) {
+                cluster
+                    .world
+                    .network()
+                    .steps()
+                    .logged(cluster.nodes.getFirst(), "step" + cluster.world.events() / 100 % 20);
+              }
               return hasFired(cluster, kind);
             },
             600 * SECOND);

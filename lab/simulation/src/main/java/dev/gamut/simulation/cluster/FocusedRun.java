@@ -1,0 +1,142 @@
+package dev.gamut.simulation.cluster;
+
+import dev.gamut.base.RandomSource;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.simulation.event.FaultKind;
+import dev.gamut.simulation.event.FaultMix;
+import dev.gamut.simulation.workload.Focus;
+import dev.gamut.simulation.workload.RunParameters;
+import dev.gamut.simulation.workload.Workload;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Reduces the run that a seed draws to a run with a [Focus].
+final class FocusedRun {
+  private static final long SALT = 0xf0c05edL;
+  private static final double SHARE = 0.5;
+
+  /// The expected number of fault kinds that remain of the seed's ordinary mix.
+  private static final double OTHER_FAULTS = 2;
+
+  private final RandomSource entropy;
+  private final Focus focus;
+
+  FocusedRun(long seed, Focus focus) {
+    this.entropy = RandomSource.seeded(~seed ^ SALT);
+    this.focus = focus;
+  }
+
+  /// Draws the focus of a seed. Runs with no faults, or with one kind only, have none.
+  static Focus draw(long seed, FaultMix mix, RunParameters shape) {
+    RandomSource entropy = RandomSource.seeded(seed ^ SALT);
+    if (mix.rates().size() <= 1 || !entropy.chance(SHARE)) {
+      return Focus.NONE;
+    }
+    List<Focus> weighted = new ArrayList<>();
+    for (Focus each : Focus.values()) {
+      for (int i = 0; i < each.weight(shape); i++) {
+        weighted.add(each);
+      }
+    }
+    return weighted.get(entropy.below(weighted.size()));
+  }
+
+  /// Returns faults at protocol steps, and a few of the faults of an ordinary mix.
+  FaultMix mix(FaultMix ordinary) {
+    FaultMix mix = FaultMix.quiet();
+    double kept = Math.min(0.5, OTHER_FAULTS / Math.max(1, ordinary.rates().size()));
+    for (Map.Entry<FaultKind, Double> each : ordinary.rates().entrySet()) {
+      if (entropy.chance(kept)) {
+        mix = mix.with(each.getKey(), each.getValue());
+      }
+    }
+    for (FaultKind kind : supportingFaults()) {
+      if (entropy.chance(0.5)) {
+        mix = mix.withAll(Set.of(kind));
+      }
+    }
+    return mix.withAll(Set.of(FaultKind.STEP_INTERRUPTED, FaultKind.STEP_REPEATED));
+  }
+
+  /// Faults that make the feature's rare steps occur, or that reorder its messages.
+  private List<FaultKind> supportingFaults() {
+    return switch (focus) {
+      case SNAPSHOTS ->
+          List.of(FaultKind.PARTITION_ONE, FaultKind.SNAPSHOT_START_LATE, FaultKind.TRANSFER_LATE);
+      case MIGRATION -> List.of(FaultKind.SWITCH_DISTURBED);
+      case PAXOS -> List.of(FaultKind.DECISION_LATE);
+      case REPAIR -> List.of(FaultKind.WRITE_LATE, FaultKind.PARTITION_HALVES);
+      default -> List.of();
+    };
+  }
+
+  /// Returns a small cluster with a light load, for the same kind of table as an ordinary shape.
+  RunParameters shape(RunParameters ordinary) {
+    StrategyKind strategy = ordinary.strategy();
+    int replicas = strategy.canBeResized() ? drawReplicas() : ordinary.replicas();
+    boolean needsWrites =
+        switch (focus) {
+          case FAILOVER, SNAPSHOTS, REPLICA_MOVES, PAXOS, REPAIR -> true;
+          default -> false;
+        };
+    return new RunParameters(
+        nodes(ordinary, replicas),
+        ordinary.loops(),
+        Math.max(2, ordinary.clients()),
+        needsWrites ? Math.max(2, ordinary.workers()) : 1,
+        focus == Focus.SNAPSHOTS ? 12 + ordinary.keys() : ordinary.keys(),
+        (int) (needsWrites ? entropy.between(40, 90) : entropy.between(10, 25)),
+        needsWrites ? 1 + entropy.below(2) : 2 + entropy.below(2),
+        replicas,
+        strategy,
+        ordinary.partitionBy(),
+        ordinary.quorums(),
+        ordinary.tight() || (focus == Focus.FAILOVER && entropy.chance(0.5)),
+        false,
+        workloads(ordinary.beside()),
+        focus);
+  }
+
+  /// With one replica, no failover ends an outage, so it lasts beyond the protocol's deadlines.
+  private int drawReplicas() {
+    return switch (focus) {
+      case FAILOVER, SNAPSHOTS -> entropy.chance(0.3) ? 5 : 3;
+      case REPLICA_MOVES -> entropy.chance(0.7) ? 3 : 1 + entropy.below(4);
+      case TRANSACTIONS, BACKUPS, MIGRATION -> entropy.chance(0.25) ? 1 : 3;
+      default -> 3;
+    };
+  }
+
+  /// Replicas move only if some node has none.
+  private int nodes(RunParameters ordinary, int replicas) {
+    boolean moves = focus == Focus.REPLICA_MOVES;
+    if (ordinary.strategy().canBeResized()) {
+      return Math.max(3, replicas + (moves || entropy.chance(0.2) ? 1 + entropy.below(2) : 0));
+    }
+    if (!moves || ordinary.nodes() > replicas * ordinary.sites()) {
+      return ordinary.nodes();
+    }
+    return ordinary.nodes() + ordinary.sites();
+  }
+
+  /// Those of the focus, and up to two others, whose state the feature must preserve.
+  private Set<Workload> workloads(Set<Workload> ordinary) {
+    Set<Workload> workloads = EnumSet.noneOf(Workload.class);
+    workloads.addAll(focus.workloads());
+    List<Workload> candidates = new ArrayList<>(ordinary);
+    int others = focus == Focus.WORKLOAD ? 2 : entropy.below(3);
+    for (int i = 0; i < others && !candidates.isEmpty(); i++) {
+      workloads.add(candidates.remove(entropy.below(candidates.size())));
+    }
+    if (focus == Focus.FAILOVER && entropy.chance(0.4)) {
+      workloads.add(Workload.CHOSEN_LEADERS);
+    }
+    if ((focus == Focus.MIGRATION || focus == Focus.SNAPSHOTS) && entropy.chance(0.3)) {
+      workloads.add(Workload.TRANSACTIONS);
+    }
+    return workloads;
+  }
+}

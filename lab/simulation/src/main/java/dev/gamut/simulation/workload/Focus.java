@@ -1,0 +1,81 @@
+package dev.gamut.simulation.workload;
+
+import dev.gamut.model.StrategyKind;
+import java.util.List;
+
+/// The feature that a focused run exercises. Such a run has little other load, repeats the
+/// feature's operation quickly, and injects most faults at the steps of its protocol.
+public enum Focus {
+  /// An ordinary run.
+  NONE(List.of(), ""),
+  /// Any one workload, with no preference among steps.
+  WORKLOAD(List.of(), ""),
+  TRANSACTIONS(List.of(Workload.TRANSACTIONS), "Transaction."),
+  BACKUPS(
+      List.of(Workload.BACKUPS, Workload.TRANSACTIONS, Workload.SETS),
+      "Cut. Request.ReadView Request.ScanReplica Transaction.Decide Transaction.Finish"),
+  MIGRATION(List.of(Workload.CONVERTED_TABLES), "Copy. Catalog.ProceedCopy"),
+  GLOBAL_INDEX(
+      List.of(Workload.GLOBAL_INDEX),
+      "Lock. Catalog.CreateIndex Catalog.DropIndex Request.ReadChanges Request.Scan Request.Put"
+          + " Request.Delete"),
+  LOCKS(List.of(Workload.LOCKS), "Lock."),
+  FAILOVER(
+      List.of(),
+      "Raft.NOOP Raft.JOINED Raft.LOST Raft.LostTail Raft.RequestVote Raft.TimeoutNow"
+          + " Raft.AppendEntriesRejected Request.Put.a"),
+  SNAPSHOTS(List.of(), "Raft.InstallSnapshot Raft.Recovery Event.snapshot"),
+  REPLICA_MOVES(
+      List.of(Workload.RESIZED_TABLES),
+      "Raft.MEMBERS Raft.InstallSnapshot Raft.TimeoutNow Move. Leaderless.FullSync"
+          + " Catalog.MoveReplica Catalog.AdvanceMove Catalog.ResizePartition Event.replica"),
+  NODE_CHANGES(
+      List.of(Workload.NODES_THAT_JOIN),
+      "Catalog.AddMember Catalog.SetMemberState Catalog.RemoveMember Catalog.MemberJoined"
+          + " Catalog.AdvanceMove Raft.MEMBERS Move. Event.replica Event.serving"),
+  PAXOS(List.of(), "Paxos."),
+  /// Hinted handoff, read repair, anti-entropy and rebuilds.
+  REPAIR(
+      List.of(),
+      "Leaderless.Write Leaderless.Fetch Leaderless.FullSync Leaderless.Repair"
+          + " Leaderless.RetryLookup Move. Catalog.Rebuil");
+
+  private final String stepPrefixes;
+
+  @SuppressWarnings("ImmutableEnumChecker") // An unmodifiable list.
+  private final List<Workload> workloads;
+
+  Focus(List<Workload> workloads, String stepPrefixes) {
+    this.workloads = workloads;
+    this.stepPrefixes = stepPrefixes;
+  }
+
+  /// Returns the workloads that the feature needs.
+  public List<Workload> workloads() {
+    return workloads;
+  }
+
+  /// Returns the prefixes of the names of the feature's protocol steps.
+  public List<String> stepPrefixes() {
+    return stepPrefixes.isEmpty() ? List.of() : List.of(stepPrefixes.split(" "));
+  }
+
+  /// Returns the relative frequency of this focus among runs of a shape; 0 if it does not apply.
+  public int weight(RunParameters shape) {
+    StrategyKind strategy = shape.strategy();
+    boolean hasLog = strategy.ordersWrites() && strategy.isReplicated();
+    return switch (this) {
+      case NONE -> 0;
+      case WORKLOAD -> 3;
+      case MIGRATION -> hasLog ? 5 : 3;
+      case TRANSACTIONS -> hasLog ? 4 : 0;
+      case BACKUPS -> hasLog ? 2 : strategy.hasQuorums() ? 1 : 0;
+      case GLOBAL_INDEX, LOCKS -> strategy.ordersWrites() ? 2 : 0;
+      case FAILOVER, SNAPSHOTS -> hasLog ? 3 : 0;
+      case REPLICA_MOVES -> strategy.isReplicated() ? 3 : 0;
+      case NODE_CHANGES -> strategy.isReplicated() ? 1 : 0;
+      case PAXOS -> strategy == StrategyKind.LEADERLESS ? 4 : 0;
+      case REPAIR -> strategy.hasQuorums() ? 4 : 0;
+    };
+  }
+}
