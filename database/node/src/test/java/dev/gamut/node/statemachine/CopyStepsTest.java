@@ -1,11 +1,13 @@
 package dev.gamut.node.statemachine;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
@@ -31,6 +33,8 @@ import dev.gamut.wire.CopyRequest.Adopted;
 import dev.gamut.wire.CopyRequest.Copier;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.TransactionRequest;
+import dev.gamut.wire.TransactionRequest.TransactionId;
 import dev.gamut.world.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -212,12 +216,26 @@ final class CopyStepsTest {
 
   @Test
   void theCopyKnowsTheFencingTokensThatWereSeen() {
+    assertCopyInheritsFencingTokens();
+  }
+
+  private void assertCopyInheritsFencingTokens() {
     Condition newer = new Condition.Fenced("door", 8, ALWAYS);
     original.apply(name(1), new Operation.Put(place("a"), newer, Value.text("newer")));
     handOver();
     Condition older = new Condition.Fenced("door", 7, ALWAYS);
     Result late = copy.apply(name(2), new Operation.Put(place("a"), older, Value.text("older")));
-    assertEquals(Result.Reason.FENCED, ((Result.Refused) late).reason());
+    Result.Refused rejected =
+        assertInstanceOf(Result.Refused.class, late, "a stale token is rejected");
+    assertEquals(Result.Reason.FENCED, rejected.reason());
+  }
+
+  @Test
+  void losingFencingTokensIsDetected() {
+    assertDetected(
+        Defect.FORGET_FENCES_OF_ORIGINAL,
+        "a stale token is rejected",
+        () -> new CopyStepsTest().assertCopyInheritsFencingTokens());
   }
 
   private void handOver() {
@@ -247,6 +265,47 @@ final class CopyStepsTest {
     copy.restart();
     assertTrue(copy.machine.copying().isWhole());
     assertTrue(original.machine.copying().isWhole());
+  }
+
+  /// A follower's node knows of the cutover, but the follower has not applied all of the copy.
+  @Test
+  void aLaggingReplicaOfTheCopyServesNoReads() {
+    assertDetected(
+        Defect.READ_HALF_COPY,
+        "serves reads from a partial copy",
+        () -> {
+          Table replaced =
+              new Table(
+                  new TableId(3),
+                  TableCopy.switching(TABLE, 30).withPartitions(1),
+                  List.of(original.descriptor));
+          Partition lagging = new Partition(4, TableCopy.inPlaceOf(replaced, copy.table, 1, 5));
+          Operation.Read read = new Operation.Get(place("a"));
+          assertFalse(lagging.machine.copying().answers(read), "serves reads from a partial copy");
+          lagging.apply(new CopyRequest.Open(COPIER, 30));
+          assertTrue(lagging.machine.copying().answers(read));
+        });
+  }
+
+  /// The transaction may commit, and the copy would miss its writes.
+  @Test
+  void aLockIsNotConfirmedWhileATransactionIsPrepared() {
+    assertDetected(
+        Defect.SWITCH_WHILE_PREPARED,
+        "the lock waits for the transaction",
+        () -> {
+          Partition partition = new Partition(3, TABLE);
+          Operation.Write put = new Operation.Put(place("a"), ALWAYS, Value.text("v"));
+          var step = new TransactionRequest.Step(0, new TableId(3), place("a"), ALWAYS, put);
+          var prepare = new TransactionRequest.Prepare(new PartitionId(8), 77, List.of(step));
+          partition.apply(name(1), new Operation.OfTransaction(prepare));
+          CopyRequest lock = new CopyRequest.LockAll(30, 100, WriteName.NONE);
+          assertInstanceOf(
+              Result.Refused.class, partition.apply(lock), "the lock waits for the transaction");
+          var commit = new TransactionRequest.Finish(new TransactionId(9, 1, 77), true);
+          partition.apply(OperationId.NONE, new Operation.OfTransaction(commit));
+          assertInstanceOf(Result.CopyState.class, partition.apply(lock));
+        });
   }
 
   /// Golden bytes: later releases read them.

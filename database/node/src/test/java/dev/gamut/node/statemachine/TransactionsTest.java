@@ -1,11 +1,13 @@
 package dev.gamut.node.statemachine;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
@@ -170,12 +172,17 @@ final class TransactionsTest {
 
   @Test
   void whatIsPreparedLocksItsKeysUntilItIsFinishedAndOutlivesARestart() {
+    assertPreparedKeysAreLocked();
+  }
+
+  private void assertPreparedKeysAreLocked() {
     assertEquals(put(1, "a", "old"), applied());
     apply(name(2), prepare(writing("a", ALWAYS, "new"), reading("b", new Condition.Absent())));
     assertEquals(TransactionLocks.LOCKED, put(3, "a", "between"));
     restart();
     assertEquals(TransactionLocks.LOCKED, put(3, "a", "between"));
-    assertEquals(TransactionLocks.LOCKED, put(4, "b", "what was read"));
+    assertEquals(
+        TransactionLocks.LOCKED, put(4, "b", "what was read"), "a key that was read is locked");
     assertEquals("old", held("a"));
     Operation.Get readOfB = new Operation.Get(place("b"));
     assertEquals(Set.of(), machine.transactions().locks().inTheWayOf(readOfB));
@@ -184,6 +191,14 @@ final class TransactionsTest {
     assertEquals("new", held("a"));
     assertTrue(machine.transactions().locks().isEmpty());
     assertEquals(put(5, "a", "later"), applied());
+  }
+
+  @Test
+  void leavingReadKeysUnlockedIsDetected() {
+    assertDetected(
+        Defect.LEAVE_READ_KEYS_UNLOCKED,
+        "a key that was read is locked",
+        () -> new TransactionsTest().assertPreparedKeysAreLocked());
   }
 
   @Test
@@ -355,6 +370,10 @@ final class TransactionsTest {
   /// It is there for the transaction, so nobody may see it expire before that is decided.
   @Test
   void anItemThatWasReadExpiresForNobodyWhileItIsLocked() {
+    assertLockedItemDoesNotExpire();
+  }
+
+  private void assertLockedItemDoesNotExpire() {
     long[] now = {0};
     TransactionLocks locks = machine.transactions().locks();
     locks.readersGoBy(() -> now[0]);
@@ -362,12 +381,23 @@ final class TransactionsTest {
     assertEquals(apply(name(2), prepare(reading("a", new Condition.Present()))), applied());
     assertEquals(Set.of(), locks.inTheWayOf(new Operation.Get(place("a"))));
     now[0] = 59_000;
-    assertEquals(1, locks.inTheWayOf(new Operation.Get(place("a"))).size());
+    assertEquals(
+        1,
+        locks.inTheWayOf(new Operation.Get(place("a"))).size(),
+        "locks that delay a read of the expiring item");
     assertEquals(Set.of(), locks.inTheWayOf(new Operation.Get(place("b"))));
     TransactionRequest unlessThere =
         new TransactionRequest.Decide(List.of(reading("a", new Condition.Absent())));
     index = 70_000;
     assertEquals(TransactionLocks.LOCKED, apply(name(3), unlessThere));
+  }
+
+  @Test
+  void expiringALockedItemIsDetected() {
+    assertDetected(
+        Defect.EXPIRE_WHILE_LOCKED,
+        "locks that delay a read of the expiring item",
+        () -> new TransactionsTest().assertLockedItemDoesNotExpire());
   }
 
   @Test

@@ -27,7 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A read on a last-writer-wins table finds a concurrent write that wins against the local one.
+/// A read on a last-writer-wins table finds a write that the coordinator lacks.
 final class ReadRepairTest {
   private static final NodeId SELF = new NodeId(1);
   private static final NodeId OTHER = new NodeId(2);
@@ -61,6 +61,17 @@ final class ReadRepairTest {
     }
   }
 
+  private void readFromOther(Item.Sibling found) {
+    replica.step(new LeaderlessEvent.Get(1, KEY, 2, 0, 3_000_000_000L), NOW);
+    for (LeaderlessMessage message : List.copyOf(sent)) {
+      if (message instanceof LeaderlessMessage.DigestRequest request) {
+        receive(
+            new LeaderlessMessage.ItemResponse(
+                request.id(), new Item(List.of(found), Frontier.EMPTY)));
+      }
+    }
+  }
+
   @Test
   void theRepairRecordsTheLoserInTheConflictLog() {
     assertDetected(
@@ -72,15 +83,23 @@ final class ReadRepairTest {
   private void assertLoserIsRecorded() {
     replica.start(NOW);
     receive(new LeaderlessMessage.WriteRequest(1, new Write(KEY, LOSER, Frontier.EMPTY)));
-    replica.step(new LeaderlessEvent.Get(1, KEY, 2, 0, 3_000_000_000L), NOW);
-    for (LeaderlessMessage message : List.copyOf(sent)) {
-      if (message instanceof LeaderlessMessage.DigestRequest request) {
-        receive(
-            new LeaderlessMessage.ItemResponse(
-                request.id(), new Item(List.of(WINNER), Frontier.EMPTY)));
-      }
-    }
+    readFromOther(WINNER);
     assertEquals(List.of(WINNER), replica.filled(KEY).siblings());
     assertTrue(replica.ledger.contains(LOSER.name()), "the conflict log has the loser");
+  }
+
+  /// Later writes of this replica would supersede it, and yet have earlier timestamps.
+  @Test
+  void aWriteFromTheFutureIsNotRepaired() {
+    assertDetected(
+        Defect.REPAIR_FROM_THE_FUTURE,
+        "stored a write from the future",
+        () -> {
+          ReadRepairTest test = new ReadRepairTest();
+          test.replica.start(NOW);
+          test.readFromOther(sibling(2, NOW.wallMillis() + 3_600_000));
+          assertEquals(
+              List.of(), test.replica.filled(KEY).siblings(), "stored a write from the future");
+        });
   }
 }

@@ -1,9 +1,11 @@
 package dev.gamut.client.core.call;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
@@ -27,7 +29,7 @@ final class ChangesRunTest {
   private final ToyCluster cluster = new ToyCluster(1);
 
   /// How many writes each replica had seen before it began to keep changes.
-  private final long[] seen = {0, 5, 30, 28};
+  private final long[] seen = {0, 30, 5, 28};
 
   @BeforeEach
   void serve() {
@@ -56,6 +58,10 @@ final class ChangesRunTest {
 
   @Test
   void fromTheStartIsFromTheOldestChangeThatAnyReplicaHas() throws MalformedException {
+    assertStartsAtOldestChange();
+  }
+
+  private void assertStartsAtOldestChange() throws MalformedException {
     for (int i = 0; i < 10; i++) {
       cluster.replies.clear();
       cluster.submit(
@@ -70,8 +76,23 @@ final class ChangesRunTest {
       Reply.PartitionChanges start =
           assertInstanceOf(
               Reply.PartitionChanges.class, cluster.onlyReply(), cluster.onlyReply().toString());
-      assertEquals(ORIGIN, PartitionPosition.read(start.next()).origin());
+      assertEquals(
+          ORIGIN + 1,
+          PartitionPosition.read(start.next()).origin(),
+          "the replica with the oldest changes");
       assertEquals(false, start.isGone());
     }
+  }
+
+  @Test
+  void startingAtALaterChangeIsDetected() {
+    assertDetected(
+        Defect.BEGIN_AT_ANY_START,
+        "the replica with the oldest changes",
+        () -> {
+          ChangesRunTest test = new ChangesRunTest();
+          test.serve();
+          test.assertStartsAtOldestChange();
+        });
   }
 }

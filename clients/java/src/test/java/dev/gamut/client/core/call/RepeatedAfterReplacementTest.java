@@ -5,22 +5,30 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
+import dev.gamut.model.SessionMark;
+import dev.gamut.model.SessionToken;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// A write to a leaderless table has no answer yet when its client hears that a copy has taken the
@@ -46,6 +54,42 @@ final class RepeatedAfterReplacementTest {
         Defect.REPEAT_IN_COPY,
         "partitions that receive the retry",
         () -> new RepeatedAfterReplacementTest().assertRetryGoesToOldTable());
+  }
+
+  /// The session wrote to the copy through another client. A replica of the old table would not
+  /// know that it lacks this write.
+  @Test
+  void aSessionThatHasSeenTheCopyDoesNotReadTheOldTable() {
+    assertDetected(
+        Defect.READ_BY_OLD_CATALOG,
+        "partitions that receive the read",
+        () ->
+            assertEquals(
+                List.of(COPY),
+                new RepeatedAfterReplacementTest().readInSessionOfCopy(),
+                "partitions that receive the read"));
+  }
+
+  private List<PartitionId> readInSessionOfCopy() {
+    cluster.addLeaderless("likes", OLD.value());
+    cluster.addLeaderless("copy", COPY.value());
+    cluster.submit(new Call.GetCatalog(ToyCluster.SECOND));
+    cluster.world.runMillis(10);
+    replace(requireNonNull(cluster.catalog.table("likes")));
+    SessionToken token =
+        new SessionToken(
+            HybridTime.ZERO,
+            new LinkedHashMap<>(Map.of(COPY, SessionMark.of(40, 1))),
+            false,
+            false);
+    ReadTerms terms = ReadTerms.within(ToyCluster.SECOND).in(new SessionMarks(token));
+    cluster.submit(new Call.Get("likes", Key.of("k"), terms));
+    cluster.world.runMillis(10);
+    return Stream.of(1, 2, 3)
+        .flatMap(node -> cluster.node(node).seen.stream())
+        .filter(request -> request.operation() instanceof Operation.Get)
+        .map(request -> request.envelope().partition())
+        .toList();
   }
 
   @Test
