@@ -60,6 +60,11 @@ public final class RetryMatcher {
         : RequestFingerprints.of(translated);
   }
 
+  /// Returns whether the outcome stored under an id has this fingerprint.
+  public boolean hasFingerprint(OperationId id, int fingerprint) {
+    return outcomes.fingerprint(id) == fingerprint;
+  }
+
   /// Returns whether the outcome stored under a command's id belongs to a different request.
   boolean isReused(Command command) {
     return isReused(command.id(), command.operation(), command.isPresent());

@@ -52,6 +52,7 @@ public final class LoneReplicaHost implements ReplicaHost {
   public final List<String> lost = new ArrayList<>();
   public final List<String> events = new ArrayList<>();
   public OtherPartitions others = new NoOthers();
+  public boolean areCommandsKnown = true;
 
   /// A message that left.
   public record Sent(NodeId to, Bytes body) {
@@ -260,6 +261,11 @@ public final class LoneReplicaHost implements ReplicaHost {
   @Override
   public OtherPartitions others() {
     return others;
+  }
+
+  @Override
+  public boolean areCommandsKnown() {
+    return areCommandsKnown;
   }
 
   @Override

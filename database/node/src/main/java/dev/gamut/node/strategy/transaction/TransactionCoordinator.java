@@ -245,9 +245,7 @@ public final class TransactionCoordinator {
       log.begin(new TransactionEntry(call, new TransactionRequest.Decide(steps), call::answer));
       return;
     }
-    boolean isKnown = state.isFormatKnown() || host.areCommandsKnown();
-    int checksum = (isKnown ? request.asAsked() : request).checksum();
-    TransactionId id = TransactionId.of(call.request().envelope().operation(), checksum);
+    TransactionId id = identify(call.request().envelope().operation(), request);
     PendingTransaction before = deciding.get(id);
     if (before != null) {
       DefensiveBranch.DUPLICATE_COMMIT_JOINED.taken();
@@ -257,6 +255,23 @@ public final class TransactionCoordinator {
     PendingTransaction next = new PendingTransaction(this, call, id);
     deciding.put(id, next);
     others.locate(steps, next::located);
+  }
+
+  /// The checksum in the id depends on whether all nodes are known to support the present command
+  /// format. That can change between two attempts, so a retry adopts the id of the earlier one.
+  private TransactionId identify(OperationId operation, TransactionRequest.Commit request) {
+    TransactionRequest.Commit asked = request.asAsked();
+    if (asked.equals(request)) {
+      return TransactionId.of(operation, request.checksum());
+    }
+    TransactionId present = TransactionId.of(operation, asked.checksum());
+    TransactionId earlier = TransactionId.of(operation, request.checksum());
+    for (TransactionId id : List.of(present, earlier)) {
+      if (deciding.containsKey(id) || state.retries().hasFingerprint(operation, id.request())) {
+        return id;
+      }
+    }
+    return state.isFormatKnown() || host.areCommandsKnown() ? present : earlier;
   }
 
   private boolean isHere(Step step) {

@@ -13,6 +13,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
+import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
@@ -23,7 +24,9 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.TableId;
 import dev.gamut.model.Value;
 import dev.gamut.node.Requests;
+import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.LocalIndexes;
+import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.statemachine.TableStateMachine;
 import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.node.strategy.replica.LoggedCall;
@@ -31,6 +34,7 @@ import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OtherPartitions;
 import dev.gamut.node.strategy.replica.Refusals;
 import dev.gamut.storage.MemoryStore;
+import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
@@ -65,12 +69,12 @@ final class TransactionCoordinatorTest {
   private final List<TransactionRequest> asked = new ArrayList<>();
   private @Nullable Result whenPrepared;
   private List<Integer> fingerprints = List.of();
+  private final TableStateMachine machine =
+      new TableStateMachine(store, HOME, new LocalIndexes(HOME, List.of(), 0));
   private final TransactionCoordinator coordinator = coordinator();
 
   private TransactionCoordinator coordinator() {
     host.others = new Participants();
-    TableStateMachine machine =
-        new TableStateMachine(store, HOME, new LocalIndexes(HOME, List.of(), 0));
     return new TransactionCoordinator(
         host,
         HOME,
@@ -136,9 +140,13 @@ final class TransactionCoordinatorTest {
   }
 
   private Caller commit(long deadlineNanos) {
+    return commit(deadlineNanos, step(1, new TableId(4)));
+  }
+
+  private Caller commit(long deadlineNanos, Step remote) {
     Operation commit =
         new Operation.OfTransaction(
-            new TransactionRequest.Commit(List.of(step(0, HOME.table()), step(1, new TableId(4)))));
+            new TransactionRequest.Commit(List.of(step(0, HOME.table()), remote)));
     Request request = Requests.to(HOME.id()).named(Requests.name(9, 2, 2)).asks(commit);
     Caller caller = new Caller(request, deadlineNanos, new ArrayList<>(), new ArrayList<>());
     coordinator.handle(caller, ((Operation.OfTransaction) commit).request());
@@ -152,6 +160,44 @@ final class TransactionCoordinatorTest {
   /// Why the home's log is asked to decide against the transaction.
   private Outcome.Aborted aborted() {
     return assertInstanceOf(TransactionRequest.Abort.class, requestOf(log.getLast())).why();
+  }
+
+  /// Commits a transaction whose checksum depends on the command format.
+  private Caller commitUpdate() {
+    Bytes key = Key.of("b").place(PartitionBy.RANGE);
+    Condition always = new Condition.Always();
+    var update = new Operation.Update(key, always, Change.add(1), 1_000);
+    return commit(Long.MAX_VALUE, new Step(1, new TableId(4), key, always, update));
+  }
+
+  @Test
+  void aRetryIsRecognizedAfterTheCommandFormatHasBecomeKnown() {
+    whenPrepared = APPLIED;
+    host.areCommandsKnown = false;
+    commitUpdate();
+    Request decision = log.getLast().request();
+    Command command =
+        new Command(HOME.epoch(), decision.envelope().operation(), decision.operation());
+    LogEntry entry =
+        new LogEntry(1, 1, HybridTime.ofMillis(1), command.forEarlierReleases().encode());
+    machine.apply(entry, new Store.Batch(), result -> log.getLast().answer(result, null));
+
+    host.areCommandsKnown = true;
+    commitUpdate();
+
+    assertEquals(2, log.size());
+    assertEquals(decision.operation(), log.getLast().request().operation());
+  }
+
+  @Test
+  void aRetryJoinsAnAttemptThatBeganBeforeTheCommandFormatWasKnown() {
+    host.areCommandsKnown = false;
+    commitUpdate();
+
+    host.areCommandsKnown = true;
+    commitUpdate();
+
+    assertEquals(1, asked.size());
   }
 
   @Test
