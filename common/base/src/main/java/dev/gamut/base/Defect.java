@@ -433,6 +433,11 @@ public enum Defect {
     return HITS[ordinal()];
   }
 
+  /// Whether any bug is enabled. This does not count as a hit.
+  public static boolean isAnyPlanted() {
+    return Arrays.stream(values()).anyMatch(defect -> PLANTED[defect.ordinal()]);
+  }
+
   /// Enables these bugs and disables all others.
   ///
   /// @throws IllegalStateException if the JVM is not in [TestMode]

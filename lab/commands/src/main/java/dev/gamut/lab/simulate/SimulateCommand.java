@@ -7,15 +7,18 @@ import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.OutputWriter;
+import dev.gamut.lab.simulate.CampaignCheckpoint.FailedSeed;
 import dev.gamut.lab.simulate.SimulationFormatter.CampaignTexts;
-import dev.gamut.lab.simulate.SimulationFormatter.Progress;
 import dev.gamut.simulation.cluster.Campaign;
 import dev.gamut.simulation.cluster.ClusterRun;
 import dev.gamut.simulation.cluster.LinearizabilityFailure;
+import dev.gamut.simulation.cluster.RunOptions;
 import dev.gamut.simulation.cluster.RunReport;
 import dev.gamut.simulation.cluster.SimulatorBenchmark;
 import dev.gamut.simulation.cluster.Strategies;
 import dev.gamut.simulation.event.FaultKind;
+import dev.gamut.simulation.failure.Checkout;
+import dev.gamut.simulation.failure.FailureRecorder;
 import dev.gamut.simulation.pairs.ExpectedPairs;
 import dev.gamut.simulation.pairs.Feature;
 import dev.gamut.simulation.pairs.Pairs;
@@ -69,6 +72,7 @@ import picocli.CommandLine.Option;
       "  gamut simulate --minutes 10 --stop-at-first",
       "  gamut simulate --seeds 1000 --first-seed 5000",
       "  gamut simulate --seeds 200 --strategy leaderless",
+      "  gamut simulate --seeds 3000 --strategy all --resume campaign.txt",
       "  gamut simulate --seed 4711 --trace run.txt --html why.html",
       "  gamut simulate --seeds 100 --fault disk_replaced",
       "  gamut simulate --seeds 1000 --pairs",
@@ -79,9 +83,8 @@ import picocli.CommandLine.Option;
       "  gamut simulate levels",
       "  gamut simulate fallacies",
       "",
-      "Exit codes: 0 all checks passed; 1 a violation was found, or a fault type never"
-          + " occurred",
-      "in a campaign of 1,000 or more seeds; 2 usage."
+      "Exit codes: 0 all checks passed; 1 a violation was found, or a fault type or",
+      "defensive branch never occurred in a campaign of 1,000 or more seeds; 2 usage."
     })
 public final class SimulateCommand implements Callable<Integer> {
   /// A campaign this large must have met every kind of fault.
@@ -122,6 +125,26 @@ public final class SimulateCommand implements Callable<Integer> {
           "Report the pairs of features that were never exercised together on one table:"
               + " operation types, fault types, table options and interfaces.")
   private boolean withPairs;
+
+  @Option(names = "--branches", description = "List how often each defensive branch was taken.")
+  private boolean withBranches;
+
+  @Option(
+      names = "--resume",
+      paramLabel = "FILE",
+      description =
+          "Save the campaign's progress in this file after every seed. If the file exists,"
+              + " continue from it; the summary includes the earlier seeds. Requires the same"
+              + " build and options, except for --workers, --minutes and --stop-at-first.")
+  private @Nullable Path resume;
+
+  @Option(
+      names = "--failures",
+      paramLabel = "DIR",
+      description =
+          "Write a record of each failing seed to this directory. Default:"
+              + " lab/simulation/failures in a checkout; otherwise records are only printed.")
+  private @Nullable Path failures;
 
   @Option(
       names = "--fault",
@@ -170,12 +193,12 @@ public final class SimulateCommand implements Callable<Integer> {
 
   @Option(
       names = "--strategy",
-      paramLabel = "any|ordered|leaderless|multi-leader|single-leader",
+      paramLabel = "any|all|ordered|leaderless|multi-leader|single-leader",
       defaultValue = "any",
       description =
           "The replication strategies to test: any (selected by the seed; one in four is"
-              + " leaderless), ordered (consensus or local), leaderless, multi-leader or"
-              + " single-leader. Default: ${DEFAULT-VALUE}.")
+              + " leaderless), ordered (consensus or local), leaderless, multi-leader,"
+              + " single-leader, or all (each of these in turn). Default: ${DEFAULT-VALUE}.")
   private String strategy = "any";
 
   @Option(
@@ -230,10 +253,16 @@ public final class SimulateCommand implements Callable<Integer> {
           "--steady cannot be combined with the options for a single seed",
           "Omit --seed and --trace.");
     }
+    if (resume != null && (seed != null || steady != null)) {
+      throw CommandException.usage(
+          "--resume applies only to a campaign", "Omit --seed and --steady, or omit --resume.");
+    }
   }
 
-  private int runOne(long one) throws IOException {
-    ClusterRun run = new ClusterRun(one, strategies(), also());
+  private int runOne(long one) throws IOException, InterruptedException {
+    RunOptions options = new RunOptions(strategies(), also());
+    FailureRecorder recorder = recorder();
+    ClusterRun run = options.newRun(one);
     RunReport report;
     Path file = trace;
     if (file == null) {
@@ -243,6 +272,9 @@ public final class SimulateCommand implements Callable<Integer> {
         run.world().writeTrace(writer);
         report = run.run();
       }
+    }
+    if (!report.passed()) {
+      output.progress(recorder.record(report, options));
     }
     LinearizabilityFailure misorder = report.misorder();
     if (html != null && misorder != null) {
@@ -255,17 +287,24 @@ public final class SimulateCommand implements Callable<Integer> {
     return Experiment.code(report.passed());
   }
 
-  private int runMany() throws InterruptedException {
+  private FailureRecorder recorder() throws InterruptedException {
+    String checkout = System.getenv("GAMUT_CHECKOUT");
+    return new FailureRecorder(
+        checkout == null || checkout.isEmpty() ? null : new Checkout(Path.of(checkout)), failures);
+  }
+
+  private int runMany() throws IOException, InterruptedException {
     int threads = workers == null ? Runtime.getRuntime().availableProcessors() : workers;
     int most = seeds != null ? seeds : minutes != null ? Integer.MAX_VALUE : SEEDS;
     long nanos = minutes == null ? Long.MAX_VALUE : (long) (minutes * 60e9);
-    Progress progress = new Progress(output, minutes != null && seeds == null ? 0 : most, suffix());
-    Campaign.Report report =
-        new Campaign(
-                new Campaign.Plan(
-                    firstSeed, most, threads, strategies(), also(), nanos, stopAtFirst, withPairs))
-            .run(progress::ended);
-    output.endProgress();
+    RunOptions options = new RunOptions(strategies(), also());
+    Campaign.Plan plan =
+        new Campaign.Plan(firstSeed, most, threads, options, nanos, stopAtFirst, withPairs);
+    CampaignCheckpoint checkpoint =
+        resume == null ? null : new CampaignCheckpoint(resume, BuildFingerprint.compute(), plan);
+    CampaignProgress progress = new CampaignProgress(output, plan, recorder(), checkpoint);
+    Campaign.Report report = progress.run();
+    List<FailedSeed> failed = progress.failedSeeds();
     boolean isStopped = stopAtFirst && !report.failed().isEmpty();
     // Whoever waits for the first failure does not wait for a measurement.
     SimulatorBenchmark.Report steady =
@@ -273,17 +312,26 @@ public final class SimulateCommand implements Callable<Integer> {
             ? null
             : SimulatorBenchmark.measure(
                 Math.min(STEADY_SECONDS_AFTER_CAMPAIGN, STEADY_SECONDS_A_SEED * report.seeds()));
-    Map<String, Object> fields = CampaignTexts.fields(report, steady);
+    Map<String, Object> fields = CampaignTexts.fields(report, failed, steady);
+    BranchReport branches = new BranchReport(report.branches());
+    branches.addTo(fields);
     PairsFormatter pairs = new PairsFormatter(report.pairs());
+    boolean isLarge = report.seeds() >= SEEDS_FOR_ALL_FAULTS;
     String first = isStopped ? SimulationFormatter.verdict(report.failed().getFirst()) + "\n" : "";
     output.say(
-        first + CampaignTexts.text(report, threads, steady) + (withPairs ? pairs.text() : ""),
+        first
+            + CampaignTexts.text(report, failed, threads, steady)
+            + branches.text(withBranches || isLarge)
+            + (withPairs ? pairs.text() : ""),
         withPairs ? pairs.addTo(fields) : fields);
+    // A campaign with one kind of table cannot reach the branches of the others.
+    boolean hasAllTables = options.strategies().contains(Strategies.ANY);
     boolean complete =
-        report.seeds() < SEEDS_FOR_ALL_FAULTS
-            || (report.silent().isEmpty() && report.forwarded() > 0);
-    boolean held = report.failed().isEmpty() && (steady == null || steady.failure() == null);
-    return Experiment.code(held && complete);
+        report.silent().isEmpty()
+            && report.forwarded() > 0
+            && (!hasAllTables || branches.neverTaken().isEmpty());
+    boolean held = failed.isEmpty() && (steady == null || steady.failure() == null);
+    return Experiment.code(held && (complete || !isLarge));
   }
 
   private Set<FaultKind> also() {
@@ -301,20 +349,18 @@ public final class SimulateCommand implements Callable<Integer> {
     return kinds;
   }
 
-  private String suffix() {
-    String chosen = strategies() == Strategies.ANY ? "" : " --strategy " + strategy;
-    return faults.isEmpty() ? chosen : chosen + " --fault " + String.join(",", faults);
-  }
-
-  private Strategies strategies() {
+  private List<Strategies> strategies() {
+    if (strategy.equals("all")) {
+      return RunOptions.ALL_STRATEGIES;
+    }
     for (Strategies each : Strategies.values()) {
       if (each.label().equals(strategy)) {
-        return each;
+        return List.of(each);
       }
     }
     throw CommandException.usage(
         "--strategy is " + strategy,
-        "Specify any, ordered, leaderless, multi-leader or single-leader, as in --strategy"
+        "Specify any, all, ordered, leaderless, multi-leader or single-leader, as in --strategy"
             + " leaderless");
   }
 

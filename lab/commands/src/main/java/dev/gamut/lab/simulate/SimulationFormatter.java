@@ -5,8 +5,9 @@ import static dev.gamut.base.Text.format;
 import dev.gamut.base.JsonFields;
 import dev.gamut.checker.history.Operation;
 import dev.gamut.checker.linearizability.problem.KeyResult;
-import dev.gamut.cli.OutputOptions;
+import dev.gamut.cli.Json;
 import dev.gamut.lab.check.CheckCommand.KeyFields;
+import dev.gamut.lab.simulate.CampaignCheckpoint.FailedSeed;
 import dev.gamut.simulation.cluster.Campaign;
 import dev.gamut.simulation.cluster.LinearizabilityFailure;
 import dev.gamut.simulation.cluster.RunReport;
@@ -146,20 +147,23 @@ final class SimulationFormatter {
 
     /// @param steady null when it was not measured
     static String text(
-        Campaign.Report report, int workers, SimulatorBenchmark.@Nullable Report steady) {
+        Campaign.Report report,
+        List<FailedSeed> failed,
+        int workers,
+        SimulatorBenchmark.@Nullable Report steady) {
       StringBuilder text = new StringBuilder();
       text.append(
           format(
               "%d seeds, %d failed: %,d operations (%,d succeeded), %,d invariant checks,"
                   + " %,d requests forwarded by nodes%n",
               report.seeds(),
-              report.failed().size(),
+              failed.size(),
               report.operations(),
               report.succeeded(),
               report.invariantChecks(),
               report.forwarded()));
-      if (!report.failed().isEmpty()) {
-        text.append("failed: ").append(failed(report.failed())).append('\n');
+      if (!failed.isEmpty()) {
+        text.append("failed: ").append(failed(failed)).append('\n');
       }
       text.append(
           format(
@@ -188,7 +192,7 @@ final class SimulationFormatter {
       return text.toString();
     }
 
-    private static String failed(List<RunReport> failed) {
+    private static String failed(List<FailedSeed> failed) {
       List<String> seeds =
           failed.stream().limit(FAILED_MAX).map(run -> String.valueOf(run.seed())).toList();
       int more = failed.size() - seeds.size();
@@ -221,10 +225,12 @@ final class SimulationFormatter {
     ///
     /// @param steady null when it was not measured
     static Map<String, Object> fields(
-        Campaign.Report report, SimulatorBenchmark.@Nullable Report steady) {
+        Campaign.Report report,
+        List<FailedSeed> failed,
+        SimulatorBenchmark.@Nullable Report steady) {
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("seeds", report.seeds());
-      fields.put("failed", report.failed().stream().map(SimulationFormatter::fields).toList());
+      fields.put("failed", failed.stream().map(each -> new Json.Raw(each.json())).toList());
       fields.put("operations", report.operations());
       fields.put("succeeded", report.succeeded());
       fields.put("invariantChecks", report.invariantChecks());
@@ -244,53 +250,6 @@ final class SimulationFormatter {
       fields.put("faults", faults);
       fields.put("neverHappened", report.silent().stream().map(Enum::name).toList());
       return fields;
-    }
-  }
-
-  /// Shows how far a campaign is: every two seconds how many seeds have run, and each failure at
-  /// once.
-  static final class Progress {
-    private static final long EVERY_NANOS = 2_000_000_000L;
-
-    private final OutputOptions output;
-    private final int seeds;
-    private final String suffix;
-    private final long begun = System.nanoTime();
-    private long shown = begun;
-    private int done;
-    private int failed;
-
-    /// @param seeds how many there will be; 0 when nobody knows
-    /// @param suffix what a replay needs beside the seed
-    Progress(OutputOptions output, int seeds, String suffix) {
-      this.output = output;
-      this.seeds = seeds;
-      this.suffix = suffix;
-    }
-
-    void ended(RunReport run) {
-      done++;
-      if (!run.passed()) {
-        failed++;
-        output.progress(
-            "seed "
-                + run.seed()
-                + " FAILED: "
-                + SimulationFormatter.firstLine(run)
-                + "\n  replay it with: gamut simulate --seed "
-                + run.seed()
-                + suffix
-                + (run.misorder() == null ? "" : " --html why.html"));
-      } else if (System.nanoTime() - shown > EVERY_NANOS) {
-        shown = System.nanoTime();
-        output.progressInPlace(
-            format(
-                "  %d %s, %d failed, %d s",
-                done,
-                seeds == 0 ? "seeds" : "of " + seeds + " seeds",
-                failed,
-                (shown - begun) / 1_000_000_000));
-      }
     }
   }
 }

@@ -1,13 +1,19 @@
 package dev.gamut.lab.simulate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
 import dev.gamut.cli.Run;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class SimulateCommandTest {
   @Test
@@ -28,18 +34,49 @@ final class SimulateCommandTest {
     assertTrue(run.out().lines().allMatch(line -> line.length() <= 120), run.out());
   }
 
+  /// Almost every run detects this bug, so the test does not depend on particular seeds.
   @Test
-  void theFirstFailureEndsACampaignAndIsToldInAllItsParts() {
-    Defect.plant(EnumSet.of(Defect.READ_WITHOUT_QUORUM));
+  void theFirstFailureEndsACampaignAndIsNotRecordedIfTheBugWasInjected(@TempDir Path directory) {
+    Path records = directory.resolve("records");
+    Defect.plant(EnumSet.of(Defect.IGNORE_OUTCOMES));
     try {
-      String[] found = {"simulate", "--strategy", "ordered", "--first-seed", "8", "--workers", "1"};
-      Run text = Run.gamut(with(found, "--stop-at-first"));
+      String[] found = {
+        "simulate",
+        "--strategy=ordered",
+        "--fault=connection_reset",
+        "--workers=1",
+        "--stop-at-first"
+      };
+      Run text = Run.gamut(with(found, "--failures=" + records));
       assertEquals(1, text.exit(), text.err());
       assertTrue(text.out().contains("FAILED: "), text.out());
       assertTrue(text.err().contains("replay it with: gamut simulate --seed "), text.err());
+      assertTrue(text.err().contains(" --strategy ordered --fault connection_reset"), text.err());
+      assertTrue(text.err().contains("not recorded, because a bug was injected"), text.err());
+      assertFalse(Files.exists(records));
     } finally {
       Defect.clear();
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void aResumedCampaignHasTheSummaryOfAnUninterruptedOne(@TempDir Path directory) {
+    String[] whole = {"simulate", "--seeds=2", "--strategy=all", "--pairs", "--workers=1"};
+    String[] saved = with(whole, "--resume=" + directory.resolve("campaign"));
+    Run first = Run.gamut(with(saved, "--minutes=0.0001"));
+    assertTrue(first.out().startsWith("1 seeds, 0 failed"), first.out());
+    Run rest = Run.gamut(saved);
+    assertTrue(rest.err().contains("resuming after 1 seeds"), rest.err());
+    assertEquals(withoutMeasurements(Run.gamut(whole)), withoutMeasurements(rest));
+  }
+
+  /// Branches are counted for the whole JVM, which includes abandoned runs.
+  private static List<String> withoutMeasurements(Run run) {
+    return run.out()
+        .lines()
+        .filter(line -> !line.contains("simulated seconds") && !line.contains("branches"))
+        .toList();
   }
 
   private static String[] with(String[] arguments, String last) {

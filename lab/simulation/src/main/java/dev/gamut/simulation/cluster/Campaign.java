@@ -1,22 +1,24 @@
 package dev.gamut.simulation.cluster;
 
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Invariant;
 import dev.gamut.simulation.event.FaultKind;
-import dev.gamut.simulation.event.FaultReport;
 import dev.gamut.simulation.event.SimulationSpeed;
 import dev.gamut.simulation.event.Stopwatch;
 import dev.gamut.simulation.pairs.Pairs;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /// Runs many seeds, several at a time, and adds up what came of them. A campaign counts only if
 /// every kind of fault happened at least once, nodes passed requests on, and every run made
@@ -30,12 +32,12 @@ public final class Campaign {
   private static final int AHEAD = 8;
 
   private final Plan plan;
+  private final LongFunction<RunReport> runner;
 
   /// Which seeds are run, and until when.
   ///
   /// @param seeds how many at the most, from the first on
   /// @param workers threads, each with a run at a time
-  /// @param also see [ClusterRun]
   /// @param nanosMax after so much time of the wall no more runs are waited for, once one has ended
   /// @param untilFailure whether the first run that fails is the last
   /// @param withPairs whether it is noted which features meet
@@ -43,30 +45,55 @@ public final class Campaign {
       long firstSeed,
       int seeds,
       int workers,
-      Strategies strategies,
-      Set<FaultKind> also,
+      RunOptions options,
       long nanosMax,
       boolean untilFailure,
       boolean withPairs) {
     public Plan {
       Invariant.require(seeds > 0 && workers > 0, "%d seeds, %d workers", seeds, workers);
-      also = Set.copyOf(also);
     }
   }
 
+  /// Receives the results of a campaign, on the thread that runs it.
+  public interface Listener {
+    /// Called as soon as a run has failed, even if runs of earlier seeds are still in progress.
+    default void failed(RunReport run) {}
+
+    /// Called for every run, in the order of the seeds.
+    ///
+    /// @param totals up to and including this run
+    default void counted(RunReport run, CampaignTotals totals) {}
+  }
+
   public Campaign(Plan plan) {
+    this(plan, seed -> run(plan, seed));
+  }
+
+  /// @param runner runs one seed
+  Campaign(Plan plan, LongFunction<RunReport> runner) {
     this.plan = plan;
+    this.runner = runner;
   }
 
   /// @param workers threads, each with a run at a time
   public Campaign(long firstSeed, int seeds, int workers, Strategies strategies) {
-    this(new Plan(firstSeed, seeds, workers, strategies, Set.of(), Long.MAX_VALUE, false, false));
+    this(
+        new Plan(
+            firstSeed,
+            seeds,
+            workers,
+            new RunOptions(List.of(strategies), Set.of()),
+            Long.MAX_VALUE,
+            false,
+            false));
   }
 
   /// What came of all of them.
   ///
   /// @param forwarded requests that a node passed on to another, which carried them out
   /// @param seeds how many were run
+  /// @param failed the runs that failed; of a resumed campaign, only those since it was resumed
+  /// @param branches how often each was taken, including by runs that the campaign abandoned
   /// @param silent kinds of fault that never happened, though drawn mixes can have them
   /// @param pairs of features that have met, if that was noted
   /// @param speed of the runs, judgement included; its time of cores is that of all workers
@@ -80,6 +107,7 @@ public final class Campaign {
       SimulationSpeed speed,
       Map<FaultKind, Long> faults,
       List<FaultKind> silent,
+      Map<DefensiveBranch, Long> branches,
       Pairs pairs) {
     public Report {
       failed = List.copyOf(failed);
@@ -89,96 +117,108 @@ public final class Campaign {
 
   /// @param progress hears of every run, on this thread
   public Report run(Consumer<RunReport> progress) throws InterruptedException {
+    return resume(
+        new CampaignTotals(),
+        new Listener() {
+          @Override
+          public void counted(RunReport run, CampaignTotals totals) {
+            progress.accept(run);
+          }
+        });
+  }
+
+  /// Runs the seeds of the plan that `earlier` does not include, and reports the sum of both.
+  public Report resume(CampaignTotals earlier, Listener listener) throws InterruptedException {
     Stopwatch watch = Stopwatch.start();
-    Sum sum = new Sum();
+    BranchCoverage coverage = new BranchCoverage();
+    CampaignTotals totals = new CampaignTotals(earlier.counters());
+    List<RunReport> failed = new ArrayList<>();
     ExecutorService pool =
         Executors.newFixedThreadPool(plan.workers(), Thread.ofVirtual().factory());
-    int ended = 0;
     try {
-      ArrayDeque<Future<RunReport>> underWay = new ArrayDeque<>();
-      int begun = 0;
+      RunQueue runs = new RunQueue(pool, totals.seeds(), listener);
+      boolean isTimeUp = false;
       boolean isOver = false;
-      while (ended < plan.seeds() && !isOver) {
-        while (begun < plan.seeds() && underWay.size() < plan.workers() * AHEAD) {
-          long seed = plan.firstSeed() + begun++;
-          underWay.add(pool.submit(() -> run(seed)));
+      while (totals.seeds() < plan.seeds() && !isOver) {
+        if (!isTimeUp) {
+          runs.startAhead(totals.seeds());
         }
-        RunReport report = ended(underWay.remove());
-        ended++;
-        sum.add(report);
-        progress.accept(report);
-        isOver = watch.wallNanos() >= plan.nanosMax() || (plan.untilFailure() && !report.passed());
+        RunReport run = runs.await(totals.seeds());
+        totals.add(run);
+        if (!run.passed()) {
+          failed.add(run);
+        }
+        listener.counted(run, totals.with(watch, coverage));
+        isTimeUp = watch.wallNanos() >= plan.nanosMax();
+        // A failure that was announced must be in the report, even if the time is up.
+        isOver =
+            (isTimeUp && !runs.hasUncountedFailure()) || (plan.untilFailure() && !run.passed());
       }
     } finally {
       pool.shutdownNow();
     }
-    return sum.report(ended, watch);
+    return totals.with(watch, coverage).report(failed);
   }
 
-  private RunReport run(long seed) {
-    ClusterRun run = new ClusterRun(seed, plan.strategies(), plan.also());
+  private static RunReport run(Plan plan, long seed) {
+    ClusterRun run = plan.options().newRun(seed);
     if (plan.withPairs()) {
       run.recordPairs();
     }
     return run.run();
   }
 
-  private static RunReport ended(Future<RunReport> run) throws InterruptedException {
-    try {
-      return run.get();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("a run reports its failures, but this was thrown", e);
+  /// Starts runs ahead of the one that is awaited, and restores the order of their reports.
+  private final class RunQueue {
+    private final CompletionService<RunReport> completions;
+    private final Listener listener;
+    private final Map<Long, RunReport> finished = new HashMap<>();
+    private int started;
+
+    RunQueue(ExecutorService pool, int started, Listener listener) {
+      this.completions = new ExecutorCompletionService<>(pool);
+      this.started = started;
+      this.listener = listener;
     }
-  }
 
-  private static final class Sum {
-    private final List<RunReport> failed = new ArrayList<>();
-    private final EnumMap<FaultKind, Long> faults = new EnumMap<>(FaultKind.class);
-    private long operations;
-    private long succeeded;
-    private long events;
-    private long invariantChecks;
-    private long forwarded;
-    private double simulatedSeconds;
-    private final Pairs pairs = new Pairs();
-
-    void add(RunReport report) {
-      if (!report.passed()) {
-        failed.add(report);
-      }
-      operations += report.operations();
-      succeeded += report.succeeded();
-      events += report.events();
-      invariantChecks += report.invariantChecks();
-      forwarded += report.forwarded();
-      simulatedSeconds += report.simulatedSeconds();
-      pairs.add(report.pairs());
-      FaultReport counts = report.faults();
-      for (FaultKind kind : FaultKind.values()) {
-        faults.merge(kind, counts.count(kind), Long::sum);
+    /// @param index of the seed in the plan
+    void startAhead(int index) {
+      while (started < plan.seeds() && started - index < (long) plan.workers() * AHEAD) {
+        long seed = plan.firstSeed() + started++;
+        var _ = completions.submit(() -> runSeed(seed));
       }
     }
 
-    Report report(int seeds, Stopwatch watch) {
-      List<FaultKind> silent = new ArrayList<>();
-      for (FaultKind kind : FaultKind.values()) {
-        boolean isExpected = kind.isDrawn() || kind.measure() == FaultKind.Measure.CONSEQUENCE;
-        if (isExpected && faults.getOrDefault(kind, 0L) == 0) {
-          silent.add(kind);
+    private RunReport runSeed(long seed) {
+      try {
+        return runner.apply(seed);
+      } catch (RuntimeException | Error e) {
+        throw new IllegalStateException("in the run of seed " + seed, e);
+      }
+    }
+
+    RunReport await(int index) throws InterruptedException {
+      RunReport report;
+      while ((report = finished.remove(plan.firstSeed() + index)) == null) {
+        collect(completions.take());
+      }
+      return report;
+    }
+
+    private void collect(Future<RunReport> completed) throws InterruptedException {
+      try {
+        RunReport report = completed.get();
+        finished.put(report.seed(), report);
+        if (!report.passed()) {
+          listener.failed(report);
         }
+      } catch (ExecutionException e) {
+        throw new IllegalStateException("a run ended without a report", e.getCause());
       }
-      return new Report(
-          seeds,
-          failed,
-          operations,
-          succeeded,
-          invariantChecks,
-          forwarded,
-          new SimulationSpeed(
-              events, (long) (simulatedSeconds * 1e9), watch.wallNanos(), watch.cpuNanos()),
-          faults,
-          silent,
-          pairs);
+    }
+
+    boolean hasUncountedFailure() {
+      return finished.values().stream().anyMatch(report -> !report.passed());
     }
   }
 }

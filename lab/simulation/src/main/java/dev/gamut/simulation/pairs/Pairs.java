@@ -2,6 +2,8 @@ package dev.gamut.simulation.pairs;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
+import java.util.function.ToIntFunction;
 
 /// In how many runs any two features have met.
 public final class Pairs {
@@ -22,13 +24,30 @@ public final class Pairs {
     runs[Math.min(one, other)][Math.max(one, other)] = 1;
   }
 
-  /// Adds what has met in other runs.
-  public void add(Pairs more) {
+  /// Reports the number of runs of each pair that has met, under a name for [#ofCounts].
+  public void forEachCount(ObjIntConsumer<String> action) {
     for (int one = 0; one < SIZE; one++) {
       for (int other = one; other < SIZE; other++) {
-        runs[one][other] += more.runs[one][other];
+        if (runs[one][other] > 0) {
+          action.accept(name(one, other), runs[one][other]);
+        }
       }
     }
+  }
+
+  /// Builds the pairs of several runs from the sums of what [#forEachCount] reported.
+  public static Pairs ofCounts(ToIntFunction<String> counts) {
+    Pairs pairs = new Pairs();
+    for (int one = 0; one < SIZE; one++) {
+      for (int other = one; other < SIZE; other++) {
+        pairs.runs[one][other] = counts.applyAsInt(name(one, other));
+      }
+    }
+    return pairs;
+  }
+
+  private static String name(int one, int other) {
+    return one + "." + other;
   }
 
   /// In how many runs two features have met.

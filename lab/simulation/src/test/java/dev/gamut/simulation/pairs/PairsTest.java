@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -58,8 +60,9 @@ final class PairsTest {
     Pairs run = new Pairs();
     run.met(put.slot(), get.slot());
     run.met(get.slot(), put.slot());
-    pairs.add(run);
-    pairs.add(run);
+    Map<String, Integer> twice = new HashMap<>();
+    run.forEachCount((name, count) -> twice.put(name, 2 * count));
+    pairs = Pairs.ofCounts(name -> twice.getOrDefault(name, 0));
     assertEquals(2, pairs.runs(put, get));
     assertEquals(1, pairs.others(get));
     assertFalse(pairs.missing(all).contains(both));
