@@ -159,6 +159,7 @@ public final class ClusterRun {
     this.cluster = new SimulatedCluster(world, shape, writes, limits);
     MessageInspector inspector = new MessageInspector(cluster);
     world.network().inspect(inspector);
+    world.messageFaults().setFormat(new WireFormat(inspector::isLeaderless));
     ProtocolSteps steps = world.network().steps();
     steps.decodeWith(new StepDecoder(steps, inspector::isLeaderless));
     this.pairs = new PairRecorder(world::nowNanos, cluster::latest);

@@ -21,6 +21,9 @@ final class FocusedRun {
   /// The expected number of fault kinds that remain of the seed's ordinary mix.
   private static final double OTHER_FAULTS = 2;
 
+  /// Delays and lag leave the feature working, and are most effective among few other faults.
+  private static final double INDEPENDENT_FAULTS_KEPT = 0.8;
+
   private final RandomSource entropy;
   private final Focus focus;
 
@@ -49,7 +52,7 @@ final class FocusedRun {
     FaultMix mix = FaultMix.quiet();
     double kept = Math.min(0.5, OTHER_FAULTS / Math.max(1, ordinary.rates().size()));
     for (Map.Entry<FaultKind, Double> each : ordinary.rates().entrySet()) {
-      if (entropy.chance(kept)) {
+      if (entropy.chance(each.getKey().isIndependent() ? INDEPENDENT_FAULTS_KEPT : kept)) {
         mix = mix.with(each.getKey(), each.getValue());
       }
     }
@@ -66,7 +69,8 @@ final class FocusedRun {
     return switch (focus) {
       case SNAPSHOTS ->
           List.of(FaultKind.PARTITION_ONE, FaultKind.SNAPSHOT_START_LATE, FaultKind.TRANSFER_LATE);
-      case MIGRATION -> List.of(FaultKind.SWITCH_DISTURBED);
+      case MIGRATION -> List.of(FaultKind.SWITCH_DISTURBED, FaultKind.REQUEST_LATE);
+      case TRANSACTIONS, BACKUPS -> List.of(FaultKind.REQUEST_LATE);
       case PAXOS -> List.of(FaultKind.DECISION_LATE);
       case REPAIR -> List.of(FaultKind.WRITE_LATE, FaultKind.PARTITION_HALVES);
       default -> List.of();

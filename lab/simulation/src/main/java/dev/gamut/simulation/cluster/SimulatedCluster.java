@@ -84,6 +84,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
   private final Convergence convergence;
   final ForwardedRequests forwarded;
   private final LostJournalTails lostTails = new LostJournalTails();
+  private final NodeExits exits = new NodeExits(this::latest);
   private final TinySettings settings;
   private final Map<NodeId, Node> running = new TreeMap<>();
   private final Set<NodeId> served = new TreeSet<>();
@@ -106,7 +107,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
       RandomLimits limits) {
     this.world = world;
     this.shape = shape;
-    this.settings = new TinySettings(shape, limits, !shape.isForUsersOnly(world));
+    this.settings = new TinySettings(shape, limits, !shape.isForUsersOnly(world), world.mix());
 
     this.forwarded = new ForwardedRequests(world);
     world.network().clients(settings.isOpen() ? Caller.ANYBODY : Caller.ADMINISTRATOR);
@@ -161,7 +162,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
     SimulatedMachine machine = world.node(joined.id());
     if (machine != null && !machines.contains(machine)) {
       machines.add(machine);
-      machine.start(this::boot);
+      machine.start(process -> exits.boot(process, this::boot));
     }
   }
 
@@ -192,7 +193,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
 
   public void start() {
     for (SimulatedMachine machine : machines) {
-      machine.start(this::boot);
+      machine.start(process -> exits.boot(process, this::boot));
     }
   }
 
@@ -228,7 +229,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
                 stores,
                 lostTails.told(self, recovered, leaderless()),
                 what -> told(self, what),
-                cause -> process.exit(cause.toString()),
+                cause -> exits.fatal(process, cause),
                 () -> -1,
                 invariants.watch(process.machine(), mayDamage(process.machine()))));
     process.listenToPeers(node.peers());

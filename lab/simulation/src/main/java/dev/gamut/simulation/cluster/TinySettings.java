@@ -8,6 +8,8 @@ import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.protocol.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.protocol.paxos.GarbageCollectionConfig;
 import dev.gamut.protocol.raft.message.RaftConfig;
+import dev.gamut.simulation.event.FaultKind;
+import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.storage.journal.segment.JournalConfig;
 import java.util.List;
@@ -15,7 +17,7 @@ import java.util.UUID;
 
 /// What simulated nodes are told: limits so small that what is rare in a server happens all the
 /// time.
-record TinySettings(RunParameters shape, RandomLimits limits, boolean isOpen) {
+record TinySettings(RunParameters shape, RandomLimits limits, boolean isOpen, FaultMix mix) {
   private static final long MILLI = 1_000_000;
 
   /// Of nodes with the times of servers: what runs for long may keep more.
@@ -62,9 +64,15 @@ record TinySettings(RunParameters shape, RandomLimits limits, boolean isOpen) {
         limits.replicas(),
         shape.serverTimes() ? ConsistencyCheckConfig.defaults() : OFTEN_COMPARED,
         shape.serverTimes() ? GarbageCollectionConfig.defaults() : OFTEN_COLLECTED,
-        AdmissionConfig.defaults(),
+        admission(),
         isOpen,
         bootstrap);
+  }
+
+  /// Simulated clients have too few requests in flight for a server's threshold of overload.
+  private AdmissionConfig admission() {
+    AdmissionConfig usual = AdmissionConfig.defaults();
+    return mix.rate(FaultKind.NODE_OVERLOADED) > 0 ? usual.withUnderWayMin(1) : usual;
   }
 
   private RaftConfig raft() {

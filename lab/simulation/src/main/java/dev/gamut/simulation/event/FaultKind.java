@@ -51,17 +51,17 @@ public enum FaultKind {
   /// Monotonic time runs too fast or too slowly.
   CLOCK_DRIFTED(Measure.PER_MINUTE, 4),
   DISK_STALLED(Measure.PER_MINUTE, 6),
-  DISK_FULL(Measure.PER_MINUTE, 2),
+  DISK_FULL(Measure.PER_MINUTE, 6),
   SYNC_FAILED(Measure.PER_MINUTE, 2),
   READ_FAILED(Measure.PER_MINUTE, 4),
   /// Some bits flip on a disk while its process is down.
   BITS_ROTTED(Measure.PER_MINUTE, 8),
   BIT_FLIPPED(Measure.PER_MINUTE, 4),
   WRITE_FAILED(Measure.PER_MINUTE, 2),
-  WRITE_MISDIRECTED(Measure.PER_MINUTE, 2),
+  WRITE_MISDIRECTED(Measure.PER_MINUTE, 4),
   /// A write that claimed success never happened.
-  WRITE_LOST(Measure.PER_MINUTE, 0.5),
-  SECTOR_UNREADABLE(Measure.PER_MINUTE, 4),
+  WRITE_LOST(Measure.PER_MINUTE, 4),
+  SECTOR_UNREADABLE(Measure.PER_MINUTE, 6),
   /// A store takes no writes for a while.
   STORE_STALLED(Measure.PER_MINUTE, 8),
   /// A client reaches a few nodes only, which all reach the others: of some partitions no replica,
@@ -95,6 +95,17 @@ public enum FaultKind {
   STEP_INTERRUPTED(Measure.PER_MINUTE, 90),
   /// The same several times in a row: whenever the step recurs, or at each new leader.
   STEP_REPEATED(Measure.PER_MINUTE, 12),
+  /// A request of a client, a worker or a node arrives after its retry, after later requests, or
+  /// after its timeout.
+  REQUEST_LATE(Measure.CHANCE, 0.7, Mixed.INDEPENDENTLY),
+  /// A response arrives late, or is lost with its connection.
+  RESPONSE_LATE(Measure.CHANCE, 0.7, Mixed.INDEPENDENTLY),
+  /// A message between nodes, selected by type and sender, arrives late or a second time.
+  PEER_MESSAGE_LATE(Measure.CHANCE, 0.5, Mixed.INDEPENDENTLY),
+  /// Some replicas of a node, or its catalog, fall far behind while it remains reachable.
+  REPLICA_LAGGING(Measure.PER_MINUTE, 30, Mixed.INDEPENDENTLY),
+  /// A node has slow event loops or rejects requests, for a long time.
+  NODE_OVERLOADED(Measure.PER_MINUTE, 12, Mixed.INDEPENDENTLY),
 
   /// A frame or stream stopped by a cut or partition.
   FRAME_BLOCKED(Measure.CONSEQUENCE, 0),
@@ -142,6 +153,11 @@ public enum FaultKind {
     return mixed == Mixed.SELDOM;
   }
 
+  /// Whether mixes include it regardless of how many other kinds they have.
+  public boolean isIndependent() {
+    return mixed == Mixed.INDEPENDENTLY;
+  }
+
   /// Its place in an array of one element for each kind.
   @SuppressWarnings("EnumOrdinal") // It never leaves a run.
   public int slot() {
@@ -151,6 +167,8 @@ public enum FaultKind {
   /// How many of the drawn mixes have a kind.
   enum Mixed {
     OFTEN,
+    /// A fixed share of the mixes that can have several kinds, and never at a low rate.
+    INDEPENDENTLY,
     /// See [FaultMix#withSeldom].
     SELDOM,
     /// None: it strikes only who asks for it.

@@ -16,6 +16,8 @@ public record FaultMix(Map<FaultKind, Double> rates) {
   /// schedules take several steps, which other faults would disturb.
   private static final int SPECIAL_ONE_IN = 10;
 
+  private static final double INDEPENDENT_SHARE = 0.35;
+
   public FaultMix {
     EnumMap<FaultKind, Double> copy = new EnumMap<>(FaultKind.class);
     rates.forEach((kind, rate) -> putChecked(copy, kind, rate));
@@ -43,7 +45,11 @@ public record FaultMix(Map<FaultKind, Double> rates) {
     }
     double share = entropy.between(5, 60) / 100.0;
     for (FaultKind kind : FaultKind.values()) {
-      if (kind.isDrawn() && !kind.isSeldom() && entropy.chance(share)) {
+      if (kind.isIndependent()) {
+        if (entropy.chance(INDEPENDENT_SHARE)) {
+          rates.put(kind, kind.rateMax() * entropy.between(300, 1000) / 1000.0);
+        }
+      } else if (kind.isDrawn() && !kind.isSeldom() && entropy.chance(share)) {
         double part = entropy.between(1, 1000) / 1000.0;
         rates.put(kind, kind.rateMax() * part * part);
       }

@@ -36,6 +36,7 @@ public final class Nemesis {
   private final SwitchNemesis switches;
   private final StepNemesis steps;
   private List<String> preferredSteps = List.of();
+  private final SlowNodeNemesis slowNodes;
   private int generation;
 
   /// Whether the next leader that changes its group loses its power.
@@ -53,6 +54,7 @@ public final class Nemesis {
     this.leaders = new LeaderNemesis(world, world.network(), victims, draws, lastings);
     this.switches = new SwitchNemesis(world, victims, draws, lastings);
     this.steps = new StepNemesis(world, targets, lastings);
+    this.slowNodes = new SlowNodeNemesis(world, victims, draws, lastings);
     this.clocks = new ClockNemesis(world, draws, lastings);
   }
 
@@ -134,6 +136,8 @@ public final class Nemesis {
       case LEADER_PAUSED -> processes.pause(kind, victims.leader());
       case LOOP_STALLED -> processes.stallLoop(victims.running());
       case STORE_STALLED -> processes.stallStores(victims.running());
+      case REPLICA_LAGGING -> slowNodes.lag();
+      case NODE_OVERLOADED -> slowNodes.overload();
       case CLOCK_JUMPED -> clocks.jump(victims.anyNode());
       case CLOCK_MISSET -> clocks.misset(victims.anyNode());
       case CLOCK_STROBED -> clocks.strobe(victims.anyNode());
@@ -141,11 +145,19 @@ public final class Nemesis {
       case DISK_STALLED -> disks.stall(victims.anyNode());
       case DISK_FULL -> disks.fill(victims.anyNode());
       case SYNC_FAILED, WRITE_FAILED -> disks.fail(kind, victims.anyNode());
-      case READ_FAILED, WRITE_MISDIRECTED, WRITE_LOST, SECTOR_UNREADABLE ->
-          disks.fail(kind, victims.damageable());
+      case READ_FAILED, WRITE_MISDIRECTED, WRITE_LOST, SECTOR_UNREADABLE -> damageDisk(kind);
       case BITS_ROTTED -> processes.rot(victims.damageable());
       case BIT_FLIPPED -> disks.flipBits(victims.damageable());
       default -> throw new IllegalArgumentException(kind + " comes by chance or as a consequence");
+    }
+  }
+
+  /// A running node rarely reads its journal, so most of these faults are followed by a restart.
+  private void damageDisk(FaultKind kind) {
+    SimulatedMachine node = victims.damageable();
+    disks.fail(kind, node);
+    if (node != null && draws.chance(0.7)) {
+      lastings.then(() -> processes.killAndRestart(node), SECOND / 10, 3 * SECOND);
     }
   }
 

@@ -86,6 +86,13 @@ record ProcessNemesis(
     }
   }
 
+  void killAndRestart(SimulatedMachine node) {
+    if (node.isRunning()) {
+      node.kill();
+      lastings.add(node::restart, 50 * MILLI, SECOND / 2);
+    }
+  }
+
   /// Ends the process, flips some bits of what is stored, and starts it again.
   void rot(@Nullable SimulatedMachine node) {
     if (node == null) {

@@ -35,8 +35,9 @@ public final class SimulatedConnection implements Connection {
   ///
   /// @param openedAt when the client will know that it is connected
   void join(SimulatedConnection server, long newNumber, long openedAt) {
-    SimulatedStream out = new SimulatedStream(world, this, server, openedAt);
-    SimulatedStream back = new SimulatedStream(world, server, this, openedAt);
+    MessageFaults.OfConnection faults = world.messageFaults().new OfConnection(this, server);
+    SimulatedStream out = new SimulatedStream(world, this, server, openedAt, faults);
+    SimulatedStream back = new SimulatedStream(world, server, this, openedAt, faults);
     isClientEnd = true;
     outgoing = out;
     incoming = back;

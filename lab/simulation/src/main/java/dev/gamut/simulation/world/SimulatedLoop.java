@@ -48,6 +48,8 @@ public final class SimulatedLoop implements Event, Loop {
   private long workedNanos;
   private boolean running;
   private @Nullable Fault stall;
+  private long slowTurnNanos;
+  private @Nullable Fault slowdown;
 
   SimulatedLoop(SimulatedProcess process, int number, SeededRandom draws) {
     this.process = process;
@@ -115,6 +117,12 @@ public final class SimulatedLoop implements Event, Loop {
     rearm();
   }
 
+  /// Adds up to this much work to every turn, as on an overloaded machine; 0 ends that.
+  public void slowDown(long turnNanos, @Nullable Fault fault) {
+    slowTurnNanos = turnNanos;
+    slowdown = fault;
+  }
+
   /// Looks again when to wake: after a pause, or when the clock began to run differently.
   void rearm() {
     if (running) {
@@ -168,6 +176,10 @@ public final class SimulatedLoop implements Event, Loop {
     } finally {
       world.setCurrentLoop(null);
       running = false;
+    }
+    if (slowdown != null && slowTurnNanos > 0) {
+      slowdown.fire();
+      workNanos += draws.between(slowTurnNanos / 2, slowTurnNanos);
     }
     long busy = TURN_NANOS_MIN + draws.below(TURN_NANOS_SPREAD) + TASK_NANOS * ran;
     long worked = world.network().workNanos(busy) + workNanos;

@@ -153,7 +153,7 @@ public final class SimulatedProcess implements Network {
   @Override
   public void send(NodeId to, Bytes frame) {
     if (alive) {
-      world.network().send(machine, to, frame.copy());
+      world.messageFaults().sendToPeer(machine, to, frame.copy());
     }
   }
 

@@ -23,6 +23,7 @@ public final class SimulatedStream implements Event {
   private final SimulatedWorld world;
   final SimulatedConnection source;
   private final SimulatedConnection target;
+  private final MessageFaults.OfConnection faults;
   private final SimulatedLink link;
   private final SeededRandom draws;
   private final ArrayDeque<Segment> segments = new ArrayDeque<>();
@@ -36,10 +37,15 @@ public final class SimulatedStream implements Event {
   private @Nullable Fault held;
 
   SimulatedStream(
-      SimulatedWorld world, SimulatedConnection source, SimulatedConnection target, long from) {
+      SimulatedWorld world,
+      SimulatedConnection source,
+      SimulatedConnection target,
+      long from,
+      MessageFaults.OfConnection faults) {
     this.world = world;
     this.source = source;
     this.target = target;
+    this.faults = faults;
     this.link = world.network().link(source.owner.machine(), target.owner.machine());
     this.draws = source.owner.machine().draws;
     this.lastArrival = from;
@@ -136,10 +142,14 @@ public final class SimulatedStream implements Event {
 
   private void hand(Segment segment) {
     if (segment.end != null) {
-      target.end(segment.end);
+      faults.end(target, segment.end);
     } else if (!target.isOver()) {
-      unreadBytes += segment.bytes.length();
-      target.loop.post(segment);
+      Bytes onTime = faults.arrive(target, segment.bytes);
+      if (onTime != null) {
+        unreadBytes += onTime.length();
+        boolean isWhole = onTime.length() == segment.bytes.length();
+        target.loop.post(isWhole ? segment : new Segment(onTime, null));
+      }
     }
   }
 

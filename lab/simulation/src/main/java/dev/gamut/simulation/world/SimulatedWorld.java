@@ -54,6 +54,7 @@ public final class SimulatedWorld {
   final Trace trace = new Trace(names);
   private final FaultCounters faults = new FaultCounters(this::nowNanos);
   private final SimulatedNetwork network;
+  private final MessageFaults messageFaults;
   private final double[] chances = new double[FaultKind.values().length];
   private Predicate<Throwable> endsOnlyTheNode = _ -> false;
   private long now;
@@ -72,6 +73,7 @@ public final class SimulatedWorld {
     this.draws = new SeededRandom(seed);
     this.ties = draws.purpose("ties");
     this.network = new SimulatedNetwork(this, draws.purpose("network"));
+    this.messageFaults = new MessageFaults(this, draws.purpose("messages"));
     takeChances(true);
   }
 
@@ -134,6 +136,10 @@ public final class SimulatedWorld {
 
   public SimulatedNetwork network() {
     return network;
+  }
+
+  public MessageFaults messageFaults() {
+    return messageFaults;
   }
 
   /// Randomness for a scenario, apart from everything else's.

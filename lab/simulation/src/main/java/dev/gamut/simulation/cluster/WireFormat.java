@@ -1,0 +1,164 @@
+package dev.gamut.simulation.cluster;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.PartitionId;
+import dev.gamut.node.strategy.leaderless.LeaderlessReplica;
+import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
+import dev.gamut.protocol.paxos.PaxosCodec;
+import dev.gamut.protocol.paxos.PaxosMessage;
+import dev.gamut.protocol.raft.message.RaftCodec;
+import dev.gamut.protocol.raft.message.RaftMessage;
+import dev.gamut.simulation.world.MessageFormat;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.Envelope;
+import dev.gamut.wire.MessageBatch;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Request;
+import dev.gamut.wire.Response;
+import dev.gamut.wire.Result;
+import dev.gamut.wire.SendTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// The messages of real nodes and clients.
+///
+/// @param isLeaderless whether a partition belongs to a leaderless table; null if that is unknown
+record WireFormat(LongFunction<@Nullable Boolean> isLeaderless) implements MessageFormat {
+  private static final Result.Refused OVERLOADED =
+      new Result.Refused(
+          Result.Reason.OVERLOADED, "the node has too many requests in flight", 50, null);
+
+  @Override
+  public List<Message> split(Traffic traffic, Bytes frame) {
+    ByteReader in = traffic == Traffic.PEER ? new ByteReader(frame) : SendTime.messages(frame);
+    List<Message> messages = new ArrayList<>();
+    try {
+      while (in.remaining() > 0) {
+        Bytes encoded = MessageBatch.next(in);
+        messages.add(
+            switch (traffic) {
+              case REQUEST -> request(encoded);
+              case RESPONSE -> response(encoded);
+              case PEER -> peerMessage(encoded);
+            });
+      }
+    } catch (MalformedException e) {
+      throw new IllegalStateException("a malformed frame was sent", e);
+    }
+    return messages;
+  }
+
+  @Override
+  public Bytes join(Traffic traffic, Bytes original, List<Message> messages) {
+    MessageBatch batch = new MessageBatch();
+    try {
+      long sendTime = traffic == Traffic.PEER ? SendTime.UNKNOWN : SendTime.of(original);
+      if (sendTime != SendTime.UNKNOWN) {
+        SendTime.write(batch, sendTime);
+      }
+    } catch (MalformedException e) {
+      throw new IllegalStateException("a malformed frame was sent", e);
+    }
+    messages.forEach(message -> batch.add(out -> out.raw(message.encoded())));
+    return batch.take();
+  }
+
+  @Override
+  public Bytes rejection(Message request) {
+    MessageBatch batch = new MessageBatch();
+    batch.add(new Response(request.requestId(), OVERLOADED, null)::write);
+    return batch.take();
+  }
+
+  private static Message request(Bytes encoded) throws MalformedException {
+    Request request = Request.read(new ByteReader(encoded));
+    Envelope envelope = request.envelope();
+    return new Message(
+        typeOf(request.operation()),
+        envelope.partition().value(),
+        envelope.requestId(),
+        envelope.remainingNanos(),
+        false,
+        encoded);
+  }
+
+  private static String typeOf(Operation operation) {
+    return switch (operation) {
+      case Operation.OfCopy(var request) -> name(request);
+      case Operation.OfTransaction(var request) -> name(request);
+      case Operation.OfLocks(var request) -> name(request);
+      case Operation.OfCut cut -> cut.step().name();
+      case CatalogChange.ProceedCopy proceed -> proceed.step().name();
+      // The condition distinguishes the fenced writes of lock holders and index workers.
+      case Operation.Write write -> name(write) + name(write.condition());
+      default -> name(operation);
+    };
+  }
+
+  private static Message response(Bytes encoded) throws MalformedException {
+    Response response = Response.read(new ByteReader(encoded));
+    String type =
+        switch (response.result()) {
+          case Result.Written(var outcome) -> name(outcome);
+          case Result.Refused refused -> refused.reason().name();
+          case Result.LockResult(var answer) -> name(answer);
+          default -> name(response.result());
+        };
+    return new Message(type, Message.NO_PARTITION, response.requestId(), 0, false, encoded);
+  }
+
+  private Message peerMessage(Bytes encoded) throws MalformedException {
+    ByteReader in = new ByteReader(encoded);
+    long partition = in.varint();
+    in.varint();
+    if (partition < 0 || partition >= MessageInspector.PARTITION_MAX) {
+      String type = "Channel" + (Long.MAX_VALUE - partition) + "." + firstByte(in);
+      return new Message(type, Message.NO_PARTITION, 0, 0, false, encoded);
+    }
+    Boolean leaderless = isLeaderless.apply(partition);
+    if (leaderless == null) {
+      return new Message("UnknownPartition", partition, 0, 0, false, encoded);
+    }
+    Object message = leaderless ? readLeaderless(in) : RaftCodec.read(in);
+    String type = message instanceof String named ? named : name(message);
+    return new Message(
+        partition == PartitionId.CATALOG.value() ? "Catalog" + type : type,
+        partition,
+        0,
+        0,
+        carriesData(message),
+        encoded);
+  }
+
+  /// Returns the message, or only its type if it has no public codec.
+  private static Object readLeaderless(ByteReader in) throws MalformedException {
+    return switch (in.u8()) {
+      case LeaderlessReplica.PLAIN -> LeaderlessCodec.read(in);
+      case LeaderlessReplica.PAXOS -> PaxosCodec.read(in);
+      default -> "Move" + firstByte(in);
+    };
+  }
+
+  private static boolean carriesData(Object message) {
+    return message instanceof RaftMessage.AppendEntries
+        || message instanceof RaftMessage.InstallSnapshot
+        || message instanceof LeaderlessMessage.WriteRequest
+        || message instanceof LeaderlessMessage.Repair
+        || message instanceof LeaderlessMessage.Fetched
+        || message instanceof LeaderlessMessage.FullSyncResponse
+        || message instanceof PaxosMessage.Commit;
+  }
+
+  private static int firstByte(ByteReader in) throws MalformedException {
+    return in.remaining() > 0 ? in.u8() : 0;
+  }
+
+  private static String name(Object message) {
+    return message.getClass().getSimpleName();
+  }
+}
