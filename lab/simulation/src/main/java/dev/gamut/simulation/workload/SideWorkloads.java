@@ -38,6 +38,7 @@ final class SideWorkloads {
   private final @Nullable LeaderlessSets sets;
   private final @Nullable TravellingTables travelling;
   private final @Nullable TypedCalls typed;
+  private final @Nullable MixedItems mixed;
 
   /// @param table of the load
   SideWorkloads(SimulatedWorld world, RunParameters shape, TableSpec table, RunRecords records) {
@@ -54,6 +55,8 @@ final class SideWorkloads {
         shape.hasTravellingTables(world)
             ? new TravellingTables(world, shape, records.writes())
             : null;
+    boolean isMixed = shape.strategy().ordersWrites() && shape.has(world, Workload.MIXED_ITEMS);
+    mixed = isMixed ? new MixedItems(world, shape) : null;
     typed =
         shape.has(world, Workload.TYPED_CALLS)
             ? new TypedCalls(world, shape, records.writes())
@@ -258,6 +261,9 @@ final class SideWorkloads {
     if (travelling != null && transactions != null) {
       String name = "transfers of " + client;
       new NumberedTransfers(seat, travelling, name, world.entropy(name)).begin();
+    }
+    if (mixed != null) {
+      mixed.start(seat, addresses);
     }
     if (typed != null) {
       typed.start(seat, addresses);

@@ -39,7 +39,10 @@ public enum Workload {
   CONVERTED_TABLES,
 
   /// Applications use the update loops, transactions, counters and sets of the typed Java API.
-  TYPED_CALLS;
+  TYPED_CALLS,
+
+  /// Every kind of write, retry and slow reader meets on the same items.
+  MIXED_ITEMS;
 
   private static final long SALT = 0x30b10adL;
   private static final int PAIR_ONE_IN = 10;
@@ -62,7 +65,7 @@ public enum Workload {
       }
     }
     // Conversions matter most to these, so they meet more often than other pairs.
-    for (Workload each : List.of(TYPED_CALLS)) {
+    for (Workload each : List.of(TYPED_CALLS, MIXED_ITEMS)) {
       if (drawn.contains(CONVERTED_TABLES) && entropy.chance(0.3)) {
         drawn.add(each);
       }

@@ -1,0 +1,225 @@
+package dev.gamut.simulation.workload;
+
+import dev.gamut.base.Invariant;
+import dev.gamut.base.Text;
+import dev.gamut.base.Version;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.Value;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The writes of [MixedItems], against which every kind of read is checked. Each item has one
+/// writer and at most one write in flight, so its states form a known sequence.
+final class ItemLog {
+  static final int GROUPS = 3;
+
+  /// The TTL of items that must outlive the run, whatever its clocks show.
+  static final long LONG_TTL_MILLIS = Duration.ofDays(3_000).toMillis();
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  /// The first state of each item is its absence.
+  private final Map<ItemId, List<State>> items = new LinkedHashMap<>();
+
+  private long clock;
+  private int documents;
+
+  record ItemId(String table, Key key) {}
+
+  /// A period in the logical time of [#now].
+  record Interval(long from, long to) {}
+
+  /// A document that is unique in the run.
+  ///
+  /// @param group the indexed field
+  /// @param ttlMillis 0 if it does not expire
+  record Content(int id, int group, int padding, long ttlMillis) {
+    Value value() {
+      String json =
+          "{\"n\":" + id + ",\"g\":" + group + ",\"pad\":\"" + "-".repeat(padding) + "\"}";
+      return Value.document(json).withTtl(ttlMillis);
+    }
+  }
+
+  /// What an item contains after a write that is applied or may be.
+  static final class State {
+    final ItemId item;
+    final int index;
+
+    /// Null for a deleted item.
+    final @Nullable Content content;
+
+    /// The states that the same transaction writes.
+    List<State> transaction = List.of();
+
+    /// Null until a response or a read reports it.
+    @Nullable Version version;
+
+    private final long invoked;
+    private long acknowledged = NEVER;
+    private boolean isObserved;
+
+    /// The state whose expiration time a field change retains; null for a put.
+    private @Nullable State changed;
+
+    private long deadlineMillis;
+
+    private State(ItemId item, int index, @Nullable Content content, long invoked) {
+      this.item = item;
+      this.index = index;
+      this.content = content;
+      this.invoked = invoked;
+    }
+
+    boolean isAcknowledged() {
+      return acknowledged != NEVER;
+    }
+
+    boolean mayExpire() {
+      return content != null && content.ttlMillis() != 0 && content.ttlMillis() < LONG_TTL_MILLIS;
+    }
+
+    boolean mayBeAbsent() {
+      return content == null || mayExpire();
+    }
+
+    @Override
+    public String toString() {
+      return (content == null ? "absent" : content) + (isAcknowledged() ? "" : " (in doubt)");
+    }
+  }
+
+  long now() {
+    return ++clock;
+  }
+
+  Interval since(long from) {
+    return new Interval(from, now());
+  }
+
+  Content newContent(int group, int padding, long ttlMillis) {
+    return new Content(++documents, group, padding, ttlMillis);
+  }
+
+  List<ItemId> items(String table) {
+    return items.keySet().stream().filter(item -> item.table().equals(table)).toList();
+  }
+
+  List<State> states(ItemId item) {
+    return items.computeIfAbsent(
+        item,
+        _ -> {
+          State absent = new State(item, 0, null, 0);
+          absent.acknowledged = 0;
+          return new ArrayList<>(List.of(absent));
+        });
+  }
+
+  /// Records a write that is about to be sent.
+  State invoke(ItemId item, @Nullable Content content, boolean isFieldChange) {
+    List<State> states = states(item);
+    State state = new State(item, states.size(), content, now());
+    state.changed = isFieldChange ? states.getLast() : null;
+    states.add(state);
+    return state;
+  }
+
+  /// @param version null if the response does not report that of this item
+  void acknowledge(State state, @Nullable Version version) {
+    state.acknowledged = now();
+    if (version != null && state.content != null) {
+      requireVersion(state, version, "the response");
+    }
+  }
+
+  void reject(State state) {
+    Invariant.check(
+        !state.isObserved, "a rejected write is never read: %s of %s", state, state.item);
+    states(state.item).remove(state);
+  }
+
+  /// Returns the state that a reader found, after checking its value, version and TTL.
+  State identify(ItemId item, Item found, String reader) {
+    Item.Sibling sibling = found.single();
+    String text = sibling.value().asText();
+    for (State state : states(item).reversed()) {
+      Content content = state.content;
+      if (content != null
+          && text.contains("\"n\":" + content.id() + ",")
+          && content.value().isSameAs(sibling.value())) {
+        state.isObserved = true;
+        requireVersion(state, sibling.version(), reader);
+        requireDeadline(state, content.ttlMillis(), sibling, reader);
+        return state;
+      }
+    }
+    throw Invariant.unreachable(
+        Text.format("only applied writes are read: %s found %s in %s", reader, found, item));
+  }
+
+  private static void requireVersion(State state, Version version, String reader) {
+    Invariant.check(
+        state.version == null || state.version.equals(version),
+        "a write is applied once: %s of %s had version %s, but %s has %s",
+        state,
+        state.item,
+        String.valueOf(state.version),
+        reader,
+        version);
+    state.version = version;
+  }
+
+  private static void requireDeadline(State state, long ttl, Item.Sibling found, String reader) {
+    State changed = state.changed;
+    boolean isRight =
+        (changed == null || ttl == 0)
+            ? Math.max(0, found.value().ttlMillis()) == ttl
+            : found.value().expires()
+                && (changed.deadlineMillis == 0
+                    || changed.deadlineMillis == found.deadlineMillis());
+    Invariant.check(
+        isRight,
+        "an item keeps its TTL: %s found %s of %s with %d ms",
+        reader,
+        state,
+        state.item,
+        found.value().ttlMillis());
+    state.deadlineMillis = found.deadlineMillis();
+  }
+
+  /// Returns the states that a linearizable read during an interval may return.
+  List<State> possible(ItemId item, Interval during) {
+    List<State> possible = new ArrayList<>();
+    for (State state : states(item).reversed()) {
+      if (state.invoked < during.to()) {
+        possible.addFirst(state);
+      }
+      if (state.acknowledged < during.from()) {
+        break;
+      }
+    }
+    return possible;
+  }
+
+  /// Checks a linearizable read, and returns the latest state that explains it.
+  ///
+  /// @param found null if the reader did not find the item
+  State requireCurrent(ItemId item, @Nullable Item found, Interval during, String reader) {
+    List<State> possible = possible(item, during);
+    State seen = found == null ? null : identify(item, found, reader);
+    for (State state : possible.reversed()) {
+      if (seen == null ? state.mayBeAbsent() : state == seen) {
+        return state;
+      }
+    }
+    throw Invariant.unreachable(
+        Text.format(
+            "%s returns the current items: it found %s in %s instead of %s",
+            reader, seen == null ? "nothing" : seen, item, possible));
+  }
+}

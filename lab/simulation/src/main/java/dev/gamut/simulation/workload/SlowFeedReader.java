@@ -1,0 +1,248 @@
+package dev.gamut.simulation.workload;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Invariant;
+import dev.gamut.base.RandomSource;
+import dev.gamut.base.Text;
+import dev.gamut.base.Version;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.TableChange;
+import dev.gamut.client.core.call.ChangeReader;
+import dev.gamut.client.core.call.ClientCore;
+import dev.gamut.model.ChangePosition;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.simulation.workload.ItemLog.ItemId;
+import dev.gamut.simulation.workload.ItemLog.State;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Consumes the change feed of [MixedItems] in small pages. It pauses with changes buffered, saves
+/// its state together with a position, and sometimes crashes and resumes from that checkpoint.
+///
+/// Every applied write must appear exactly once and in order, with the value that it replaced,
+/// unless the reader is told that changes are gone.
+final class SlowFeedReader extends SlowReader {
+  private static final String READER = "a change feed";
+
+  private Progress progress = new Progress(ChangePosition.START);
+  private Progress checkpoint = progress;
+  private @Nullable ChangeReader reader;
+  private @Nullable Reply lastReply;
+
+  /// The last write of an item that was delivered, and whether its removal was delivered since.
+  private record Cursor(State state, boolean isRemoved) {}
+
+  private record Event(Key key, Version version, boolean isRemoval) {}
+
+  /// The consumer's state. Its collections are only looked up.
+  private static final class Progress {
+    final Map<Key, Cursor> cursors = new HashMap<>();
+
+    /// Delivered changes that have no position behind them, and so may be delivered again.
+    final Set<Event> repeatable = new HashSet<>();
+
+    ChangePosition position;
+
+    /// Whether an item without a cursor may have had changes.
+    boolean hasGap;
+
+    Progress(ChangePosition position) {
+      this.position = position;
+    }
+
+    Progress copy() {
+      Progress copy = new Progress(ChangePosition.parse(position.toString()));
+      copy.cursors.putAll(cursors);
+      copy.repeatable.addAll(repeatable);
+      copy.hasGap = hasGap;
+      return copy;
+    }
+  }
+
+  SlowFeedReader(Seat seat, MixedItems items, List<String> addresses, RandomSource entropy) {
+    super(seat, items, addresses, entropy);
+  }
+
+  void start() {
+    load.finalChecks.start(
+        this,
+        () -> {
+          progress = new Progress(items.awaitTables(this));
+          checkpoint = progress.copy();
+          takeTurns(200 * MILLI, this::consumePage);
+        },
+        this::catchUp);
+  }
+
+  private ChangeReader open() {
+    ClientCore client = client();
+    int size = drawPageSize() * 2;
+    return new ChangeReader(
+        (call, done) -> client.submit(withPageSize(call, size), done),
+        seat.process().loops().getFirst(),
+        seat.process().clock(),
+        MixedItems.ORDERS,
+        progress.position,
+        -1);
+  }
+
+  /// The reader's own pages are larger than the whole feed of a run.
+  private static Call withPageSize(Call call, int size) {
+    return call instanceof Call.ReadChanges read && read.sizeMax() > size
+        ? new Call.ReadChanges(
+            read.table(),
+            read.partition(),
+            read.after(),
+            size,
+            read.waitMillis(),
+            read.timeoutNanos())
+        : call;
+  }
+
+  private void close() {
+    if (reader != null) {
+      reader.close();
+      reader = null;
+    }
+  }
+
+  /// Returns whether there may be more changes to read immediately.
+  private boolean consumePage() {
+    ChangeReader current = reader == null ? open() : reader;
+    reader = current;
+    Reply reply = await(done -> current.next(SECOND / 2, done));
+    lastReply = reply;
+    return switch (reply) {
+      case Reply.Changes(List<TableChange> changes, ChangePosition next, _) -> {
+        for (TableChange change : changes) {
+          consume(change);
+          if (isInterrupted()) {
+            yield true;
+          }
+        }
+        progress.position = next;
+        if (!isInterrupted()) {
+          pause();
+        }
+        yield !changes.isEmpty();
+      }
+      case Reply.ChangesGone(_, ChangePosition oldest) -> {
+        progress = new Progress(oldest);
+        progress.hasGap = true;
+        checkpoint = progress.copy();
+        close();
+        yield true;
+      }
+      default -> {
+        close();
+        yield false;
+      }
+    };
+  }
+
+  /// Sometimes saves a checkpoint, and sometimes returns to the last one.
+  private boolean isInterrupted() {
+    boolean stops = load.isRunning() && entropy.chance(0.03);
+    if (entropy.chance(stops ? 0.6 : 0.1)) {
+      checkpoint = progress.copy();
+    }
+    if (stops) {
+      close();
+      pause();
+      if (entropy.chance(0.3)) {
+        restartClient();
+      }
+      progress = checkpoint.copy();
+    }
+    return stops;
+  }
+
+  private void consume(TableChange change) {
+    Event event = new Event(change.key(), change.version(), change.after() == null);
+    if (!progress.repeatable.contains(event)) {
+      advance(new ItemId(MixedItems.ORDERS, change.key()), change.before(), change.after());
+    }
+    Bytes before = change.read().partitions().getOrDefault(change.partition(), Bytes.EMPTY);
+    if (change.next().equals(before)) {
+      progress.repeatable.add(event);
+    }
+    progress.position = change.position();
+  }
+
+  private void advance(ItemId item, @Nullable Item before, @Nullable Item after) {
+    State replaced = before == null ? null : log.identify(item, before, READER);
+    State written = after == null ? null : log.identify(item, after, READER);
+    Cursor cursor = cursor(item);
+    if (cursor != null) {
+      Invariant.check(
+          isNext(cursor, replaced, written),
+          "a change feed has every write once and in order: %s was at %s, and now changes from"
+              + " %s to %s",
+          item,
+          cursor,
+          String.valueOf(replaced),
+          String.valueOf(written));
+    }
+    State last = written == null ? replaced : written;
+    if (last != null) {
+      progress.cursors.put(item.key(), new Cursor(last, written == null));
+    }
+  }
+
+  private @Nullable Cursor cursor(ItemId item) {
+    Cursor first = progress.hasGap ? null : new Cursor(log.states(item).getFirst(), true);
+    Cursor cursor = progress.cursors.get(item.key());
+    return cursor == null ? first : cursor;
+  }
+
+  private boolean isNext(Cursor cursor, @Nullable State replaced, @Nullable State written) {
+    State last = cursor.state();
+    // Around a cutover, an item may expire in both tables or in neither.
+    boolean isExpiryInexact = items.isConverted && last.mayExpire();
+    boolean continues =
+        replaced == null
+            ? cursor.isRemoved() || isExpiryInexact
+            : replaced == last && (!cursor.isRemoved() || isExpiryInexact);
+    List<State> later = later(last);
+    if (written == null) {
+      boolean isDeleted = !later.isEmpty() && later.getFirst().content == null;
+      return continues && (replaced == null || isDeleted || last.mayExpire());
+    }
+    return continues
+        && later.stream().filter(state -> state.content != null).findFirst().orElse(null)
+            == written;
+  }
+
+  private List<State> later(State state) {
+    List<State> states = log.states(state.item);
+    return states.subList(state.index + 1, states.size());
+  }
+
+  /// Reads to the end, and returns which acknowledged write has not been delivered, or null.
+  private @Nullable String catchUp() {
+    long endNanos = load.nowNanos() + 20 * SECOND;
+    boolean hasMore = true;
+    while (hasMore && load.nowNanos() < endNanos) {
+      hasMore = consumePage();
+    }
+    for (ItemId item : log.items(MixedItems.ORDERS)) {
+      Cursor cursor = cursor(item);
+      for (State state : cursor == null ? List.<State>of() : later(cursor.state())) {
+        boolean isAbsent = cursor != null && (cursor.isRemoved() || cursor.state().mayExpire());
+        if (state.isAcknowledged() && (state.content != null || !isAbsent)) {
+          return Text.format(
+              "a change feed delivers every write: %s of %s is missing after %s",
+              state, item, String.valueOf(lastReply));
+        }
+      }
+    }
+    close();
+    return null;
+  }
+}
