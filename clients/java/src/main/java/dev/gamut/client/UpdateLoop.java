@@ -286,9 +286,7 @@ final class UpdateLoop {
   }
 
   private boolean isWritten(TableAttempt attempt, Value value, WriteOptions options) {
-    if (Defect.IGNORE_REJECTED_UPDATE.isPlanted()
-        && attempt.keepsSiblings()
-        && options.condition() instanceof Condition.Seen) {
+    if (attempt.keepsSiblings() && options.condition() instanceof Condition.Seen && Defect.IGNORE_REJECTED_UPDATE.isPlanted()) {
       boolean _ = Replacement.isApplied(table.put(key, value, options.within(left())));
       return true;
     }

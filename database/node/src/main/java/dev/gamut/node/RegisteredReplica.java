@@ -53,10 +53,7 @@ final class RegisteredReplica {
       return true;
     }
     boolean again =
-        Defect.REBUILD_WITH_OLD_ORIGIN.isPlanted()
-            && next.isRebuilding(self)
-            && !descriptor.isRebuilding(self);
-    return Defect.REJOIN_WITH_OLD_STATE.isPlanted()
-        || (descriptor.originOf(self) == next.originOf(self) && !again);
+        next.isRebuilding(self) && !descriptor.isRebuilding(self) && Defect.REBUILD_WITH_OLD_ORIGIN.isPlanted();
+    return (descriptor.originOf(self) == next.originOf(self) && !again) || Defect.REJOIN_WITH_OLD_STATE.isPlanted();
   }
 }

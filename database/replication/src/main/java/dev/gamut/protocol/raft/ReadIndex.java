@@ -74,7 +74,7 @@ final class ReadIndex {
 
   /// Begins a round; the caller tells the followers.
   void begin() {
-    if (!Defect.REUSE_READ_ID.isPlanted() || latest == 0) {
+    if (latest == 0 || !Defect.REUSE_READ_ID.isPlanted()) {
       latest++;
     }
     if (hasCommittedOwn()) {

@@ -50,7 +50,7 @@ final class RoleTransitions {
     if (message.term() == state.term) {
       return true;
     }
-    if (Defect.ACCEPT_STALE_TERM_APPEND.isPlanted() && message instanceof AppendEntries) {
+    if (message instanceof AppendEntries && Defect.ACCEPT_STALE_TERM_APPEND.isPlanted()) {
       return true;
     }
     if (message.isFromLeader()) {

@@ -71,7 +71,7 @@ final class TransactionCalls {
               steps.size(),
               table.table().id(),
               place,
-              Defect.FORGET_ABSENCES.isPlanted() && part.read() instanceof Condition.Absent
+              part.read() instanceof Condition.Absent && Defect.FORGET_ABSENCES.isPlanted()
                   ? new Condition.Always()
                   : part.read(),
               write == null ? null : ItemCalls.operation(write, table)));

@@ -145,7 +145,7 @@ public final class LeaderlessStarter {
 
   /// Dots that this replica gave: none of them may be given again.
   private void note(Bytes payload) throws MalformedException {
-    if (Defect.FORGET_SEQUENCE_AT_RESTART.isPlanted() || CopyRecords.isOne(payload)) {
+    if (CopyRecords.isOne(payload) || Defect.FORGET_SEQUENCE_AT_RESTART.isPlanted()) {
       return;
     }
     PaxosMessage question = PaxosRecord.decode(payload);

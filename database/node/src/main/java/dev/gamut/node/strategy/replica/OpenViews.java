@@ -187,7 +187,7 @@ public final class OpenViews {
         items.add(new Result.EncodedItem(StoreKeys.encodedKeyOf(entry.key()), item));
       }
     }
-    if (Defect.SKIP_FIRST_OF_VIEW_PAGE.isPlanted() && items.size() > 1) {
+    if (items.size() > 1 && Defect.SKIP_FIRST_OF_VIEW_PAGE.isPlanted()) {
       items.removeFirst();
     }
     Bytes next = page.next();

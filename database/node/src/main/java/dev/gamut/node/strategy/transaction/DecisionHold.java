@@ -167,9 +167,7 @@ final class DecisionHold implements OpenViews.Cuts {
   }
 
   private boolean isSettled(Hold hold) {
-    return Defect.CUT_WITHOUT_HOLD.isPlanted()
-        || (proposed.stream().noneMatch(hold::views)
-            && state.decided().stream().map(unfinished).noneMatch(hold::views));
+    return (proposed.stream().noneMatch(hold::views) && state.decided().stream().map(unfinished).noneMatch(hold::views)) || Defect.CUT_WITHOUT_HOLD.isPlanted();
   }
 
   private static void answer(Hold hold, Result result) {

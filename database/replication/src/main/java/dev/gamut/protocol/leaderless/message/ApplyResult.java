@@ -97,7 +97,7 @@ public record ApplyResult(
         Defect.SKIP_GAP_OF_FRONTIER.isPlanted()
             ? seen.join(Frontier.ofRange(write.dot().origin(), 1, write.dot().sequence()))
             : seen.with(write.dot());
-    if (Defect.LOSE_TAKEN_VALUE.isPlanted() && write.dot().sequence() % 4 == 0) {
+    if (write.dot().sequence() % 4 == 0 && Defect.LOSE_TAKEN_VALUE.isPlanted()) {
       return new ApplyResult(Collections.emptyMap(), after, null);
     }
     Item held =
