@@ -286,7 +286,9 @@ final class UpdateLoop {
   }
 
   private boolean isWritten(TableAttempt attempt, Value value, WriteOptions options) {
-    if (attempt.keepsSiblings() && options.condition() instanceof Condition.Seen && Defect.IGNORE_REJECTED_UPDATE.isPlanted()) {
+    if (attempt.keepsSiblings()
+        && options.condition() instanceof Condition.Seen
+        && Defect.IGNORE_REJECTED_UPDATE.isPlanted()) {
       boolean _ = Replacement.isApplied(table.put(key, value, options.within(left())));
       return true;
     }

@@ -53,7 +53,10 @@ final class RegisteredReplica {
       return true;
     }
     boolean again =
-        next.isRebuilding(self) && !descriptor.isRebuilding(self) && Defect.REBUILD_WITH_OLD_ORIGIN.isPlanted();
-    return (descriptor.originOf(self) == next.originOf(self) && !again) || Defect.REJOIN_WITH_OLD_STATE.isPlanted();
+        next.isRebuilding(self)
+            && !descriptor.isRebuilding(self)
+            && Defect.REBUILD_WITH_OLD_ORIGIN.isPlanted();
+    return (descriptor.originOf(self) == next.originOf(self) && !again)
+        || Defect.REJOIN_WITH_OLD_STATE.isPlanted();
   }
 }

@@ -67,7 +67,8 @@ public final class TransactionJudgement {
     Step step = steps.get(judged.size());
     Item current = item == null || item.deadlineMillis() <= readMillis ? null : item;
     if (!JudgedWrite.holds(step.read(), current, true)
-        && collision == null && !Defect.TRUST_WHAT_WAS_READ.isPlanted()) {
+        && collision == null
+        && !Defect.TRUST_WHAT_WAS_READ.isPlanted()) {
       collision = new Outcome.Aborted(step.number(), "");
     }
     Operation.Write write = step.write();

@@ -276,7 +276,8 @@ final class RetryLookup {
 
   /// Whether another write has the name, as far as this replica knows by now.
   private boolean isOfAnother(Pending one) {
-    return recentWrites.isOfAnother(one.of.name(), one.of.encodedKey(), fingerprint(one)) && !Defect.KNOW_REPETITION_BY_ID.isPlanted();
+    return recentWrites.isOfAnother(one.of.name(), one.of.encodedKey(), fingerprint(one))
+        && !Defect.KNOW_REPETITION_BY_ID.isPlanted();
   }
 
   private static int fingerprint(Pending one) {

@@ -169,7 +169,8 @@ final class WriteDeduplication {
   /// Whether a caller has given the name of another write to this one.
   boolean isOfAnother(Bytes encodedKey, WriteName name, Value value) {
     return known(encodedKey, name) != null
-        && recentWrites.isOfAnother(name, encodedKey, RecentWrites.fingerprint(value)) && !Defect.KNOW_REPETITION_BY_ID.isPlanted();
+        && recentWrites.isOfAnother(name, encodedKey, RecentWrites.fingerprint(value))
+        && !Defect.KNOW_REPETITION_BY_ID.isPlanted();
   }
 
   @Nullable Version known(Bytes encodedKey, WriteName name) {

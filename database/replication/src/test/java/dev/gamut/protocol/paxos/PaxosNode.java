@@ -1,7 +1,6 @@
 package dev.gamut.protocol.paxos;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
 import dev.gamut.protocol.paxos.AcceptorState.AcceptorResult;
@@ -92,10 +91,8 @@ final class PaxosNode {
 
   /// What another holds, as one that joins.
   void takeOver(PaxosNode other) {
-    if (!Defect.JOIN_WITHOUT_PROMISES.isPlanted()) {
-      other.states.forEach((key, state) -> states.put(key, state(key).adopt(state)));
-      floor = floor.raisedTo(other.floor);
-    }
+    other.states.forEach((key, state) -> states.put(key, state(key).adopt(state)));
+    floor = floor.raisedTo(other.floor);
     other.items.forEach((key, chain) -> items.put(key, item(key).longer(chain)));
   }
 

@@ -78,13 +78,10 @@ final class PaxosScheduleTest {
     }
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "JOIN_WITHOUT_PROMISES, two orders|Chain.* before Chain",
-    "COUNT_QUORUM_ONCE_IN_MOVE, two orders"
-  })
-  void injectedBugsInMovesAreDetected(Defect bug, String check) {
-    assertDetected(bug, check, DEFECT_SEEDS, seed -> run(seed, 2));
+  @Test
+  void countingOneQuorumInAMoveIsDetected() {
+    assertDetected(
+        Defect.COUNT_QUORUM_ONCE_IN_MOVE, "two orders", DEFECT_SEEDS, seed -> run(seed, 2));
   }
 
   @ParameterizedTest

@@ -155,7 +155,8 @@ public final class LockReplica extends WrappedReplica {
             call.answer(Refusals.notLeader(null), null);
           } else if (locks.find(renew.claim()) != claim) {
             call.answer(new Result.LockResult(LockAnswer.of(LockAnswer.State.GONE)), null);
-          } else if ((leases.isEnding(claim, now) || leases.notedMillis(claim, now) < noted) && !Defect.RENEW_UNCHECKED_AFTER_NOTE.isPlanted()) {
+          } else if ((leases.isEnding(claim, now) || leases.notedMillis(claim, now) < noted)
+              && !Defect.RENEW_UNCHECKED_AFTER_NOTE.isPlanted()) {
             call.answer(LockViews.ENDING, null);
           } else {
             keepAlive(call, renew, claim);

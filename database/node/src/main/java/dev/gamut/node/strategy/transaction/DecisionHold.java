@@ -167,7 +167,9 @@ final class DecisionHold implements OpenViews.Cuts {
   }
 
   private boolean isSettled(Hold hold) {
-    return (proposed.stream().noneMatch(hold::views) && state.decided().stream().map(unfinished).noneMatch(hold::views)) || Defect.CUT_WITHOUT_HOLD.isPlanted();
+    return (proposed.stream().noneMatch(hold::views)
+            && state.decided().stream().map(unfinished).noneMatch(hold::views))
+        || Defect.CUT_WITHOUT_HOLD.isPlanted();
   }
 
   private static void answer(Hold hold, Result result) {

@@ -1,10 +1,12 @@
 package dev.gamut.node.strategy.leaderless;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
@@ -78,6 +80,10 @@ final class JoiningTest {
 
   @Test
   void itHasTheFloorThatCoversWhatAnyHomeHasDropped() throws MalformedException {
+    assertAdoptsAcceptorStates();
+  }
+
+  private void assertAdoptsAcceptorStates() throws MalformedException {
     for (NodeId elder : List.of(A, C, D)) {
       home.receive(
           elder,
@@ -88,6 +94,7 @@ final class JoiningTest {
     }
     home.host.sent.clear();
     home.pass();
+    assertEquals(List.of(), home.host.suggested, "joins without the promises of the others");
     AcceptorState decided =
         new AcceptorState(new Ballot(9, 1), Ballot.NONE, Bytes.EMPTY, new Ballot(9, 1));
     answer(A, new BallotFloor(5, 2), List.of());
@@ -98,5 +105,13 @@ final class JoiningTest {
     assertEquals(1, home.machine.acceptor().count());
     home.pass();
     assertEquals(ID, home.host.suggested.getFirst().partition());
+  }
+
+  @Test
+  void joiningWithoutThePromisesIsDetected() {
+    assertDetected(
+        Defect.JOIN_WITHOUT_PROMISES,
+        "joins without the promises of the others",
+        () -> new JoiningTest().assertAdoptsAcceptorStates());
   }
 }
