@@ -43,6 +43,7 @@ final class StepFault {
 
   private final SimulatedWorld world;
   private final List<SimulatedMachine> nodes;
+  private final List<SimulatedMachine> clients;
   private final SeededRandom draws;
   private final FaultKind kind;
   private final ProtocolStep step;
@@ -53,6 +54,7 @@ final class StepFault {
   StepFault(TargetSelector targets, FaultKind kind, ProtocolStep step, SimulatedMachine victim) {
     this.world = victim.world();
     this.nodes = targets.nodes();
+    this.clients = targets.clients();
     this.draws = targets.draws();
     this.kind = kind;
     this.step = step;
@@ -120,6 +122,11 @@ final class StepFault {
   private void isolate(boolean outgoing, boolean incoming) {
     NetworkPartition cut = world.network().newCut(FaultKind.PARTITION_ONE);
     NetworkPartitionShapes.isolate(cut, victim, nodes, outgoing, incoming);
+    if (victim.id() != null && clients.size() > 1 && draws.chance(0.4)) {
+      // Otherwise every client would soon turn to another node, and none would see stale state.
+      List<SimulatedMachine> others = nodes.stream().filter(node -> node != victim).toList();
+      NetworkPartitionShapes.split(cut, List.of(clients.getLast()), others);
+    }
     apply(cut);
   }
 

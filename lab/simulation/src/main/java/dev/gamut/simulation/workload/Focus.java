@@ -14,7 +14,9 @@ public enum Focus {
   BACKUPS(
       List.of(Workload.BACKUPS, Workload.TRANSACTIONS, Workload.SETS),
       "Cut. Request.ReadView Request.ScanReplica Transaction.Decide Transaction.Finish"),
-  MIGRATION(List.of(Workload.CONVERTED_TABLES), "Copy. Catalog.ProceedCopy"),
+  MIGRATION(
+      List.of(Workload.CONVERTED_TABLES),
+      "Copy. Catalog.ProceedCopy.SWITCH Catalog.ProceedCopy.REPLACE Catalog.ProceedCopy.UNLOCK"),
   GLOBAL_INDEX(
       List.of(Workload.GLOBAL_INDEX),
       "Lock. Catalog.CreateIndex Catalog.DropIndex Request.ReadChanges Request.Scan Request.Put"
@@ -60,14 +62,32 @@ public enum Focus {
     return stepPrefixes.isEmpty() ? List.of() : List.of(stepPrefixes.split(" "));
   }
 
+  /// Whether the feature is exercised by the basic load of reads and writes, not by a workload.
+  public boolean needsBasicLoad() {
+    return switch (this) {
+      case FAILOVER, SNAPSHOTS, REPLICA_MOVES, PAXOS, REPAIR -> true;
+      default -> false;
+    };
+  }
+
+  /// Returns how much longer than usual faults are injected. Light runs cost little per simulated
+  /// second, so that starting the cluster and the final checks would otherwise dominate.
+  public int extraSeconds() {
+    return switch (this) {
+      case NONE, WORKLOAD -> 0;
+      case MIGRATION, BACKUPS, NODE_CHANGES -> 5;
+      default -> 20;
+    };
+  }
+
   /// Returns the relative frequency of this focus among runs of a shape; 0 if it does not apply.
   public int weight(RunParameters shape) {
     StrategyKind strategy = shape.strategy();
     boolean hasLog = strategy.ordersWrites() && strategy.isReplicated();
     return switch (this) {
       case NONE -> 0;
-      case WORKLOAD -> 3;
-      case MIGRATION -> hasLog ? 5 : 3;
+      case WORKLOAD -> 2;
+      case MIGRATION -> 4;
       case TRANSACTIONS -> hasLog ? 4 : 0;
       case BACKUPS -> hasLog ? 2 : strategy.hasQuorums() ? 1 : 0;
       case GLOBAL_INDEX, LOCKS -> strategy.ordersWrites() ? 2 : 0;

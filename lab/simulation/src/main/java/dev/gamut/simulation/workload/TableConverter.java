@@ -108,7 +108,7 @@ final class TableConverter extends Operator {
         proceed(table, CatalogChange.CopyStep.TAKE_LATEST);
       }
     } else {
-      boolean cancels = entropy.below(100) < CANCEL_PERCENT;
+      boolean cancels = entropy.below(100) < CANCEL_PERCENT / (load.isFocused() ? 4 : 1);
       proceed(table, cancels ? CatalogChange.CopyStep.CANCEL : CatalogChange.CopyStep.TAKE_LATEST);
     }
   }
