@@ -73,7 +73,7 @@ public final class ClusterRun {
   public ClusterRun(long seed, Strategies strategies, Set<FaultKind> also) {
     FaultMix mix = mix(seed);
     RunParameters shape = shape(seed, strategies, mix).with(Workload.drawnBy(seed));
-    Focus focus = FocusedRun.draw(seed, mix, shape);
+    Focus focus = FocusedRun.draw(seed, shape);
     FocusedRun focused = new FocusedRun(seed, focus);
     boolean isOrdinary = focus == Focus.NONE;
     this(
@@ -167,7 +167,8 @@ public final class ClusterRun {
     this.sessions = new SessionHistory(shape.strategy(), shape.quorums());
     var records = new RunRecords(history, writes, sessions, cluster::mayLose, cluster, pairs);
     this.load = new Load(world, shape, table, records);
-    this.faultyNanos = world.entropy("run").between(10, 40) * SECOND;
+    long seconds = world.entropy("run").between(10, 40) + shape.focus().extraSeconds();
+    this.faultyNanos = seconds * SECOND;
   }
 
   public SimulatedWorld world() {

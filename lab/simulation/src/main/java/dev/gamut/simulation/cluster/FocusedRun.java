@@ -32,10 +32,10 @@ final class FocusedRun {
     this.focus = focus;
   }
 
-  /// Draws the focus of a seed. Runs with no faults, or with one kind only, have none.
-  static Focus draw(long seed, FaultMix mix, RunParameters shape) {
+  /// Draws the focus of a seed.
+  static Focus draw(long seed, RunParameters shape) {
     RandomSource entropy = RandomSource.seeded(seed ^ SALT);
-    if (mix.rates().size() <= 1 || !entropy.chance(SHARE)) {
+    if (!entropy.chance(SHARE)) {
       return Focus.NONE;
     }
     List<Focus> weighted = new ArrayList<>();
@@ -71,6 +71,7 @@ final class FocusedRun {
           List.of(FaultKind.PARTITION_ONE, FaultKind.SNAPSHOT_START_LATE, FaultKind.TRANSFER_LATE);
       case MIGRATION -> List.of(FaultKind.SWITCH_DISTURBED, FaultKind.REQUEST_LATE);
       case TRANSACTIONS, BACKUPS -> List.of(FaultKind.REQUEST_LATE);
+      case FAILOVER, LOCKS -> List.of(FaultKind.LEADER_OUTLIVED);
       case PAXOS -> List.of(FaultKind.DECISION_LATE);
       case REPAIR -> List.of(FaultKind.WRITE_LATE, FaultKind.PARTITION_HALVES);
       default -> List.of();
@@ -81,11 +82,7 @@ final class FocusedRun {
   RunParameters shape(RunParameters ordinary) {
     StrategyKind strategy = ordinary.strategy();
     int replicas = strategy.canBeResized() ? drawReplicas() : ordinary.replicas();
-    boolean needsWrites =
-        switch (focus) {
-          case FAILOVER, SNAPSHOTS, REPLICA_MOVES, PAXOS, REPAIR -> true;
-          default -> false;
-        };
+    boolean needsWrites = focus.needsBasicLoad();
     return new RunParameters(
         nodes(ordinary, replicas),
         ordinary.loops(),
