@@ -28,6 +28,8 @@ final class FailureRecord {
   private static final List<String> FIELDS =
       List.of("status", "commit", "modified", "command", "message", "cause", "fix", "reason");
   private static final Pattern FIELD = Pattern.compile("([a-z]+):(.*)");
+  private static final Pattern FURTHER_FRAMES =
+      Pattern.compile("((?:\\R\\tat .*){4})(?:\\R\\tat .*)++");
   private static final String INDENT = "  ";
   private static final String HASH = "[0-9a-f]{7,64}\\b";
   private static final int MESSAGE_LINES_MAX = 20;
@@ -49,8 +51,11 @@ final class FailureRecord {
     return record;
   }
 
+  /// Shortens each stack trace, so that the lines that remain include the cause of an exception.
   private static String abridged(String message) {
-    return message
+    return FURTHER_FRAMES
+        .matcher(message)
+        .replaceAll("$1")
         .lines()
         .filter(line -> !line.isBlank())
         .limit(MESSAGE_LINES_MAX)

@@ -74,6 +74,15 @@ final class FailureRecorderTest {
   }
 
   @Test
+  void aLongStackTraceDoesNotDisplaceItsCause() {
+    String frames = "\n\tat Frame".repeat(1024);
+    String message = "failure" + frames + "\nCaused by: violation" + frames;
+    String text = FailureRecord.open(Checkout.Revision.ofRelease(), "gamut", message).text();
+    assertTrue(text.contains("Caused by: violation\n    at Frame"), text);
+    assertEquals(8, text.lines().filter(line -> line.contains("at Frame")).count());
+  }
+
+  @Test
   void onlyChangesOutsideTheRecordsCountAsModifications() throws IOException, InterruptedException {
     fail(7);
     assertEquals("no", checkout.revision().modified());
