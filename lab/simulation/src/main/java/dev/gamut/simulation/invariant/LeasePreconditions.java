@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 
 /// Checks, in the simulator's true time, that a claim to a lock expires only after every lease that
-/// was confirmed for it. A lease starts when the claim is applied or when a renewal arrives.
+/// was confirmed for it. A lease starts when its renewal arrives at the leader.
 final class LeasePreconditions {
   /// A monotonic clock runs up to a tenth too fast or too slowly.
   private static final double DRIFT_MAX = 0.1;
@@ -69,7 +69,7 @@ final class LeasePreconditions {
     Lease known = leases.get(claim.id());
     if (known == null && !ignored.contains(claim.id())) {
       leases.put(claim.id(), new Lease(claim));
-      renewed(claim.id(), 0);
+      
     } else if (known != null && known.expiredNanos != Long.MAX_VALUE) {
       leases.remove(claim.id());
       ignored.add(claim.id());

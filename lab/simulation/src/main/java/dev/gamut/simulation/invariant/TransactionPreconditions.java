@@ -1,5 +1,8 @@
 package dev.gamut.simulation.invariant;
 
+import java.util.ArrayList;
+import dev.gamut.model.Outcome;
+import dev.gamut.wire.Result;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.PartitionDescriptor;
@@ -19,6 +22,10 @@ import java.util.Set;
 /// - a participant finishes only after the coordinator has decided, and with that decision;
 /// - a coordinator forgets a commit, or is forgotten with its dropped table, only after every
 ///   participant has finished.
+///
+/// A coordinator announces a commit as soon as it has executed the entry, but the simulator learns
+/// of the entry only when the store has accepted it. A participant may thus be seen to commit
+/// first, and is then checked when the decision appears.
 final class TransactionPreconditions {
   private final CommittedCatalog catalog;
 
@@ -30,6 +37,12 @@ final class TransactionPreconditions {
 
   /// The transactions for which a coordinator has logged any decision.
   private final Set<Branch> decided = new HashSet<>();
+
+  /// The transactions that a coordinator has aborted.
+  private final Set<Branch> aborted = new HashSet<>();
+
+  /// The participants that committed before the decision of their coordinator appeared.
+  private final Map<Branch, List<PartitionId>> committedEarly = new HashMap<>();
 
   /// The part of a transaction in one partition.
   private record Branch(PartitionId partition, TransactionId id) {}
@@ -48,12 +61,12 @@ final class TransactionPreconditions {
         }
       }
       case TransactionRequest.Decide decide -> {
-        decided.add(branch);
-        if (step.tookEffect()) {
+        decided(step, branch);
+if (step.tookEffect()) {
           commit(step, branch, decide.others());
         }
       }
-      case TransactionRequest.Abort _ -> decided.add(branch);
+      case TransactionRequest.Abort _ -> decided(step, branch);
       case TransactionRequest.Finish(TransactionId id, boolean commits) ->
           finish(step, new Branch(step.partition(), id), commits);
       case TransactionRequest.Forget(List<TransactionId> ids) ->
@@ -64,10 +77,19 @@ final class TransactionPreconditions {
     }
   }
 
-  private void commit(CommittedCommand step, Branch coordinator, List<PartitionId> participants) {
+  private void decided(CommittedCommand step, Branch coordinator) {
+decided.add(coordinator);
+if (step.result() instanceof Result.Written(Outcome.Aborted _) && !committed.containsKey(coordinator)) {
+aborted.add(coordinator);
+Invariant.check(!committedEarly.containsKey(coordinator), "finish precondition: %s aborts %s, which a participant has committed", step, coordinator.id());
+}
+}
+
+private void commit(CommittedCommand step, Branch coordinator, List<PartitionId> participants) {
+List<PartitionId> finished = committedEarly.getOrDefault(coordinator, List.of());
     for (PartitionId participant : participants) {
       Invariant.check(
-          prepared.containsKey(new Branch(participant, coordinator.id())),
+          prepared.containsKey(new Branch(participant, coordinator.id())) || finished.contains(participant),
           "commit precondition: %s commits %s, which is not prepared in %s",
           step,
           coordinator.id(),
@@ -82,6 +104,10 @@ final class TransactionPreconditions {
       return;
     }
     Branch coordinator = new Branch(home, participant.id());
+if (commits && !committed.containsKey(coordinator) && !aborted.contains(coordinator)) {
+committedEarly.computeIfAbsent(coordinator, _ -> new ArrayList<>()).add(participant.partition());
+return;
+}
     boolean isCommitted =
         committed.getOrDefault(coordinator, List.of()).contains(participant.partition());
     boolean isDropped = catalog.partition(home) == null;
