@@ -396,6 +396,16 @@ public enum Defect {
   IGNORE_REJECTED_UPDATE,
   /// Conversions: a failed read after an applied conditional write fails the whole call.
   FAIL_AFTER_APPLIED_WRITE,
+  /// Conversions: every cutover attempt is aborted at its last step.
+  NEVER_COMMIT_CUTOVER,
+  /// Transactions: a coordinator takes any response of a participant for a finished commit.
+  FORGET_UNFINISHED_COMMIT,
+  /// Replica moves: a leader reports a move as complete before its group has committed it.
+  COMPLETE_MOVE_BEFORE_COMMIT,
+  /// Dropped tables: the catalog is never told that their transactions have finished.
+  NEVER_FORGET_DROPPED_TABLE,
+  /// Multi-leader tables: a client turns to another site although it can reach its own.
+  LEAVE_REACHABLE_SITE,
   /// Redis interface: a key that is changed loses its end.
   FORGET_REDIS_DEADLINE,
   /// Restores: a node serves a renamed table to a client that routes by the previous name.

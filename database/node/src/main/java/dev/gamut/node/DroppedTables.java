@@ -1,5 +1,6 @@
 package dev.gamut.node;
 
+import dev.gamut.base.Defect;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
@@ -42,6 +43,9 @@ final class DroppedTables {
 
   /// Called by the leader of the catalog when that has changed, and now and then.
   void proceed(Catalog catalog) {
+    if (!catalog.dropped().isEmpty() && Defect.NEVER_FORGET_DROPPED_TABLE.isPlanted()) {
+      return;
+    }
     for (Table table : catalog.dropped()) {
       Set<PartitionId> partitions = left.get(table.id());
       if (partitions == null) {

@@ -306,6 +306,10 @@ final class CopySwitch {
   /// The look at the catalog ends the turn if the copy has taken over.
   private void replace() {
     enter(Step.REPLACE);
+    if (Defect.NEVER_COMMIT_CUTOVER.isPlanted()) {
+      requests.abort();
+      return;
+    }
     copying.change(
         copying.hasLeftOver() ? CopyStep.REPLACE_AND_KEEP : CopyStep.REPLACE,
         attempt,

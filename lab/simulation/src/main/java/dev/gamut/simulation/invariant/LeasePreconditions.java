@@ -69,7 +69,7 @@ final class LeasePreconditions {
     Lease known = leases.get(claim.id());
     if (known == null && !ignored.contains(claim.id())) {
       leases.put(claim.id(), new Lease(claim));
-      
+
     } else if (known != null && known.expiredNanos != Long.MAX_VALUE) {
       leases.remove(claim.id());
       ignored.add(claim.id());

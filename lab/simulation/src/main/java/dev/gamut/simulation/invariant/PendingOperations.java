@@ -2,6 +2,7 @@ package dev.gamut.simulation.invariant;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
@@ -28,7 +29,8 @@ public final class PendingOperations {
       }
     }
     for (Table table : catalog.tables().values()) {
-      if (TableCopy.copy(table.spec()) != null) {
+      Table target = catalog.copyOf(table);
+      if (target != null && !mayAwaitConsent(table, target)) {
         pending.add(CONVERSION + name(table));
       }
       if (TableCopy.unlocking(table.spec()) != 0) {
@@ -37,6 +39,12 @@ public final class PendingOperations {
       table.partitions().forEach(partition -> addPlacement(catalog, table, partition, pending));
     }
     return pending;
+  }
+
+  /// Values that the target cannot store block a conversion until the operator decides.
+  private static boolean mayAwaitConsent(Table source, Table target) {
+    return new ItemConversion(source.spec(), target.spec()).mayLeaveOver()
+        && !TableCopy.takesLatest(source.spec());
   }
 
   private static void addPlacement(

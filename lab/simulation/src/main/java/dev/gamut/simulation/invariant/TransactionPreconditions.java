@@ -1,14 +1,14 @@
 package dev.gamut.simulation.invariant;
 
-import java.util.ArrayList;
-import dev.gamut.model.Outcome;
-import dev.gamut.wire.Result;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
+import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.TransactionId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -62,7 +62,7 @@ final class TransactionPreconditions {
       }
       case TransactionRequest.Decide decide -> {
         decided(step, branch);
-if (step.tookEffect()) {
+        if (step.tookEffect()) {
           commit(step, branch, decide.others());
         }
       }
@@ -78,18 +78,24 @@ if (step.tookEffect()) {
   }
 
   private void decided(CommittedCommand step, Branch coordinator) {
-decided.add(coordinator);
-if (step.result() instanceof Result.Written(Outcome.Aborted _) && !committed.containsKey(coordinator)) {
-aborted.add(coordinator);
-Invariant.check(!committedEarly.containsKey(coordinator), "finish precondition: %s aborts %s, which a participant has committed", step, coordinator.id());
-}
-}
+    decided.add(coordinator);
+    if (step.result() instanceof Result.Written(Outcome.Aborted _)
+        && !committed.containsKey(coordinator)) {
+      aborted.add(coordinator);
+      Invariant.check(
+          !committedEarly.containsKey(coordinator),
+          "finish precondition: %s aborts %s, which a participant has committed",
+          step,
+          coordinator.id());
+    }
+  }
 
-private void commit(CommittedCommand step, Branch coordinator, List<PartitionId> participants) {
-List<PartitionId> finished = committedEarly.getOrDefault(coordinator, List.of());
+  private void commit(CommittedCommand step, Branch coordinator, List<PartitionId> participants) {
+    List<PartitionId> finished = committedEarly.getOrDefault(coordinator, List.of());
     for (PartitionId participant : participants) {
       Invariant.check(
-          prepared.containsKey(new Branch(participant, coordinator.id())) || finished.contains(participant),
+          prepared.containsKey(new Branch(participant, coordinator.id()))
+              || finished.contains(participant),
           "commit precondition: %s commits %s, which is not prepared in %s",
           step,
           coordinator.id(),
@@ -104,10 +110,12 @@ List<PartitionId> finished = committedEarly.getOrDefault(coordinator, List.of())
       return;
     }
     Branch coordinator = new Branch(home, participant.id());
-if (commits && !committed.containsKey(coordinator) && !aborted.contains(coordinator)) {
-committedEarly.computeIfAbsent(coordinator, _ -> new ArrayList<>()).add(participant.partition());
-return;
-}
+    if (commits && !committed.containsKey(coordinator) && !aborted.contains(coordinator)) {
+      committedEarly
+          .computeIfAbsent(coordinator, _ -> new ArrayList<>())
+          .add(participant.partition());
+      return;
+    }
     boolean isCommitted =
         committed.getOrDefault(coordinator, List.of()).contains(participant.partition());
     boolean isDropped = catalog.partition(home) == null;

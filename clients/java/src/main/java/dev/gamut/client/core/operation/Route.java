@@ -247,7 +247,9 @@ public final class Route {
 
   /// Whether other sites must not be asked instead.
   private boolean staysInSite(long nowNanos) {
-    return isOfSites && near.stream().anyMatch(peer -> peer.isInReach(nowNanos));
+    return isOfSites
+        && near.stream().anyMatch(peer -> peer.isInReach(nowNanos))
+        && !Defect.LEAVE_REACHABLE_SITE.isPlanted();
   }
 
   /// A replica that is fit, beside this one; null for none.

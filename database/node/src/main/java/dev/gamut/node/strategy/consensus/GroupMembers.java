@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.consensus;
 
+import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -173,7 +174,8 @@ final class GroupMembers {
   private void lead(Raft raft) {
     MemberLists lists = raft.members();
     boolean leads = !closed && raft.role() == Role.LEADER;
-    if (!leads || lists.pending() != null || host.monotonicNanos() < notBeforeNanos) {
+    boolean isPending = lists.pending() != null && !Defect.COMPLETE_MOVE_BEFORE_COMMIT.isPlanted();
+    if (!leads || isPending || host.monotonicNanos() < notBeforeNanos) {
       return;
     }
     Membership now = lists.latest().members();

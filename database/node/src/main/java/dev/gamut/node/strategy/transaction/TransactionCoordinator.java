@@ -325,7 +325,7 @@ public final class TransactionCoordinator {
   private void finished(TransactionId id, PartitionId participant, Result result) {
     Finishing of = finishing.get(id);
     boolean isDone = result instanceof Result.Missing || result.equals(OtherPartitions.DROPPED);
-    if (of != null && isDone) {
+    if (of != null && (isDone || Defect.FORGET_UNFINISHED_COMMIT.isPlanted())) {
       of.left().remove(participant);
       if (of.left().isEmpty()) {
         finishing.remove(id);
