@@ -117,6 +117,7 @@ public final class Preconditions {
   private void advance(Catalog next) {
     Catalog previous = catalog.get();
     catalog.advance(next);
+    CatalogTransitions.check(previous, next);
     for (Table table : previous.tables().values()) {
       table.partitions().forEach(this::checkPlacement);
       Table copy = previous.copyOf(table);

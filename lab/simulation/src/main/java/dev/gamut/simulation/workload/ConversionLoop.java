@@ -1,9 +1,12 @@
 package dev.gamut.simulation.workload;
 
 import dev.gamut.base.RandomSource;
+import dev.gamut.jobs.TableWorkers;
+import dev.gamut.jobs.turn.Surroundings;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -11,6 +14,8 @@ import java.util.function.UnaryOperator;
 /// Converts the tables of one workload continually. [TableConverter] runs the copy jobs, but its
 /// own conversions are spread over too many tables to reach these often.
 final class ConversionLoop extends Operator {
+  private static final long LEASE_MILLIS = 2_000;
+
   private final List<String> tables;
   private final UnaryOperator<TableSpec> targets;
   private final Runnable mergeSiblings;
@@ -28,6 +33,22 @@ final class ConversionLoop extends Operator {
     this.tables = tables;
     this.targets = targets;
     this.mergeSiblings = mergeSiblings;
+  }
+
+  /// Runs the jobs that copy tables and maintain global indexes, as each node of a server does.
+  static void startJobs(LogicalProcess owner, String name) {
+    owner.createLocks();
+    SimulatedProcess process = owner.seat.process();
+    new TableWorkers(
+            new Surroundings(
+                owner::submit,
+                process.loops().getFirst(),
+                process.clock(),
+                owner.entropy,
+                process.machine().name() + "-" + name,
+                LEASE_MILLIS,
+                TableConverter.ENTRY_BYTES))
+        .start();
   }
 
   @Override

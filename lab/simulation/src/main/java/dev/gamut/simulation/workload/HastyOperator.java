@@ -1,81 +1,254 @@
 package dev.gamut.simulation.workload;
 
+import static dev.gamut.simulation.workload.OperatorTables.DOOMED;
+import static dev.gamut.simulation.workload.OperatorTables.KEPT;
+
 import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
+import dev.gamut.client.core.Call;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Member;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableSpec;
+import dev.gamut.model.TableAlteration;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableRestore;
 import dev.gamut.wire.CatalogChange;
-import java.util.ArrayList;
+import dev.gamut.wire.RestoreStep;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// An operator who asks without looking: too early, twice, or for what something else is in the way
-/// of. The cluster has to refuse it, and says so itself: other operators ask only for what is
-/// allowed, so that nobody would notice if it did not.
+/// An operator who sends random administrative commands with random arguments, preferably for
+/// nodes, partitions and tables that are in transition. Other operators send only valid commands, so a
+/// missing validation would go unnoticed.
+///
+/// The cluster may accept or reject each command. [dev.gamut.simulation.invariant.CatalogRules]
+/// checks every resulting catalog, and [OperatorTables] and the other workloads check the data.
+/// Commands that are meant to discard data go only to the operator's own tables, or to internal
+/// tables for which they must be rejected.
 final class HastyOperator extends Operator {
   /// No node has this address.
   static final String NOWHERE = "elsewhere:1";
 
-  HastyOperator(Seat seat, RandomSource entropy) {
-    super(seat, entropy, SECOND / 10, 2 * SECOND);
+  /// No conversion or restore starts while the operator has this many tables, internal ones
+  /// included.
+  private static final int TABLES_MAX = 10;
+
+  private final RunParameters shape;
+  private final Predicate<NodeId> mayLose;
+  private final OperatorTables own;
+
+  /// False if [NodeOperator] does so: it must not see a lost node return.
+  private final boolean drainsNodes;
+
+  HastyOperator(
+      Seat seat, RunParameters shape, RunRecords records, boolean drainsNodes, RandomSource entropy) {
+    super(seat, entropy, SECOND / 50, SECOND / 2);
+    this.shape = shape;
+    this.mayLose = records.mayLose();
+    this.drainsNodes = drainsNodes;
+    boolean mayBeLocal = drainsNodes && shape.damagedDisks() == 0;
+    own = new OperatorTables(seat, new TableSpecs(shape, entropy), records.writes(), mayBeLocal);
   }
 
+  void start() {
+    script(() -> ConversionLoop.startJobs(this, "operator"));
+    own.start();
+    begin();
+  }
+
+  /// The later commands rest on a catalog that the earlier ones have made stale.
   @Override
   void act(Catalog catalog) {
-    CatalogChange wrong = wrong(catalog);
-    if (wrong != null) {
-      // Others may have made it right meanwhile. What must never be in a catalog is judged there.
-      change(wrong);
+    for (long left = entropy.between(1, 3); left > 0 && load.isRunning(); left--) {
+      int dice = entropy.below(10);
+      CatalogChange command =
+          dice < 1 ? forNode(catalog) : dice < 4 ? forPartition(catalog) : forTable(catalog);
+      if (command != null) {
+        change(command);
+      }
     }
   }
 
-  private @Nullable CatalogChange wrong(Catalog catalog) {
-    List<PartitionDescriptor> all = new ArrayList<>(catalog.partitions().values());
-    PartitionDescriptor partition = all.get(entropy.below(all.size()));
-    Member member = catalog.members().get(entropy.below(catalog.members().size()));
-    NodeId replica = partition.replicas().get(entropy.below(partition.replicas().size()));
-    return switch (entropy.below(6)) {
-      case 0 -> new CatalogChange.RemoveMember(replica);
-      case 1 -> new CatalogChange.AddMember(member.id(), NOWHERE, "", member.site());
-      case 2 -> new CatalogChange.MoveReplica(partition.id(), replica, replica, false);
-      case 3 -> crossing(partition, member.id());
-      case 4 -> new CatalogChange.RebuildReplica(partition.id(), replica, Long.MAX_VALUE, false);
-      default -> table(catalog);
+  private <T> T any(List<T> all) {
+    return all.get(entropy.below(all.size()));
+  }
+
+  private <T> T any(Collection<T> all, Predicate<T> isPreferred) {
+    List<T> preferred = all.stream().filter(isPreferred).toList();
+    return any(!preferred.isEmpty() && entropy.chance(0.6) ? preferred : List.copyOf(all));
+  }
+
+  private Member anyMember(Catalog catalog) {
+    return any(catalog.members(), member -> member.state() != Member.State.ACTIVE);
+  }
+
+  private PartitionDescriptor anyPartition(Catalog catalog) {
+    Set<PartitionId> live = catalog.partitions().keySet();
+    return any(
+        catalog.partitionsWithReplicas().values(),
+        partition ->
+            TableCopy.isChangingReplicas(partition)
+                || !live.contains(partition.id())
+                || isInTransition(catalog, catalog.table(partition.table())));
+  }
+
+  private static boolean isInTransition(Catalog catalog, @Nullable Table table) {
+    return table != null && (!catalog.isInPlace(table) || catalog.copyOf(table) != null);
+  }
+
+  private @Nullable CatalogChange forNode(Catalog catalog) {
+    Member member = anyMember(catalog);
+    int dice = entropy.below(4);
+    if (dice == 0) {
+      return new CatalogChange.AddMember(member.id(), NOWHERE, "", member.site());
+    }
+    if (dice == 1 || !drainsNodes) {
+      // Only the other operator can stop the machine of a node that has left.
+      Member holder = catalog.member(any(anyPartition(catalog).participants()));
+      return holder == null || (drainsNodes && !holder.takesReplicas())
+          ? null
+          : new CatalogChange.RemoveMember(holder.id());
+    }
+    boolean drains = member.takesReplicas() || entropy.chance(0.5);
+    return new CatalogChange.SetMemberState(
+        member.id(), drains ? Member.State.DRAINING : Member.State.JOINING);
+  }
+
+  private @Nullable CatalogChange forPartition(Catalog catalog) {
+    PartitionDescriptor partition = anyPartition(catalog);
+    NodeId from = entropy.chance(0.8) ? any(partition.participants()) : anyMember(catalog).id();
+    // The node after the next has not joined yet.
+    NodeId to =
+        entropy.chance(0.9) ? anyMember(catalog).id() : new NodeId(catalog.nextNode().value() + 1);
+    Move move = partition.peers().move();
+    Table table = catalog.table(partition.table());
+    switch (entropy.below(8)) {
+      case 0 -> {
+        // Canceling a withdrawal stops waiting for the node, which may discard its writes.
+        return move != null && move.stage() == Move.Stage.WITHDRAWING
+            ? null
+            : new CatalogChange.AdvanceMove(partition.id(), partition.stage(), true);
+      }
+      case 1 -> {
+        boolean isReal = mayLose.test(from) && partition.participants().contains(from);
+        long origin = isReal && partition.isLeaderless() ? partition.originOf(from) : Long.MAX_VALUE;
+        return new CatalogChange.RebuildReplica(partition.id(), from, origin, false);
+      }
+      case 2 -> {
+        if (table != null) {
+          await(new Call.ChooseLeader(table.name(), to, SECOND / 2));
+        }
+        return null;
+      }
+      default -> {
+        boolean isLost = mayLose.test(from) && entropy.chance(0.2);
+        return new CatalogChange.MoveReplica(partition.id(), from, to, isLost);
+      }
+    }
+  }
+
+  private @Nullable CatalogChange forTable(Catalog catalog) {
+    List<Table> tables = List.copyOf(catalog.tables().values());
+    List<Table> owned = tables.stream().filter(t -> OperatorTables.isOwn(catalog, t)).toList();
+    if (owned.isEmpty() || entropy.chance(0.1)) {
+      String name = entropy.chance(0.2) ? load.table() : own.drawName(any(List.of(KEPT, DOOMED)));
+      return new CatalogChange.CreateTable(own.drawSpec(name));
+    }
+    if (entropy.chance(0.15)) {
+      return forOtherTable(catalog, any(tables, table -> isInTransition(catalog, table)));
+    }
+    Table table = any(owned, each -> isInTransition(catalog, each) || entropy.chance(0.3));
+    boolean isKept = catalog.ownerOf(table).startsWith(KEPT);
+    String name = table.name();
+    String sibling = own.drawName(isKept ? KEPT : DOOMED);
+    boolean hasRoom = owned.size() < TABLES_MAX;
+    return switch (entropy.below(12)) {
+      case 0 ->
+          isKept && catalog.userTables().contains(table) ? null : new CatalogChange.DropTable(name);
+      case 1 -> new CatalogChange.RenameTable(name, entropy.chance(0.9) ? sibling : load.table());
+      case 2, 3 -> new CatalogChange.CreateIndex(name, drawIndex());
+      case 4 -> new CatalogChange.DropIndex(name, drawIndex().name());
+      case 5, 6 -> new CatalogChange.AlterTable(name, drawAlteration(catalog));
+      case 7, 8 -> hasRoom || !catalog.isInPlace(table) ? convert(table) : null;
+      case 9 -> drawCopyStep(table);
+      default -> restore(catalog, sibling, hasRoom);
     };
   }
 
-  /// Another move of a partition of which one is under way, or one from where it has no replica.
-  private static @Nullable CatalogChange crossing(PartitionDescriptor partition, NodeId node) {
-    Move move = partition.peers().move();
-    if (partition.participants().contains(node)) {
-      return null;
+  /// Returns a command that harms another workload's table only if it is wrongly accepted.
+  private @Nullable CatalogChange forOtherTable(Catalog catalog, Table table) {
+    if (catalog.userTables().contains(table)) {
+      return entropy.chance(0.3)
+          ? new CatalogChange.ProceedCopy(table.id(), CatalogChange.CopyStep.CANCEL, 0)
+          : new CatalogChange.DropIndex(table.name(), drawIndex().name());
     }
-    return move == null
-        ? new CatalogChange.MoveReplica(partition.id(), node, partition.replicas().getFirst(), true)
-        : new CatalogChange.MoveReplica(partition.id(), move.from(), node, false);
+    boolean isCopy = TableCopy.isCopy(table.spec());
+    return switch (entropy.below(isCopy ? 5 : 3)) {
+      case 0 ->
+          TableCopy.isReplaced(table.spec()) ? null : new CatalogChange.DropTable(table.name());
+      case 1 -> new CatalogChange.RenameTable(table.name(), own.drawName(DOOMED));
+      case 2 -> convert(table);
+      case 3 -> new CatalogChange.CreateIndex(table.name(), drawIndex());
+      default -> new CatalogChange.AlterTable(table.name(), drawAlteration(catalog));
+    };
   }
 
-  /// A table whose name is taken, by another one, or an index of none.
-  private @Nullable CatalogChange table(Catalog catalog) {
-    List<Table> tables = List.copyOf(catalog.userTables());
-    if (tables.isEmpty()) {
+  /// Only a consensus table can have the name of an index or of the lock table.
+  private CatalogChange convert(Table table) {
+    return new CatalogChange.CopyTable(
+        table.name().contains(".") ? table.spec() : own.drawSpec(table.name()));
+  }
+
+  private IndexSpec drawIndex() {
+    String name = any(List.of("hasty-1", "hasty-2"));
+    return entropy.chance(0.5) ? IndexSpec.local(name, "field") : IndexSpec.global(name, "field");
+  }
+
+  private TableAlteration drawAlteration(Catalog catalog) {
+    int replicasMax = Math.max(shape.replicas(), Math.min(6, catalog.members().size() + 1));
+    return TableAlteration.parse(
+        switch (entropy.below(4)) {
+          case 0 -> Map.of("replicas", (int) entropy.between(shape.replicas(), replicasMax));
+          case 1 -> Map.of("ttl", any(List.of("never", "3000d")));
+          case 2 -> Map.of("maxValueSize", any(List.of("200", "1MiB")));
+          default -> Map.of("changes", any(List.of("never", "10s")));
+        });
+  }
+
+  private CatalogChange drawCopyStep(Table table) {
+    CatalogChange.CopyStep step =
+        any(
+            Stream.of(CatalogChange.CopyStep.values())
+                .filter(CatalogChange.CopyStep::isOfOperator)
+                .toList());
+    boolean hasArgument = step == CatalogChange.CopyStep.LIMIT_BUDGET;
+    return new CatalogChange.ProceedCopy(
+        table.id(), step, hasArgument ? entropy.between(8_000, 20_000) : 0);
+  }
+
+  /// Returns the next step of a restore, of which other commands meet every stage.
+  private @Nullable CatalogChange restore(Catalog catalog, String name, boolean hasRoom) {
+    Table staged = TableRestore.stagedFor(catalog, name);
+    if (staged == null) {
+      var stage = new RestoreStep.Stage(own.drawSpec(name), null, "backup " + entropy.below(2));
+      return hasRoom ? new CatalogChange.OfRestore(stage) : null;
+    }
+    if (entropy.chance(0.5)) {
+      own.publish(staged);
       return null;
     }
-    String name = tables.get(entropy.below(tables.size())).name();
-    if (entropy.chance(0.5)) {
-      IndexSpec index = new IndexSpec("hasty", List.of("field"));
-      return entropy.chance(0.5)
-          ? new CatalogChange.DropIndex(name, index.name())
-          : new CatalogChange.CreateIndex(name + "-none", index);
-    }
-    boolean isOrdered = tables.getFirst().spec().strategy() == StrategyKind.CONSENSUS;
-    TableSpec other = isOrdered ? TableSpec.leaderless(name) : TableSpec.consensus(name);
-    return new CatalogChange.CreateTable(other.forNodes(catalog.members().size()));
+    return new CatalogChange.OfRestore(
+        entropy.chance(0.6)
+            ? new RestoreStep.AddIndex(staged.id(), drawIndex())
+            : new RestoreStep.End(List.of(staged.id())));
   }
 }

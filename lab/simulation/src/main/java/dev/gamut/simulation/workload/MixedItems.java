@@ -4,15 +4,11 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionMarks;
-import dev.gamut.jobs.TableWorkers;
-import dev.gamut.jobs.turn.Surroundings;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.lock.LocksTable;
 import dev.gamut.simulation.workload.LogicalProcess.Seat;
-import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.time.Duration;
 import java.util.List;
@@ -119,18 +115,7 @@ final class MixedItems {
     }
 
     private void createGlobalIndex() {
-      retry(() -> create(LocksTable.spec().withReplicas(load.replicas())));
-      SimulatedProcess process = seat.process();
-      new TableWorkers(
-              new Surroundings(
-                  this::submit,
-                  process.loops().getFirst(),
-                  process.clock(),
-                  entropy,
-                  process.machine().name() + "-orders",
-                  2_000,
-                  TableConverter.ENTRY_BYTES))
-          .start();
+      ConversionLoop.startJobs(this, ORDERS);
       retry(() -> create(ORDERS, GLOBAL_INDEX));
     }
 

@@ -101,7 +101,8 @@ final class SideWorkloads {
       new Operator.Rebuilder(seat, records.mayLose(), world.entropy("rebuilder")).begin();
     }
     if (shape.hasHastyOperator(world)) {
-      new HastyOperator(seat, world.entropy("hasty operator")).begin();
+      boolean drainsNodes = !shape.hasNodesThatJoin(world);
+      new HastyOperator(seat, shape, records, drainsNodes, world.entropy("hasty operator")).start();
     }
     if (shape.hasChosenLeaders(world)) {
       new Operator.LeaderChooser(seat, world.entropy("chosen leaders")).begin();
