@@ -91,7 +91,8 @@ public final class CatalogRules {
     if (original != null && !TableRestore.isStaged(spec)) {
       Table source = catalog.table(original);
       Table copy = source == null ? null : catalog.copyOf(source);
-      if (copy == null || !(copy == table || table.id().equals(TableCopy.leftOverIn(copy.spec())))) {
+      if (copy == null
+          || !(copy.equals(table) || table.id().equals(TableCopy.leftOverIn(copy.spec())))) {
         return "a copy has no table that is converted to it";
       }
     }

@@ -28,10 +28,7 @@ final class CatalogTransitions {
         next.version());
     Map<PartitionId, PartitionDescriptor> before = previous.partitionsWithReplicas();
     for (PartitionDescriptor partition : next.partitions().values()) {
-      PartitionDescriptor earlier = before.get(partition.id());
-      if (earlier != partition) {
-        checkNewReplicas(previous, next, earlier, partition);
-      }
+      checkNewReplicas(previous, next, before.get(partition.id()), partition);
     }
     for (Table table : previous.tables().values()) {
       Table later = next.table(table.id());

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An operator who sends random administrative commands with random arguments, preferably for
-/// nodes, partitions and tables that are in transition. Other operators send only valid commands, so a
-/// missing validation would go unnoticed.
+/// nodes, partitions and tables that are in transition. Other operators send only valid commands,
+/// so a missing validation would go unnoticed.
 ///
 /// The cluster may accept or reject each command. [dev.gamut.simulation.invariant.CatalogRules]
 /// checks every resulting catalog, and [OperatorTables] and the other workloads check the data.
@@ -50,7 +50,11 @@ final class HastyOperator extends Operator {
   private final boolean drainsNodes;
 
   HastyOperator(
-      Seat seat, RunParameters shape, RunRecords records, boolean drainsNodes, RandomSource entropy) {
+      Seat seat,
+      RunParameters shape,
+      RunRecords records,
+      boolean drainsNodes,
+      RandomSource entropy) {
     super(seat, entropy, SECOND / 50, SECOND / 2);
     this.shape = shape;
     this.mayLose = records.mayLose();
@@ -131,29 +135,29 @@ final class HastyOperator extends Operator {
         entropy.chance(0.9) ? anyMember(catalog).id() : new NodeId(catalog.nextNode().value() + 1);
     Move move = partition.peers().move();
     Table table = catalog.table(partition.table());
-    switch (entropy.below(8)) {
-      case 0 -> {
-        // Canceling a withdrawal stops waiting for the node, which may discard its writes.
-        return move != null && move.stage() == Move.Stage.WITHDRAWING
-            ? null
-            : new CatalogChange.AdvanceMove(partition.id(), partition.stage(), true);
-      }
+    return switch (entropy.below(8)) {
+      // Canceling a withdrawal stops waiting for the node, which may discard its writes.
+      case 0 ->
+          move != null && move.stage() == Move.Stage.WITHDRAWING
+              ? null
+              : new CatalogChange.AdvanceMove(partition.id(), partition.stage(), true);
       case 1 -> {
         boolean isReal = mayLose.test(from) && partition.participants().contains(from);
-        long origin = isReal && partition.isLeaderless() ? partition.originOf(from) : Long.MAX_VALUE;
-        return new CatalogChange.RebuildReplica(partition.id(), from, origin, false);
+        long origin =
+            isReal && partition.isLeaderless() ? partition.originOf(from) : Long.MAX_VALUE;
+        yield new CatalogChange.RebuildReplica(partition.id(), from, origin, false);
       }
       case 2 -> {
         if (table != null) {
           await(new Call.ChooseLeader(table.name(), to, SECOND / 2));
         }
-        return null;
+        yield null;
       }
       default -> {
         boolean isLost = mayLose.test(from) && entropy.chance(0.2);
-        return new CatalogChange.MoveReplica(partition.id(), from, to, isLost);
+        yield new CatalogChange.MoveReplica(partition.id(), from, to, isLost);
       }
-    }
+    };
   }
 
   private @Nullable CatalogChange forTable(Catalog catalog) {

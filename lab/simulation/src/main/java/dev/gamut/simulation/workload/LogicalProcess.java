@@ -111,8 +111,18 @@ abstract class LogicalProcess {
     create(LocksTable.spec().withReplicas(load.replicas()));
   }
 
+  /// Creates a table, and retries while the load runs unless the definition is rejected. A workload
+  /// without its table would check nothing.
   final boolean create(TableSpec table) {
-    return isThere(await(new Call.CreateTable(table, Load.TIMEOUT_NANOS)));
+    while (true) {
+      Reply reply = await(new Call.CreateTable(table, Load.TIMEOUT_NANOS));
+      boolean isRejected =
+          reply instanceof Reply.Failed(Failure why) && why.reason() == Failure.Reason.BAD_REQUEST;
+      if (isThere(reply) || isRejected || !load.isRunning()) {
+        return isThere(reply);
+      }
+      sleep(100 * MILLI);
+    }
   }
 
   final boolean create(String table, IndexSpec index) {

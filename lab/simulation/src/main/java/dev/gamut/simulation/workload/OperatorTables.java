@@ -39,8 +39,7 @@ final class OperatorTables extends LogicalProcess {
   private int keys;
 
   /// @param mayBeLocal whether a table may have a single replica that cannot move
-  OperatorTables(
-      Seat seat, TableSpecs specs, LeaderlessWrites writes, boolean mayBeLocal) {
+  OperatorTables(Seat seat, TableSpecs specs, LeaderlessWrites writes, boolean mayBeLocal) {
     super(seat, specs.entropy());
     this.specs = specs;
     this.writes = writes;

@@ -336,7 +336,7 @@ final class TravellingTables {
                   ? new Condition.VersionIs(read.single().version())
                   : new Condition.Seen(Context.of(read));
       boolean deletes = read != null && entropy.chance(0.1);
-      Item.Sibling done = write(deletes ? Value.TOMBSTONE : Value.text("v" + ++written), condition);
+      Item.Sibling done = write(deletes ? Value.TOMBSTONE : nextValue(), condition);
       if (done != null) {
         held.values = deletes ? List.of() : List.of(done);
       }
@@ -344,6 +344,12 @@ final class TravellingTables {
       if (held.isInDoubt || (deletes && done != null)) {
         leaveKey();
       }
+    }
+
+    private Value nextValue() {
+      String padding = entropy.chance(0.05) ? "-".repeat(entropy.below(1_500)) : "";
+      long ttlMillis = entropy.chance(0.2) ? ItemLog.LONG_TTL_MILLIS : 0;
+      return Value.text("v" + ++written + padding).withTtl(ttlMillis);
     }
 
     /// Where siblings are kept, both values stay.
@@ -431,6 +437,7 @@ final class TravellingTables {
     }
     Item.Sibling last = expected.values.getFirst();
     return values(item).equals(List.of(last.value()))
+        && values(item).getFirst().ttlMillis() == last.value().ttlMillis()
         && (expected.wasRepeated || item.single().version().equals(last.version()));
   }
 
