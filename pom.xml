@@ -40,6 +40,7 @@
     <module>lab/bench</module>
     <module>lab/commands</module>
     <module>tests/integration</module>
+    <module>tests/fuzz</module>
     <module>clients/bom</module>
     <module>tests/architecture</module>
   </modules>
@@ -75,6 +76,7 @@
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.0</archunit.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <vertx-openapi.version>5.2.3</vertx-openapi.version>
     <playwright.version>1.64.0</playwright.version>

@@ -113,14 +113,19 @@ public final class IndexValues {
   }
 
   private static Bytes number(BigDecimal number) {
-    BigDecimal shortest = number.abs().stripTrailingZeros();
+    // BigDecimal.stripTrailingZeros takes quadratic time, and can overflow the scale.
+    String digits = number.unscaledValue().abs().toString();
+    int significant = digits.length();
+    while (significant > 0 && digits.charAt(significant - 1) == '0') {
+      significant--;
+    }
     Invariant.require(
-        shortest.precision() <= Limits.INDEX_TEXT_SIZE_MAX,
+        significant <= Limits.INDEX_TEXT_SIZE_MAX,
         "the number has %d digits, but an index compares only the first %d",
-        shortest.precision(),
+        significant,
         Limits.INDEX_TEXT_SIZE_MAX);
-    String digits = shortest.unscaledValue().toString();
-    return number(number.signum(), digits, (long) digits.length() - shortest.scale());
+    long power = (long) digits.length() - number.scale();
+    return number(number.signum(), digits.substring(0, significant), power);
   }
 
   /// @param digits without zeros at either end

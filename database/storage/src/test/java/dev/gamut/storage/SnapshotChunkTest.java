@@ -30,7 +30,7 @@ final class SnapshotChunkTest {
               new Entry(Bytes.utf8("b"), Bytes.utf8("x".repeat(200))),
               new Entry(Bytes.wrap(new byte[] {(byte) 0xff}), Bytes.utf8("last"))));
 
-  private static SnapshotChunk sample(RandomSource entropy) {
+  static SnapshotChunk sample(RandomSource entropy) {
     TreeMap<Bytes, Bytes> entries = new TreeMap<>();
     int count = entropy.below(4);
     for (int i = 0; i < count; i++) {

@@ -18,7 +18,7 @@ final class PaxosCodecTest {
     return Bytes.utf8("x".repeat(entropy.below(5)));
   }
 
-  private static AcceptorState state(RandomSource entropy) {
+  static AcceptorState state(RandomSource entropy) {
     return new AcceptorState(ballot(entropy), ballot(entropy), bytes(entropy), ballot(entropy));
   }
 
@@ -26,7 +26,7 @@ final class PaxosCodecTest {
     return entropy.nextLong() >>> (1 + entropy.below(63));
   }
 
-  private static PaxosMessage message(RandomSource entropy) {
+  static PaxosMessage message(RandomSource entropy) {
     long id = entropy.nextLong() >>> entropy.below(64);
     Ballot ballot = ballot(entropy);
     return switch (entropy.below(12)) {

@@ -198,7 +198,7 @@ final class ClusterRoutes {
   }
 
   /// Options of tables, as requests say them and answers show them.
-  private static final class TableJson {
+  static final class TableJson {
     private static final String NAME = "name";
 
     private TableJson() {}

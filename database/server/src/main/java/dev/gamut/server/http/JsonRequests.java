@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -62,15 +63,24 @@ final class JsonRequests {
     }
     try (JsonParser parser =
         new BodyParser(BODIES.createParser(body), body, elementsMax, List.of(documentNames))) {
-      JsonNode node = EXACT.readTree(parser);
+      JsonNode node = tree("the body", () -> EXACT.readTree(parser));
       if (node == null || !node.isObject()) {
         throw ApiException.invalid("the body is not a JSON object");
       }
       return node;
+    }
+  }
+
+  /// Parses valid JSON, which can still have duplicate fields or numbers that are out of range.
+  private static JsonNode tree(String name, Supplier<JsonNode> reader) {
+    try {
+      return reader.get();
     } catch (JacksonException e) {
       // Behind that it names the parser's own classes.
       String reason = String.valueOf(e.getOriginalMessage()).replaceFirst(" for `.*", "");
-      throw ApiException.invalid("the body cannot be parsed: " + reason);
+      throw ApiException.invalid(name + " cannot be parsed: " + reason);
+    } catch (NumberFormatException _) {
+      throw ApiException.invalid(name + " contains a number whose exponent is out of range");
     }
   }
 
@@ -81,7 +91,7 @@ final class JsonRequests {
       throw ApiException.invalid(name + " is not valid JSON: " + fault);
     }
     List<Object> scalars = new ArrayList<>();
-    for (JsonNode each : EXACT.readTree(json)) {
+    for (JsonNode each : tree(name, () -> EXACT.readTree(json))) {
       if (each.isString()) {
         scalars.add(each.stringValue());
       } else if (each.isBoolean()) {

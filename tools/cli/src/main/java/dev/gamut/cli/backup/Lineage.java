@@ -88,7 +88,7 @@ record Lineage(String cluster, String instance, List<Ancestor> ancestors) {
   static Lineage parse(String cluster, String instance, String ancestors) {
     try {
       return decode(cluster, instance, JsonMapper.shared().readTree(ancestors));
-    } catch (JacksonException | DateTimeException _) {
+    } catch (JacksonException | DateTimeException | ArithmeticException _) {
       throw CommandException.refused(
           "the flag " + FLAG + " is not a list of ancestor clusters: " + ancestors,
           "Only `gamut restore --cluster` sets this flag. Remove it to start a new lineage.");

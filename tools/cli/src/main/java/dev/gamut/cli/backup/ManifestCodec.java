@@ -156,7 +156,8 @@ final class ManifestCodec {
     } catch (JacksonException
         | MalformedException
         | IllegalArgumentException
-        | DateTimeException e) {
+        | DateTimeException
+        | ArithmeticException e) {
       throw Backups.damaged(file, String.valueOf(e.getMessage()));
     }
   }

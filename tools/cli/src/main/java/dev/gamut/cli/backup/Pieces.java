@@ -1,17 +1,18 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.base.MalformedException;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.backup.Manifest.Piece;
 import dev.gamut.cli.backup.Manifest.Region;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 ///     -1          drop the next line
 ///     +{"key":…}  insert this line
 final class Pieces {
+  private static final Pattern KEEP_OR_DROP = Pattern.compile("[=-][0-9]{1,9}");
+
   private final BackupStorage storage;
 
   Pieces(BackupStorage storage) {
@@ -37,8 +40,13 @@ final class Pieces {
   List<String> lines(Region region) throws IOException {
     List<String> lines = List.of();
     for (int i = 0; i < region.pieces().size(); i++) {
-      List<String> piece = text(region.pieces().get(i)).lines().toList();
-      lines = i == 0 ? piece : apply(piece, lines);
+      Piece piece = region.pieces().get(i);
+      List<String> stored = text(piece).lines().toList();
+      try {
+        lines = i == 0 ? stored : apply(stored, lines);
+      } catch (MalformedException e) {
+        throw Backups.damaged(piece.file(), String.valueOf(e.getMessage()));
+      }
     }
     if (!Manifest.sha256(join(lines)).equals(region.content())) {
       throw Backups.damaged(
@@ -66,6 +74,8 @@ final class Pieces {
     }
     try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException _) {
+      throw Backups.damaged(piece.file(), "it is not a valid gzip file");
     }
   }
 
@@ -132,22 +142,28 @@ final class Pieces {
     }
   }
 
-  static List<String> apply(List<String> changes, List<String> before) {
+  /// Applies a delta.
+  ///
+  /// @throws MalformedException if a change is invalid, or refers to lines that do not exist
+  static List<String> apply(List<String> changes, List<String> before) throws MalformedException {
     List<String> after = new ArrayList<>();
     int next = 0;
     for (String change : changes) {
-      String rest = change.substring(1);
-      switch (change.charAt(0)) {
-        case '+' -> after.add(rest);
-        case '=' -> {
-          int end = next + Integer.parseInt(rest);
-          after.addAll(before.subList(next, end));
-          next = end;
-        }
-        case '-' -> next += Integer.parseInt(rest);
-        default ->
-            throw new UncheckedIOException(new IOException("unknown change: " + change.charAt(0)));
+      if (change.startsWith("+")) {
+        after.add(change.substring(1));
+        continue;
       }
+      if (!KEEP_OR_DROP.matcher(change).matches()) {
+        throw new MalformedException("a line of its delta is not a valid change");
+      }
+      int count = Integer.parseInt(change.substring(1));
+      if (count > before.size() - next) {
+        throw new MalformedException("its delta refers to more lines than the region has");
+      }
+      if (change.startsWith("=")) {
+        after.addAll(before.subList(next, next + count));
+      }
+      next += count;
     }
     return after;
   }

@@ -61,7 +61,8 @@ public record ExportedItem(Key key, List<KeptValue> values, List<Version> versio
     } catch (JacksonException
         | MalformedException
         | IllegalArgumentException
-        | DateTimeException _) {
+        | DateTimeException
+        | ArithmeticException _) {
       return null;
     }
   }

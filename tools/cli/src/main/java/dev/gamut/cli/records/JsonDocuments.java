@@ -112,7 +112,13 @@ public final class JsonDocuments {
     if (!found.isThere()) {
       return NO_FIELD + field;
     }
-    return found.text() == null ? "field " + field + " is neither a string nor a number" : "";
+    String text = found.text();
+    if (text == null) {
+      return "field " + field + " is neither a string nor a number";
+    }
+    return text.codePoints().anyMatch(each -> Character.getType(each) == Character.SURROGATE)
+        ? "field " + field + " contains an unpaired surrogate"
+        : "";
   }
 
   /// The fields of an object that can be keys, in their order: `user.id` for one within another.

@@ -2,6 +2,7 @@ package dev.gamut.cli.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gamut.base.MalformedException;
 import dev.gamut.base.RandomSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class PiecesTest {
   @Test
-  void changesAreWhatTurnsLinesIntoOthers() {
+  void changesAreWhatTurnsLinesIntoOthers() throws MalformedException {
     List<String> before = List.of("a", "b", "c", "d", "e");
     List<String> after = List.of("a", "B", "d", "e", "f");
     List<String> changes = Pieces.changes(before, after);
@@ -18,7 +19,7 @@ final class PiecesTest {
   }
 
   @Test
-  void anyChangesCanBeApplied() {
+  void anyChangesCanBeApplied() throws MalformedException {
     RandomSource entropy = RandomSource.seeded(1);
     for (int i = 0; i < 500; i++) {
       List<String> before = new ArrayList<>();

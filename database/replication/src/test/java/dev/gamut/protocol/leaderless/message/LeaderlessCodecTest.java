@@ -111,7 +111,7 @@ final class LeaderlessCodecTest {
     return new KeyPage(frontier(entropy), frontier(entropy), keys, next);
   }
 
-  private static LeaderlessMessage message(RandomSource entropy) {
+  static LeaderlessMessage message(RandomSource entropy) {
     long id = number(entropy);
     return switch (entropy.below(19)) {
       case 0 -> new LeaderlessMessage.WriteRequest(id, write(entropy));
@@ -149,7 +149,7 @@ final class LeaderlessCodecTest {
     };
   }
 
-  private static LogRecord record(RandomSource entropy) {
+  static LogRecord record(RandomSource entropy) {
     return switch (entropy.below(7)) {
       case 0 ->
           new LogRecord.CoordinatedWrite(

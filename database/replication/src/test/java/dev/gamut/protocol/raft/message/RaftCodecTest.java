@@ -80,7 +80,7 @@ class RaftCodecTest {
           new RaftMessage.RecoveryResponse(
               7, -5, false, true, true, 302, new MemberLists.Listed(299, 6, MEMBERS)));
 
-  private static final List<RaftMessage> ALL =
+  static final List<RaftMessage> ALL =
       Stream.of(MESSAGES, ABOUT_LOST_ENTRIES, AFTER_CHANGE).flatMap(List::stream).toList();
 
   @Test
