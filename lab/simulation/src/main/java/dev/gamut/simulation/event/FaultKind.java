@@ -47,21 +47,21 @@ public enum FaultKind {
   LOOP_STALLED(Measure.PER_MINUTE, 20),
   WORKER_DELAYED(Measure.CHANCE, 0.05),
   CLOCK_JUMPED(Measure.PER_MINUTE, 6),
-  CLOCK_STROBED(Measure.PER_MINUTE, 2),
+  CLOCK_STROBED(Measure.PER_MINUTE, 4),
   /// Monotonic time runs too fast or too slowly.
   CLOCK_DRIFTED(Measure.PER_MINUTE, 4),
   DISK_STALLED(Measure.PER_MINUTE, 6),
   DISK_FULL(Measure.PER_MINUTE, 6),
-  SYNC_FAILED(Measure.PER_MINUTE, 2),
-  READ_FAILED(Measure.PER_MINUTE, 4),
+  SYNC_FAILED(Measure.PER_MINUTE, 5),
+  READ_FAILED(Measure.PER_MINUTE, 10),
   /// Some bits flip on a disk while its process is down.
-  BITS_ROTTED(Measure.PER_MINUTE, 8),
-  BIT_FLIPPED(Measure.PER_MINUTE, 4),
-  WRITE_FAILED(Measure.PER_MINUTE, 2),
-  WRITE_MISDIRECTED(Measure.PER_MINUTE, 4),
+  BITS_ROTTED(Measure.PER_MINUTE, 10),
+  BIT_FLIPPED(Measure.PER_MINUTE, 10),
+  WRITE_FAILED(Measure.PER_MINUTE, 5),
+  WRITE_MISDIRECTED(Measure.PER_MINUTE, 10),
   /// A write that claimed success never happened.
-  WRITE_LOST(Measure.PER_MINUTE, 4),
-  SECTOR_UNREADABLE(Measure.PER_MINUTE, 6),
+  WRITE_LOST(Measure.PER_MINUTE, 10),
+  SECTOR_UNREADABLE(Measure.PER_MINUTE, 10),
   /// A store takes no writes for a while.
   STORE_STALLED(Measure.PER_MINUTE, 8),
   /// A client reaches a few nodes only, which all reach the others: of some partitions no replica,
@@ -76,11 +76,11 @@ public enum FaultKind {
   /// A write of a leaderless table travels to a replica for long, while others delete the item.
   WRITE_LATE(Measure.CHANCE, 0.2, Mixed.SELDOM),
   /// A disk is replaced by an empty one.
-  DISK_REPLACED(Measure.PER_MINUTE, 4, Mixed.SELDOM),
+  DISK_REPLACED(Measure.PER_MINUTE, 10),
   /// A disk is replaced by an older copy of itself.
   DISK_ROLLED_BACK(Measure.PER_MINUTE, 4, Mixed.WHEN_ASKED),
   /// Wall time is wrong by hours, and put right later.
-  CLOCK_MISSET(Measure.PER_MINUTE, 6, Mixed.SELDOM),
+  CLOCK_MISSET(Measure.PER_MINUTE, 10, Mixed.SELDOM),
   /// A node is cut off when it is about to tell the others what Paxos decided, and now and then
   /// another one with it.
   DECIDER_CUT_OFF(Measure.PER_MINUTE, 20, Mixed.SELDOM),
@@ -105,7 +105,7 @@ public enum FaultKind {
   /// Some replicas of a node, or its catalog, fall far behind while it remains reachable.
   REPLICA_LAGGING(Measure.PER_MINUTE, 30, Mixed.INDEPENDENTLY),
   /// A node has slow event loops or rejects requests, for a long time.
-  NODE_OVERLOADED(Measure.PER_MINUTE, 12, Mixed.INDEPENDENTLY),
+  NODE_OVERLOADED(Measure.PER_MINUTE, 20, Mixed.INDEPENDENTLY),
 
   /// A frame or stream stopped by a cut or partition.
   FRAME_BLOCKED(Measure.CONSEQUENCE, 0),

@@ -43,10 +43,12 @@ record ProcessNemesis(
     victims.nodes().forEach(node -> crash(FaultKind.POWER_LOST_BY_ALL, node));
   }
 
-  /// Waits for the next few, or few hundred, operations of the disk.
+  /// Waits for the next few, or few hundred, operations of the disk, and for the next new file.
   void crashAtDisk(SimulatedMachine node) {
     long operations = draws.below(1L << draws.below(10));
-    node.disk().setTrap(operations, () -> crash(FaultKind.POWER_LOST_AT_DISK, node));
+    Runnable powerLoss = () -> crash(FaultKind.POWER_LOST_AT_DISK, node);
+    node.disk().setTrap(operations, powerLoss);
+    node.disk().setDirectoryTrap(powerLoss);
     lastings.add(node.disk()::removeTrap, SECOND, 20 * SECOND);
   }
 

@@ -81,6 +81,9 @@ final class ProcessDisk implements Disk {
 
   @Override
   public void syncDirectory() throws IOException {
+    if (operationsLeft > 0) {
+      machineDisk.directorySyncBegins();
+    }
     begin(0);
     syncs++;
     disk.syncDirectory();

@@ -31,6 +31,7 @@ public final class SimulatedDisk {
   private long operationsToTrap;
   private @Nullable Runnable trap;
   private @Nullable Runnable writeTrap;
+  private @Nullable Runnable directoryTrap;
 
   SimulatedDisk(SimulatedWorld world, SeededRandom draws) {
     this.world = world;
@@ -159,7 +160,21 @@ public final class SimulatedDisk {
     writeTrap = newTrap;
   }
 
+  /// Runs something right before the directory is next synced, while a file's name is not durable.
+  public void setDirectoryTrap(Runnable newTrap) {
+    directoryTrap = newTrap;
+  }
+
+  void directorySyncBegins() {
+    Runnable sprung = directoryTrap;
+    directoryTrap = null;
+    if (sprung != null) {
+      sprung.run();
+    }
+  }
+
   public void removeTrap() {
+    directoryTrap = null;
     trap = null;
     writeTrap = null;
   }
