@@ -173,8 +173,9 @@ public final class DemoCommand implements Callable<Integer> {
       Defect.plant(EnumSet.of(Defect.IGNORE_OUTCOMES));
       try {
         for (int seed = 1; seed <= SEEDS_MAX; seed++) {
-          LinearizabilityFailure failure =
-              new ClusterRun(seed, Strategies.ORDERED).run().misorder();
+          ClusterRun run = new ClusterRun(seed, Strategies.ORDERED);
+          run.checkDuplicatesByHistory();
+          LinearizabilityFailure failure = run.run().misorder();
           if (failure != null) {
             narrator.say(Text.format("Found by seed %d: %s", seed, failure.rule()));
             draw(failure);

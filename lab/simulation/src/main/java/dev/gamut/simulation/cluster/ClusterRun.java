@@ -186,6 +186,12 @@ public final class ClusterRun {
     faultScript = script;
   }
 
+  /// Leaves writes that are applied twice to the linearizability check, which can draw a timeline,
+  /// instead of failing the run at the second log entry.
+  public void checkDuplicatesByHistory() {
+    cluster.preconditions.allowDuplicateWrites();
+  }
+
   public RunReport run() {
     return BatonSteps.onVirtualThread(this::runHere);
   }
@@ -232,7 +238,8 @@ public final class ClusterRun {
     nemesis.heal();
     settling.passStampsAhead();
     String stuck = progress();
-    return stuck != null ? stuck : end();
+    String incomplete = stuck == null ? new CompletionWait(world, cluster, load).run() : stuck;
+    return incomplete != null ? incomplete : end();
   }
 
   /// Starts the cluster and its clients and creates the table, all without faults; returns what

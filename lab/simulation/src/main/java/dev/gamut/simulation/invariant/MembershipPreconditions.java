@@ -86,7 +86,7 @@ final class MembershipPreconditions {
             node, partition, previous, next);
     Invariant.check(isCommitted(previous), "%s before the former is committed", change);
     Invariant.check(
-        hasMajority(previous, 1, term), "%s before it has committed in its term", change);
+        hasMajority(previous.voters(), 1, term), "%s before it has committed in its term", change);
     List<NodeId> added = voters.stream().filter(each -> !previous.voters().contains(each)).toList();
     long removed = previous.voters().stream().filter(each -> !voters.contains(each)).count();
     Invariant.check(added.size() + removed <= 1, "%s, by more than one voter", change);
@@ -121,14 +121,7 @@ final class MembershipPreconditions {
 
   private boolean isCommitted(Configuration configuration) {
     return isApplied(configuration)
-        || hasMajority(configuration, configuration.index(), configuration.term());
-  }
-
-  /// A configuration is committed by its own voters or by those that it replaces.
-  private boolean hasMajority(Configuration configuration, long index, long term) {
-    Configuration previous = configuration.previous();
-    return hasMajority(configuration.voters(), index, term)
-        || (previous != null && hasMajority(previous.voters(), index, term));
+        || hasMajority(configuration.voters(), configuration.index(), configuration.term());
   }
 
   private boolean hasMajority(List<NodeId> voters, long index, long term) {

@@ -39,7 +39,7 @@ public final class Preconditions {
   private final CommittedCatalog catalog;
   private final Map<PartitionId, MembershipPreconditions> groups = new HashMap<>();
   private final TransactionPreconditions transactions;
-  private final WritePreconditions writes;
+  private final WritePreconditions writes = new WritePreconditions();
   private final LeasePreconditions leases;
   private final LeaderlessPreconditions leaderless;
   private final CutoverPreconditions cutovers;
@@ -55,10 +55,15 @@ public final class Preconditions {
     this.nodeCatalogs = nodeCatalogs;
     this.catalog = new CommittedCatalog(first);
     this.transactions = new TransactionPreconditions(catalog);
-    this.writes = new WritePreconditions(catalog);
+
     this.leases = new LeasePreconditions(world);
     this.leaderless = new LeaderlessPreconditions(catalog);
     this.cutovers = new CutoverPreconditions(transactions, leaderless, replicas);
+  }
+
+  /// Stops checking that each write is applied at most once.
+  public void allowDuplicateWrites() {
+    writes.allowDuplicates();
   }
 
   /// Describes the operations that have started and not completed.

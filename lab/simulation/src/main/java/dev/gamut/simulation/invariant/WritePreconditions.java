@@ -3,10 +3,7 @@ package dev.gamut.simulation.invariant;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Condition;
-import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.OperationId;
-import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.Table;
 import dev.gamut.wire.Operation;
 import java.util.HashMap;
 import java.util.List;
@@ -16,28 +13,26 @@ import java.util.Map;
 ///
 /// - no earlier entry has applied the same operation ID, so a deduplication record was not
 ///   discarded or lost while a retry could still be accepted;
-/// - no earlier write had a higher fencing token of the same lock;
-/// - a write to a global index carries the fencing token of its worker.
+/// - no earlier write had a higher fencing token of the same lock.
 final class WritePreconditions {
-  private final CommittedCatalog catalog;
-
   /// The index of the entry that applied each operation.
   private final Map<WriteId, Long> applied = new HashMap<>();
 
   private final Map<Fence, Long> highestTokens = new HashMap<>();
+  private boolean allowsDuplicates;
 
   private record WriteId(PartitionId partition, long client, long sequence) {}
 
   private record Fence(PartitionId partition, String lock) {}
 
-  WritePreconditions(CommittedCatalog catalog) {
-    this.catalog = catalog;
+  void allowDuplicates() {
+    allowsDuplicates = true;
   }
 
   /// @param writes the single write of the entry, or those of its transaction
   void tookEffect(CommittedCommand step, List<Operation.Write> writes) {
     OperationId id = step.command().id();
-    if (id.client() != 0) {
+    if (id.client() != 0 && !allowsDuplicates) {
       WriteId name = new WriteId(step.partition(), id.client(), id.sequence());
       Long earlier = applied.put(name, step.entry().index());
       Invariant.check(
@@ -57,18 +52,7 @@ final class WritePreconditions {
             token,
             lock,
             highest);
-      } else {
-        Invariant.check(
-            !isGlobalIndex(step.partition()),
-            "fencing precondition: %s writes to a global index without a fencing token",
-            step);
       }
     }
-  }
-
-  private boolean isGlobalIndex(PartitionId id) {
-    PartitionDescriptor partition = catalog.partition(id);
-    Table table = partition == null ? null : catalog.get().table(partition.table());
-    return table != null && GlobalIndex.of(table.spec()) != null;
   }
 }

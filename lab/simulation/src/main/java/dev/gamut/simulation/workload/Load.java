@@ -64,6 +64,7 @@ public final class Load {
   public final FinalChecks finalChecks = new FinalChecks();
   private final AcknowledgedWrites acknowledged = new AcknowledgedWrites();
   private boolean running = true;
+  private boolean areOperatorsPaused;
   private boolean created;
   private long values;
   private long calls;
@@ -186,6 +187,15 @@ public final class Load {
 
   public boolean created() {
     return created;
+  }
+
+  /// Stops operators from starting or canceling operations. Clients continue.
+  public void pauseOperators() {
+    areOperatorsPaused = true;
+  }
+
+  boolean areOperatorsPaused() {
+    return areOperatorsPaused;
   }
 
   /// Begins nothing more.

@@ -48,6 +48,7 @@ abstract class Operator extends LogicalProcess {
     while (load.isRunning()) {
       if (await(new Call.GetCatalog(Load.TIMEOUT_NANOS)) instanceof Reply.CatalogIs(Catalog catalog)
           && load.created()
+          && !load.areOperatorsPaused()
           && !catalog.partitions().isEmpty()) {
         act(catalog);
       }

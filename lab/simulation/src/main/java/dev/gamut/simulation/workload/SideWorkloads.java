@@ -231,6 +231,10 @@ final class SideWorkloads {
 
   /// One in each site, where writes and reads meet there.
   private void beginInSites(Seat seat, List<String> addresses) {
+    for (int site = 0; table.strategy().isOfSites() && site < shape.sites(); site++) {
+      RandomSource own = world.entropy("site affinity " + site);
+      new SiteAffinityProbe(seat, table.name(), site, addresses, own).begin();
+    }
     for (int site = 0; OwnSiteUser.isFor(table) && site < shape.sites(); site++) {
       RandomSource own = world.entropy("site " + site);
       new OwnSiteUser(seat, table, "s" + site, addresses, own).begin();

@@ -117,8 +117,9 @@ final class TableConverter extends Operator {
     change(new CatalogChange.ProceedCopy(table.id(), step, 0));
   }
 
-  /// A copy may wait for long: for siblings to be merged, or until the time has come that a wrong
-  /// clock has stamped. Its replicas need not agree meanwhile.
+  /// Cancels the conversions that the liveness check did not wait for: those that started later,
+  /// and those that wait for siblings to be merged or for a timestamp of a wrong clock. Their
+  /// replicas need not agree yet.
   @Override
   void end() {
     sleep(3 * SECOND);

@@ -1,0 +1,42 @@
+package dev.gamut.simulation.cluster;
+
+import dev.gamut.base.Text;
+import dev.gamut.simulation.invariant.PendingOperations;
+import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.world.SimulatedWorld;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Checks that the background operations that are pending after the faults have healed complete in
+/// bounded time, while clients continue and operators start nothing new.
+record CompletionWait(SimulatedWorld world, SimulatedCluster cluster, Load load) {
+  private static final long SECOND = 1_000_000_000L;
+
+  /// Failed cutover attempts are retried with a backoff of up to 30 seconds.
+  private static final long BOUND_SECONDS = 90;
+
+  /// A cutover waits until the target's clock has passed every timestamp of the source. It cannot
+  /// meet the bound if a wrong clock has shown a time that is still further ahead than this.
+  private static final long CLOCK_AHEAD_MILLIS_MAX = 20_000;
+
+  /// Returns the operations that did not complete, or null.
+  @Nullable String run() {
+    load.pauseOperators();
+    List<String> pending = cluster.preconditions.pendingOperations();
+    if (world.machines().stream()
+        .anyMatch(each -> each.shownMillis() - world.wallMillis() > CLOCK_AHEAD_MILLIS_MAX)) {
+      pending.removeIf(operation -> operation.startsWith(PendingOperations.CONVERSION));
+    }
+    long deadline = world.nowNanos() + BOUND_SECONDS * SECOND;
+    while (!pending.isEmpty() && world.nowNanos() < deadline) {
+      cluster.runAll();
+      world.runFor(SECOND / 4);
+      pending.retainAll(cluster.preconditions.pendingOperations());
+    }
+    return pending.isEmpty()
+        ? null
+        : Text.format(
+            "liveness: %s did not complete within %d s of healing",
+            String.join(", ", pending), BOUND_SECONDS);
+  }
+}
