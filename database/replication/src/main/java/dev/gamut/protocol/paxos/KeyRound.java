@@ -175,8 +175,11 @@ final class KeyRound {
   }
 
   /// A round that continues an earlier one may be refused by too many that lack that one.
+  ///
+  /// Silence is not enough: if a round trip takes longer than the resend interval, every
+  /// continuation would be abandoned, and an operation that proposes no change would never finish.
   boolean isStuck() {
-    return isAccepting() && !after.equals(ballot);
+    return isAccepting() && !after.equals(ballot) && !lacking.isEmpty();
   }
 
   /// Whether it certainly is, now that one more does.

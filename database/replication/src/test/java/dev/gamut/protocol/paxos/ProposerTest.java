@@ -159,6 +159,29 @@ final class ProposerTest {
   }
 
   @Test
+  void aContinuationSurvivesARoundTripLongerThanTheResendInterval() {
+    decide(1);
+    step(new PaxosEvent.Begin(2, KEY));
+    var next =
+        (PaxosMessage.Accept) sent(step(new PaxosEvent.ProposeNothing(2, OLD)), SELF).getLast();
+    answer(SELF, new PaxosMessage.Accepted(next.id(), next.ballot()));
+    nowNanos += PAUSE;
+    assertEquals(List.of(next), sent(step(new PaxosEvent.TimerFired()), B));
+    List<PaxosEffect> decided = answer(B, new PaxosMessage.Accepted(next.id(), next.ballot()));
+    assertTrue(decided.contains(new PaxosEffect.NothingDecided(2, List.of(SELF, B))));
+  }
+
+  @Test
+  void aContinuationIsAbandonedIfOneAcceptorLagsAndTheOtherIsSilent() {
+    decide(1);
+    PaxosMessage.Accept next = proposeNext(2);
+    answer(SELF, new PaxosMessage.Accepted(next.id(), next.ballot()));
+    answer(B, new PaxosMessage.Refused(next.id(), next.ballot(), Ballot.NONE));
+    nowNanos += PAUSE;
+    assertTrue(prepare(step(new PaxosEvent.TimerFired())).ballot().compareTo(next.ballot()) > 0);
+  }
+
+  @Test
   void belowTheFloorNothingIsContinued() {
     Ballot held = decide(1);
     step(new PaxosEvent.Raised(held.round() + 50));
