@@ -396,6 +396,14 @@ public enum Defect {
   IGNORE_REJECTED_UPDATE,
   /// Conversions: a failed read after an applied conditional write fails the whole call.
   FAIL_AFTER_APPLIED_WRITE,
+  /// Conversions: a copied item loses its TTL.
+  DROP_TTL_IN_COPY,
+  /// Conversions: a table can be altered or indexed while it is being copied.
+  ALTER_WHILE_COPIED,
+  /// Catalog: a replica can be moved to a node that is being drained.
+  MOVE_TO_LEAVING_NODE,
+  /// Change feeds: a reader's position includes changes that it has only buffered.
+  SKIP_READ_AHEAD,
   /// Conversions: every cutover attempt is aborted at its last step.
   NEVER_COMMIT_CUTOVER,
   /// Transactions: a coordinator takes any response of a participant for a finished commit.

@@ -57,6 +57,9 @@ public record ItemConversion(TableSpec from, TableSpec to) {
     if (kept == null) {
       return new Converted(null, values);
     }
+    if (kept.expires() && Defect.DROP_TTL_IN_COPY.isPlanted()) {
+      kept = kept.withTtl(0);
+    }
     List<Item.Sibling> others =
         values.stream().filter(each -> !each.value().equals(latest.value())).toList();
     return new Converted(

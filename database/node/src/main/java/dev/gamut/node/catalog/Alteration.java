@@ -1,6 +1,7 @@
 package dev.gamut.node.catalog;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
@@ -308,7 +309,8 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     if (table == null) {
       return refused(Result.Reason.NOT_FOUND, "table '" + name + "' does not exist");
     }
-    if (TableCopy.copy(table.spec()) != null || TableCopy.isCopy(table.spec())) {
+    if (TableCopy.isCopy(table.spec())
+        || (TableCopy.copy(table.spec()) != null && !Defect.ALTER_WHILE_COPIED.isPlanted())) {
       return busy(catalog, table);
     }
     try {

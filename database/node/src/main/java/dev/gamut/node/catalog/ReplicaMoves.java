@@ -95,7 +95,7 @@ final class ReplicaMoves {
     if (to == null || from == null) {
       return (to == null ? of.to() : of.from()) + " is not a member of this cluster";
     }
-    if (!to.takesReplicas()) {
+    if (!to.takesReplicas() && !Defect.MOVE_TO_LEAVING_NODE.isPlanted()) {
       return of.to() + " is " + to.state().label() + " and cannot receive replicas";
     }
     return !spec.strategy().isOfSites() || to.site().equals(from.site())

@@ -138,6 +138,23 @@ final class FocusedRun {
     if ((focus == Focus.MIGRATION || focus == Focus.SNAPSHOTS) && entropy.chance(0.3)) {
       workloads.add(Workload.TRANSACTIONS);
     }
+    for (Workload application : applications()) {
+      if (entropy.chance(0.3)) {
+        workloads.add(application);
+      }
+    }
     return workloads;
+  }
+
+  /// Returns the workloads that use the feature in the most varied ways.
+  private List<Workload> applications() {
+    return switch (focus) {
+      case MIGRATION -> List.of(Workload.MIXED_ITEMS, Workload.TYPED_CALLS);
+      case TRANSACTIONS, BACKUPS, GLOBAL_INDEX, SNAPSHOTS, FAILOVER ->
+          List.of(Workload.MIXED_ITEMS);
+      case PAXOS -> List.of(Workload.TYPED_CALLS);
+      case REPLICA_MOVES, NODE_CHANGES -> List.of(Workload.HASTY_OPERATOR);
+      case NONE, WORKLOAD, LOCKS, REPAIR -> List.of();
+    };
   }
 }

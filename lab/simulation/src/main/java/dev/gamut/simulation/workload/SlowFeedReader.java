@@ -83,16 +83,22 @@ final class SlowFeedReader extends SlowReader {
   private ChangeReader open() {
     ClientCore client = client();
     int size = drawPageSize() * 2;
-    return new ChangeReader(
-        (call, done) -> client.submit(withPageSize(call, size), done),
-        seat.process().loops().getFirst(),
-        seat.process().clock(),
-        MixedItems.ORDERS,
-        progress.position,
-        -1);
+    ChangeReader opened =
+        new ChangeReader(
+            (call, done) -> client.submit(withPageSize(call, size), done),
+            seat.process().loops().getFirst(),
+            seat.process().clock(),
+            MixedItems.ORDERS,
+            progress.position,
+            -1);
+    if (entropy.chance(0.5)) {
+      // The rest of what the partitions have sent stays buffered.
+      opened.limitPages((int) entropy.between(1_000, 10_000));
+    }
+    return opened;
   }
 
-  /// The reader's own pages are larger than the whole feed of a run.
+  /// The pages that a reader requests are larger than the whole feed of a run.
   private static Call withPageSize(Call call, int size) {
     return call instanceof Call.ReadChanges read && read.sizeMax() > size
         ? new Call.ReadChanges(

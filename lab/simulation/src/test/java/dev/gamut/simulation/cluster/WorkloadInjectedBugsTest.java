@@ -9,7 +9,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/// Injected bugs that only the application workloads detect.
+/// Injected bugs for the typed API, the mixed writes with slow readers, and the random operator.
 @Tag("slow")
 final class WorkloadInjectedBugsTest {
   @TestFactory
@@ -24,6 +24,21 @@ final class WorkloadInjectedBugsTest {
             .leaderless()
             .with(Workload.TYPED_CALLS)
             .atCallSite(1_500, ScriptedFault.blockIncoming(1_100))
-            .seconds(8));
+            .seconds(8),
+        detect(Defect.DROP_TTL_IN_COPY, "an item keeps its TTL")
+            .with(Workload.MIXED_ITEMS, Workload.CONVERTED_TABLES)
+            .seconds(8),
+        detect(Defect.SKIP_READ_AHEAD, "a change feed (has|delivers) every write")
+            .with(Workload.MIXED_ITEMS)
+            .seconds(12),
+        detect(Defect.KNOW_REPETITION_BY_ID, "another request with a used operation ID")
+            .with(Workload.MIXED_ITEMS),
+        detect(Defect.MOVE_TO_LEAVING_NODE, "is leaving, but receives a replica")
+            .cluster(4, 3)
+            .with(Workload.HASTY_OPERATOR)
+            .seconds(15),
+        detect(Defect.ALTER_WHILE_COPIED, "during its conversion|its copy has other indexes")
+            .with(Workload.HASTY_OPERATOR)
+            .seconds(20));
   }
 }

@@ -32,10 +32,11 @@ final class ChangePage {
   private final List<TableChange> changes = new ArrayList<>();
   private final long positionSize;
   private ChangePosition position;
-  private long left = SIZE_MAX;
+  private long left;
 
   /// @param position before the first change
-  ChangePage(PartitionBy partitionBy, ChangePosition position) {
+  ChangePage(PartitionBy partitionBy, ChangePosition position, int sizeMax) {
+    this.left = sizeMax;
     this.partitionBy = partitionBy;
     this.position = position;
     this.positionSize = position.toString().length();

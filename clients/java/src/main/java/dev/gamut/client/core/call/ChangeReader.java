@@ -78,6 +78,7 @@ public final class ChangeReader {
   private boolean isExact;
 
   private boolean isClosed;
+  private int pageSizeMax = ChangePage.SIZE_MAX;
 
   /// @param client takes calls of the core
   /// @param only the number of the one partition to follow, from 0; -1 for all
@@ -156,6 +157,11 @@ public final class ChangeReader {
   /// position says it of all.
   private boolean isBegun() {
     return table != null && sources.haveBegun();
+  }
+
+  /// Sets the size of a returned page, so that the simulator reaches it with little data.
+  public void limitPages(int sizeMax) {
+    pageSizeMax = sizeMax;
   }
 
   public void close() {
@@ -301,7 +307,7 @@ public final class ChangeReader {
     if (of == null || !sources.havePages()) {
       return;
     }
-    ChangePage page = new ChangePage(of.spec().partitionBy(), position);
+    ChangePage page = new ChangePage(of.spec().partitionBy(), position, pageSizeMax);
     try {
       sources.fill(page);
     } catch (MalformedException e) {
@@ -387,7 +393,7 @@ public final class ChangeReader {
       pause(() -> askAgain(source));
       return;
     }
-    if (source.page.isEmpty() && !source.isReplaced()) {
+    if (!source.isReplaced() && (source.page.isEmpty() || Defect.SKIP_READ_AHEAD.isPlanted())) {
       position = source.in(position);
     }
     proceed();

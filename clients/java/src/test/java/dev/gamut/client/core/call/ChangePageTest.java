@@ -71,7 +71,7 @@ final class ChangePageTest {
     List<String> keys = new ArrayList<>();
     ChangePosition position = from;
     while (!partition.page.isEmpty()) {
-      ChangePage page = new ChangePage(PartitionBy.HASH, position);
+      ChangePage page = new ChangePage(PartitionBy.HASH, position, ChangePage.SIZE_MAX);
       page.take(partition);
       long size = 0;
       for (TableChange change : page.changes()) {
@@ -110,7 +110,7 @@ final class ChangePageTest {
             new EncodedChange(at(7), new ChangeRecord(time, alone, false, null).encode()),
             new EncodedChange(at(9), new ChangeRecord(time, replaced, false, null).encode()));
     partition.take(new Reply.PartitionChanges(records, at(9), false, ""));
-    ChangePage page = new ChangePage(PartitionBy.HASH, position(1));
+    ChangePage page = new ChangePage(PartitionBy.HASH, position(1), ChangePage.SIZE_MAX);
     page.take(partition);
     List<HybridTime> times =
         page.changes().stream().map(change -> change.version().time()).toList();
