@@ -72,7 +72,7 @@ final class FocusedRun {
       case MIGRATION -> List.of(FaultKind.SWITCH_DISTURBED, FaultKind.REQUEST_LATE);
       case TRANSACTIONS, BACKUPS -> List.of(FaultKind.REQUEST_LATE);
       case FAILOVER, LOCKS -> List.of(FaultKind.LEADER_OUTLIVED);
-      case PAXOS -> List.of(FaultKind.DECISION_LATE);
+      case PAXOS -> List.of(FaultKind.DECISION_LATE, FaultKind.DECIDER_CUT_OFF);
       case REPAIR -> List.of(FaultKind.WRITE_LATE, FaultKind.PARTITION_HALVES);
       default -> List.of();
     };
@@ -88,7 +88,7 @@ final class FocusedRun {
         ordinary.loops(),
         Math.max(2, ordinary.clients()),
         needsWrites ? Math.max(2, ordinary.workers()) : 1,
-        focus == Focus.SNAPSHOTS ? 12 + ordinary.keys() : ordinary.keys(),
+        keys(ordinary.keys()),
         (int) (needsWrites ? entropy.between(40, 90) : entropy.between(10, 25)),
         needsWrites ? 1 + entropy.below(2) : 2 + entropy.below(2),
         replicas,
@@ -99,6 +99,15 @@ final class FocusedRun {
         false,
         workloads(ordinary.beside()),
         focus);
+  }
+
+  /// A snapshot needs several chunks, and proposers need to compete.
+  private int keys(int ordinary) {
+    return switch (focus) {
+      case SNAPSHOTS -> 12 + ordinary;
+      case PAXOS -> 2 + ordinary % 4;
+      default -> ordinary;
+    };
   }
 
   /// With one replica, no failover ends an outage, so it lasts beyond the protocol's deadlines.

@@ -92,7 +92,7 @@ public enum FaultKind {
   /// A link or a node fails just when a copy is about to take the place of its table.
   SWITCH_DISTURBED(Measure.CHANCE, 0.8, Mixed.SELDOM),
   /// A participant of a protocol is paused, isolated, stalled or stopped at one of its steps.
-  STEP_INTERRUPTED(Measure.PER_MINUTE, 90),
+  STEP_INTERRUPTED(Measure.PER_MINUTE, 120),
   /// The same several times in a row: whenever the step recurs, or at each new leader.
   STEP_REPEATED(Measure.PER_MINUTE, 12),
   /// A request of a client, a worker or a node arrives after its retry, after later requests, or

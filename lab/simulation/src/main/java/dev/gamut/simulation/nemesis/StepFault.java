@@ -36,9 +36,19 @@ final class StepFault {
     REBOOT_ALL,
     /// The disk completes no write, and then the power fails.
     STALL_DISK_AND_REBOOT,
+    /// The same on all nodes, so whatever is acknowledged before it is durable is lost everywhere.
+    STALL_DISKS_AND_REBOOT_ALL,
     STALL_DISK,
     /// Entries are logged and committed, but not applied.
-    STALL_STORES
+    STALL_STORES;
+
+    /// Whether the victims run again at once, however long the fault was meant to last.
+    boolean isBrief() {
+      return switch (this) {
+        case REBOOT, REBOOT_ALL, STALL_DISK_AND_REBOOT, STALL_DISKS_AND_REBOOT_ALL -> true;
+        default -> false;
+      };
+    }
   }
 
   private final SimulatedWorld world;
@@ -88,11 +98,9 @@ final class StepFault {
         isolate(true, true);
       }
       case REBOOT_ALL -> nodes.forEach(this::reboot);
-      case STALL_DISK_AND_REBOOT -> {
-        stallDisk();
-        world.after(draws.between(MILLI, 200 * MILLI), this::rebootStalled);
-      }
-      case STALL_DISK -> stallDisk();
+      case STALL_DISK_AND_REBOOT -> stallDisksAndReboot(List.of(victim));
+      case STALL_DISKS_AND_REBOOT_ALL -> stallDisksAndReboot(List.copyOf(nodes));
+      case STALL_DISK -> stallDisk(victim);
       case STALL_STORES -> stallStores();
     }
   }
@@ -107,10 +115,9 @@ final class StepFault {
 
   private static Action forClient(Action action) {
     return switch (action) {
-      case PAUSE, ISOLATE, ISOLATE_OUTGOING, ISOLATE_INCOMING, ISOLATE_BOTH, CUT_LINK, REBOOT_ALL ->
-          action;
       case KILL, POWER_OFF, REBOOT_ISOLATED -> Action.ISOLATE;
       case REBOOT, STALL_DISK_AND_REBOOT, STALL_DISK, STALL_STORES -> Action.PAUSE;
+      default -> action;
     };
   }
 
@@ -169,12 +176,11 @@ final class StepFault {
         });
   }
 
-  private void rebootStalled() {
-    unlessOver(
-        () -> {
-          reboot(victim);
-          world.after(1, victim::releaseDisk);
-        });
+  private void stallDisksAndReboot(List<SimulatedMachine> stalled) {
+    stalled.forEach(this::stallDisk);
+    long nanos = draws.between(MILLI, 200 * MILLI);
+    world.after(nanos, () -> stalled.forEach(this::reboot));
+    world.after(nanos + 1, () -> stalled.forEach(SimulatedMachine::releaseDisk));
   }
 
   private void unlessOver(Runnable task) {
@@ -183,9 +189,9 @@ final class StepFault {
     }
   }
 
-  private void stallDisk() {
-    victim.disk().stall(world.fault(FaultKind.DISK_STALLED));
-    repairs.add(victim::releaseDisk);
+  private void stallDisk(SimulatedMachine node) {
+    node.disk().stall(world.fault(FaultKind.DISK_STALLED));
+    repairs.add(node::releaseDisk);
   }
 
   private void stallStores() {

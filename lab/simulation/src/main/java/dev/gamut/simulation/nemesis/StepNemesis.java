@@ -26,11 +26,25 @@ final class StepNemesis {
   private static final long EXCLUSIVE_NANOS_MAX = 2 * SECOND;
   private static final long RECURS_WITHIN_NANOS = 3 * SECOND;
   private static final int REPEATS_MAX = 5;
-  private static final List<Action> ACTIONS = List.of(Action.values());
+  private static final long BRIEF_NANOS = 400 * MILLI;
 
-  /// Drawn more often, because they keep a participant running with stale state.
-  private static final List<Action> COMMON_ACTIONS =
-      List.of(Action.PAUSE, Action.ISOLATE, Action.ISOLATE_OUTGOING);
+  /// These leave a participant running with stale state.
+  private static final List<Action> DISCONNECTIONS =
+      List.of(
+          Action.PAUSE,
+          Action.ISOLATE,
+          Action.ISOLATE_OUTGOING,
+          Action.ISOLATE_BOTH,
+          Action.CUT_LINK);
+
+  /// These discard volatile state while the operation continues.
+  private static final List<Action> REBOOTS =
+      List.of(
+          Action.REBOOT,
+          Action.REBOOT_ISOLATED,
+          Action.REBOOT_ALL,
+          Action.STALL_DISK_AND_REBOOT,
+          Action.STALL_DISKS_AND_REBOOT_ALL);
 
   private static final List<String> TERM_STARTS = List.of("Raft.NOOP.append", "Raft.JOINED.append");
 
@@ -38,6 +52,10 @@ final class StepNemesis {
   private final SeededRandom draws;
   private final TargetSelector targets;
   private final ActiveFaults active;
+
+  /// Those that this run uses. A bug that needs two faults usually needs two similar ones.
+  private final List<Action> actions;
+
   private @Nullable StepSelector selector;
   private @Nullable FaultKind armed;
   private @Nullable Series series;
@@ -54,6 +72,12 @@ final class StepNemesis {
     this.draws = new SeededRandom(world.entropy("step nemesis").nextLong());
     this.targets = new TargetSelector(targets, draws);
     this.active = active;
+    this.actions =
+        switch (draws.below(5)) {
+          case 0 -> REBOOTS;
+          case 1, 2 -> DISCONNECTIONS;
+          default -> List.of(Action.values());
+        };
   }
 
   /// Starts to observe steps, if the run's mix has faults for them.
@@ -116,7 +140,6 @@ final class StepNemesis {
     Series(FaultKind kind, ProtocolStep first) {
       this.kind = kind;
       this.first = first;
-      List<Action> actions = draws.chance(0.3) ? COMMON_ACTIONS : ACTIONS;
       this.action = actions.get(draws.below(actions.size()));
       this.victim =
           draws.chance(0.15)
@@ -148,7 +171,7 @@ final class StepNemesis {
       StepFault ended = endsPrevious ? previous : null;
       previous = fault;
       long delay = drawDelay(step);
-      long nanos = delay + (followsLeaders ? draws.between(SECOND, 3 * SECOND) : drawDuration());
+      long nanos = delay + duration(step);
       active.add(fault::end, nanos, nanos);
       if (delay == 0) {
         fault.inject(action);
@@ -164,6 +187,13 @@ final class StepNemesis {
       // Sometimes the next fault may follow at once, and hit the recovery from this one.
       long quiet = draws.chance(0.25) ? delay : Math.min(nanos, EXCLUSIVE_NANOS_MAX);
       quietUntilNanos = now + quiet + 1;
+    }
+
+    private long duration(ProtocolStep step) {
+      if (action.isBrief() && step.from().id() != null && step.to().id() != null) {
+        return BRIEF_NANOS;
+      }
+      return followsLeaders ? draws.between(SECOND, 3 * SECOND) : drawDuration();
     }
 
     private SimulatedMachine victimOf(ProtocolStep step) {

@@ -35,7 +35,7 @@ public enum Focus {
       List.of(Workload.NODES_THAT_JOIN),
       "Catalog.AddMember Catalog.SetMemberState Catalog.RemoveMember Catalog.MemberJoined"
           + " Catalog.AdvanceMove Raft.MEMBERS Move. Event.replica Event.serving"),
-  PAXOS(List.of(), "Paxos."),
+  PAXOS(List.of(), "Paxos.Pr Paxos.Accept Paxos.Commit Paxos.Settle"),
   /// Hinted handoff, read repair, anti-entropy and rebuilds.
   REPAIR(
       List.of(),
@@ -67,6 +67,16 @@ public enum Focus {
     return switch (this) {
       case FAILOVER, SNAPSHOTS, REPLICA_MOVES, PAXOS, REPAIR -> true;
       default -> false;
+    };
+  }
+
+  /// Returns the use of the key with this number in a leaderless table. Most serve the feature.
+  KeyUse keyUse(int key, KeyUse drawn) {
+    boolean servesFeature = key % 4 != 3;
+    return switch (this) {
+      case PAXOS -> servesFeature ? KeyUse.DECIDED : drawn;
+      case REPAIR -> servesFeature ? KeyUse.PLAIN : drawn;
+      default -> drawn;
     };
   }
 

@@ -102,7 +102,7 @@ public final class Load {
     KeyUse[] all = KeyUse.values();
     for (int i = 0; i < shape.keys(); i++) {
       Key key = Key.of("k" + i);
-      KeyUse drawn = all[uses.below(all.length)];
+      KeyUse drawn = shape.focus().keyUse(i, all[uses.below(all.length)]);
       KeyUse offered = shape.strategy().isOfSites() ? KeyUse.PLAIN : drawn;
       this.uses.put("k" + i, levels.decidedOnly ? KeyUse.DECIDED : offered);
       keys.add("k" + i);
