@@ -1,9 +1,9 @@
 package dev.gamut.simulation.workload;
 
 import dev.gamut.base.RandomSource;
-import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionMarks;
+import dev.gamut.client.core.call.ChangeReader;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.SessionToken;
@@ -107,9 +107,13 @@ final class MixedItems {
           });
     }
 
+    /// A position that omits a partition would silently skip what has been trimmed there.
     private boolean findFeedStart() {
-      if (await(new Call.GetTable(ORDERS, Load.TIMEOUT_NANOS)) instanceof Reply.TableIs found) {
-        feedStart = ChangePosition.of(found.table().id());
+      ChangeReader reader = follow(ORDERS, ChangePosition.NOW);
+      Reply reply = await(done -> reader.nextOrNone(0, done));
+      reader.close();
+      if (reply instanceof Reply.Changes page && !page.position().partitions().isEmpty()) {
+        feedStart = page.position();
       }
       return feedStart != null;
     }

@@ -70,6 +70,10 @@ abstract class Operator extends LogicalProcess {
           catalog.tables().values().stream()
               .filter(table -> table.spec().strategy().ordersWrites() && table.isCut())
               .toList();
+      // A node that lags may not know any of them yet.
+      if (ordered.isEmpty()) {
+        return;
+      }
       Table table = ordered.get(entropy.below(ordered.size()));
       PartitionDescriptor partition = table.partitions().getFirst();
       NodeId leader = partition.replicas().get(entropy.below(partition.replicas().size()));

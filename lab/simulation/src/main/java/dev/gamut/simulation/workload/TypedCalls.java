@@ -18,6 +18,7 @@ import dev.gamut.world.ClientWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Applications that use the blocking Java API, unmodified, in virtual time. Each client process
 /// has one [Gamut], which its [TypedUser]s share. In runs with conversions, their tables are
@@ -130,6 +131,11 @@ final class TypedCalls {
   /// Returns whether a read by a majority includes every acknowledged write.
   boolean areReadsCurrent() {
     return shape.sites() == 1 && !hasSmallQuorums;
+  }
+
+  /// Returns whether a retry gave the first write of a key a second dot.
+  boolean isDuplicated(Key key) {
+    return Stream.of(PartitionBy.values()).map(key::place).anyMatch(writes::isDuplicated);
   }
 
   /// Excludes a key from the checks of the main leaderless table.

@@ -17,7 +17,8 @@ final class TypedSet extends TypedUser {
 
   private final SharedSet set;
   private final List<String> present = new ArrayList<>();
-  private final List<String> absent = new ArrayList<>();
+  private final List<String> rejected = new ArrayList<>();
+  private final List<String> removed = new ArrayList<>();
   private int count;
 
   TypedSet(Setup setup) {
@@ -46,7 +47,7 @@ final class TypedSet extends TypedUser {
     if (status == Status.APPLIED) {
       present.addAll(elements);
     } else if (status == Status.REJECTED && size == 1) {
-      absent.addAll(elements);
+      rejected.addAll(elements);
     }
   }
 
@@ -59,7 +60,7 @@ final class TypedSet extends TypedUser {
             : perform(() -> set.removeAll(elements));
     // A removal in another site does not cover an addition that has not arrived there.
     if (status == Status.APPLIED && application.areReadsCurrent()) {
-      absent.addAll(elements);
+      removed.addAll(elements);
     } else if (status == Status.REJECTED && size == 1) {
       present.addAll(elements);
     }
@@ -69,7 +70,11 @@ final class TypedSet extends TypedUser {
   @Nullable String finalFault() {
     // A page of a typed scan would exceed the request budget of a simulated node.
     List<String> lost = present.stream().filter(element -> !set.contains(element)).toList();
-    List<String> extra = absent.stream().filter(set::contains).toList();
+    // A removal covers only the dots that it observed. Replicas delete a duplicate later, but may
+    // forget it when they restart.
+    Stream<String> gone =
+        removed.stream().filter(element -> !application.isDuplicated(Key.of(KEY, element)));
+    List<String> extra = Stream.concat(rejected.stream(), gone).filter(set::contains).toList();
     return lost.isEmpty() && extra.isEmpty()
         ? null
         : Text.format("a typed set has its elements: it lacks %s and contains %s", lost, extra);
