@@ -126,6 +126,10 @@ public enum Defect {
   FORGET_SURPLUS_OUTCOMES,
   /// Node: a write is applied though its client id has expired, and its outcome may be forgotten.
   APPLY_EXPIRED,
+  /// Node: a late duplicate of a write is applied again after its outcome was discarded.
+  APPLY_FINISHED_WRITE,
+  /// Node: a full store stops the node instead of making it read-only.
+  EXIT_ON_FULL_STORE,
   /// Node: an index is taken for built when it has the first page of items.
   INDEX_FIRST_PAGE,
   /// Node: the outcomes of finished writes do not travel with a snapshot.
@@ -364,6 +368,8 @@ public enum Defect {
   READ_END_BEFORE_LOCK,
   /// Table copies: what a page has is written over later changes.
   WRITE_PAGE_LATE,
+  /// Table copies: the target applies a late request of an earlier step or an earlier worker.
+  ACCEPT_STALE_COPY_STEP,
   /// Table copies: a session reads where its writes were before the copy took the place.
   READ_BY_OLD_CATALOG,
   /// Table copies: the copy does not know which writes have taken effect.

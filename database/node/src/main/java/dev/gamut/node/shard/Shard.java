@@ -3,6 +3,7 @@ package dev.gamut.node.shard;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
@@ -387,6 +388,8 @@ public final class Shard implements ConnectionHost {
     void storeIs(Store.Condition condition) {
       switch (condition) {
         case Store.Condition.Healthy _ -> storeFull = "";
+        case Store.Condition.Full(String message) when Defect.EXIT_ON_FULL_STORE.isPlanted() ->
+            fatal.accept(new StoreFailedException("the store failed: " + message));
         case Store.Condition.Full(String message) -> storeFull = "store: " + message;
         case Store.Condition.Failed(String message) ->
             fatal.accept(new StoreFailedException("the store failed: " + message));

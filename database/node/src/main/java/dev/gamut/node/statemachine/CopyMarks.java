@@ -3,6 +3,7 @@ package dev.gamut.node.statemachine;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.PartitionDescriptor;
@@ -98,7 +99,8 @@ public final class CopyMarks {
   /// Why a request is not carried out; null when it is, and then no earlier one will be.
   public Result.@Nullable Refused admit(CopyRequest.OfCopy request) {
     CopyRequest.Copier copier = request.copier();
-    if (copier.token() < token || (copier.token() == token && copier.step() < step)) {
+    boolean isStale = copier.token() < token || (copier.token() == token && copier.step() < step);
+    if (isStale && !Defect.ACCEPT_STALE_COPY_STEP.isPlanted()) {
       DefensiveBranch.STALE_COPY_STEP_REJECTED.taken();
       return OVERTAKEN;
     }

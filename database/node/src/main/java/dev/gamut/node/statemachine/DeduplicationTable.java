@@ -145,7 +145,7 @@ public final class DeduplicationTable {
     ClientOutcomes client = clientOrNull(id.client());
     long lowest =
         Math.max(ahead.lowestUnfinished(), client == null ? 0 : client.lowestUnfinished());
-    if (id.sequence() < lowest) {
+    if (id.sequence() < lowest && !Defect.APPLY_FINISHED_WRITE.isPlanted()) {
       DefensiveBranch.FINISHED_WRITE_REJECTED.taken();
       return new Outcome.Unknown(Outcome.Cause.FORGOTTEN);
     }
