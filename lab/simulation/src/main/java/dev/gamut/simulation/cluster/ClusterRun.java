@@ -1,5 +1,6 @@
 package dev.gamut.simulation.cluster;
 
+import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.base.RandomSource;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.linearizability.CheckResult;
@@ -60,6 +61,7 @@ public final class ClusterRun {
   private final ConvergenceWait settling;
   private final History.Builder history = History.builder();
   private final Load load;
+private final List<NetworkPartition> clientPartitions = new ArrayList<>();
   private long faultyNanos;
   private Consumer<Nemesis.Targets> faultScript = _ -> {};
   private long succeededAfterHealing;
@@ -238,7 +240,9 @@ public final class ClusterRun {
     nemesis.heal();
     settling.passStampsAhead();
     String stuck = progress();
-    String incomplete = stuck == null ? new CompletionWait(world, cluster, load).run() : stuck;
+    // Conversion workers run on client machines here, and must reach every replica.
+clientPartitions.forEach(world.network()::mend);
+String incomplete = stuck == null ? new CompletionWait(world, cluster, load).run() : stuck;
     return incomplete != null ? incomplete : end();
   }
 
@@ -269,7 +273,7 @@ public final class ClusterRun {
       for (int j = 0; j < missed; j++) {
         beyond.add(nodes.get((i * missed + j) % nodes.size()));
       }
-      world.network().partition(List.of(load.machines().get(i)), beyond);
+      clientPartitions.add(world.network().partition(List.of(load.machines().get(i)), beyond));
     }
   }
 

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Checks the configuration changes of one Raft group (dissertation §4.1, §4.2.1), and that the
 /// catalog agrees with them:
 ///
+/// - an entry is applied only when the voters of a current configuration have committed it;
 /// - a leader changes at most one voter, and only after its previous change and an entry of its own
 ///   term are committed;
 /// - a learner is promoted only when it has the previous configuration;
@@ -35,6 +36,11 @@ final class MembershipPreconditions {
   /// The highest index that each node has ever had durable, by term.
   private final Map<NodeId, TreeMap<Long, Long>> durable = new HashMap<>();
 
+  /// The same, but only of entries that a node stored during their own term.
+  private final Map<NodeId, TreeMap<Long, Long>> storedInTerm = new HashMap<>();
+
+  private final Map<NodeId, Long> currentTerms = new HashMap<>();
+
   private @Nullable Configuration lastApplied;
 
   /// @param previous the preceding configuration in the same log; null for the initial one
@@ -52,7 +58,40 @@ final class MembershipPreconditions {
 
   void durable(NodeId node, long index, long term) {
     durable.computeIfAbsent(node, _ -> new TreeMap<>()).merge(term, index, Math::max);
-  }
+if (term >= currentTerms.getOrDefault(node, 0L)) {
+storedInTerm.computeIfAbsent(node, _ -> new TreeMap<>()).merge(term, index, Math::max);
+}
+}
+
+void enteredTerm(NodeId node, long term) {
+currentTerms.put(node, term);
+}
+
+/// An entry may be applied only after a majority has stored it, or a later entry, during the
+/// term of that entry (dissertation §3.6.2). Copies that a later leader makes do not suffice.
+void checkCommitted(LogEntry entry) {
+Configuration applied = lastApplied;
+if (applied == null || isAcknowledged(entry, applied.voters())) {
+return;
+}
+Invariant.check(
+configurations.stream().anyMatch(each -> each.index() > applied.index() && isAcknowledged(entry, each.voters())),
+"apply precondition: entry %d of term %d in %s is applied, but no majority has stored it" + " or a later entry during that entry's term",
+entry.index(), entry.term(), partition);
+}
+
+private boolean isAcknowledged(LogEntry entry, List<NodeId> voters) {
+Map<Long, Integer> countsByTerm = new HashMap<>();
+for (NodeId voter : voters) {
+TreeMap<Long, Long> stored = storedInTerm.getOrDefault(voter, new TreeMap<>());
+for (Map.Entry<Long, Long> highest : stored.tailMap(entry.term()).entrySet()) {
+if (highest.getValue() >= entry.index() && countsByTerm.merge(highest.getKey(), 1, Integer::sum) > voters.size() / 2) {
+return true;
+}
+}
+}
+return false;
+}
 
   /// The first leader of a group is elected by its initial voters.
   void elected(List<NodeId> voters) {

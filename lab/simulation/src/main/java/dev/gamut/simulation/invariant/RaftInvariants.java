@@ -181,9 +181,9 @@ public final class RaftInvariants {
         seat.logs.lostUnnoticed(start.lastIndex());
       }
       seat.logs.starts(start);
-      preconditions
-          .group(partition)
-          .durable(node, start.lastIndex(), start.runs().getLast().term());
+      MembershipPreconditions membership = preconditions.group(partition);
+membership.enteredTerm(node, start.ballot().term());
+membership.durable(node, start.lastIndex(), start.runs().getLast().term());
     }
 
     /// A damaged disk may lose its tail as in a crash: a bad record there looks like a torn one.
@@ -260,7 +260,10 @@ public final class RaftInvariants {
       RunningReplica seat = seat(partition);
       seat.logs.hold(entries);
       MembershipPreconditions membership = preconditions.group(partition);
-      entries.forEach(entry -> membership.durable(node, entry.index(), entry.term()));
+      if (ballot != null) {
+membership.enteredTerm(node, ballot.term());
+}
+entries.forEach(entry -> membership.durable(node, entry.index(), entry.term()));
       seat.logs.durable().look(world.nowNanos());
       if (ballot != null) {
         // One that was cast before may be written again, by a replica that has lost its log since.
@@ -345,7 +348,8 @@ public final class RaftInvariants {
       if (first == null) {
         seat.group.applies(mine);
         seat.group.checkQuorum(partition, node, entry);
-        preconditions.committed(node, partition, entry, result);
+        preconditions.group(partition).checkCommitted(entry);
+preconditions.committed(node, partition, entry, result);
         return;
       }
       Invariant.check(
