@@ -13,9 +13,7 @@ import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
-import dev.gamut.model.TableSpec;
 import dev.gamut.node.catalog.CatalogStateMachine;
 import dev.gamut.node.catalog.Rebalancing;
 import dev.gamut.node.catalog.RecentDecisions;
@@ -263,11 +261,7 @@ final class ReplicaRegistry {
     } else if (next == null || !next.participants().contains(self) || !tenant.is(next, self)) {
       if (memory.isCurrent() && (next == null || isGone(tenant))) {
         tenants.remove(id);
-        if (next == null && wasCopied(tenant)) {
-          departures.endCopied(tenant.descriptor);
-        } else {
-          departures.end(tenant.descriptor, next);
-        }
+        departures.end(tenant.descriptor, next);
       }
     } else {
       tenant.descriptor = next;
@@ -280,18 +274,6 @@ final class ReplicaRegistry {
             }
           });
     }
-  }
-
-  /// This node may have skipped the versions of the catalog that said so of the table itself.
-  private boolean wasCopied(RegisteredReplica tenant) {
-    TableSpec spec = tenant.spec;
-    TableId table = tenant.descriptor.table();
-    return spec == null
-        || TableCopy.copy(spec) != null
-        || TableCopy.isCopy(spec)
-        || TableCopy.isReplaced(spec)
-        || node.catalog().get().tablesWithReplicas().stream()
-            .anyMatch(each -> table.equals(TableCopy.replaced(each.spec())));
   }
 
   /// This node may be behind with the catalog, by the versions under which a replica under Raft

@@ -62,7 +62,7 @@ final class ReplicaRemoval {
   private void forget(PartitionId id, Catalog catalog) {
     PartitionDescriptor partition = catalog.partitionsWithReplicas().get(id);
     if (partition != null) {
-      end(partition, null);
+      end(partition, null, false);
       return;
     }
     Shard shard = shards.of(id);
@@ -74,18 +74,14 @@ final class ReplicaRemoval {
   }
 
   /// What is kept beside the journal says that the replica has left: after a crash the store may
-  /// have an older catalog, which still names it.
+  /// have an older catalog, which still names it. Without that mark, the replica would start again
+  /// empty, and accept writes for a table that was dropped or replaced.
   ///
-  /// @param next how the catalog describes the partition without this replica; null when there is
-  ///   nothing that a restart might bring back
+  /// @param next how the catalog describes the partition without this replica; null when its table
+  ///   was dropped
   void end(PartitionDescriptor descriptor, @Nullable PartitionDescriptor next) {
-    end(descriptor, next == null ? null : mark(descriptor, next.epoch()), next != null);
-  }
-
-  /// Ends a replica of a table that had a copy, or was one. Under an older catalog it would begin
-  /// again empty and unlocked, and take writes that the table in its place never gets.
-  void endCopied(PartitionDescriptor descriptor) {
-    end(descriptor, mark(descriptor, descriptor.epoch() + 1), false);
+    long epoch = next == null ? descriptor.epoch() + 1 : next.epoch();
+    end(descriptor, mark(descriptor, epoch), next != null);
   }
 
   /// @param exists whether the partition goes on elsewhere

@@ -1,6 +1,5 @@
 package dev.gamut.simulation.cluster;
 
-import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.base.RandomSource;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.linearizability.CheckResult;
@@ -20,6 +19,7 @@ import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.workload.RunRecords;
 import dev.gamut.simulation.workload.SessionHistory;
 import dev.gamut.simulation.workload.Workload;
+import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.ProtocolSteps;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -61,7 +61,7 @@ public final class ClusterRun {
   private final ConvergenceWait settling;
   private final History.Builder history = History.builder();
   private final Load load;
-private final List<NetworkPartition> clientPartitions = new ArrayList<>();
+  private final List<NetworkPartition> clientPartitions = new ArrayList<>();
   private long faultyNanos;
   private Consumer<Nemesis.Targets> faultScript = _ -> {};
   private long succeededAfterHealing;
@@ -241,8 +241,8 @@ private final List<NetworkPartition> clientPartitions = new ArrayList<>();
     settling.passStampsAhead();
     String stuck = progress();
     // Conversion workers run on client machines here, and must reach every replica.
-clientPartitions.forEach(world.network()::mend);
-String incomplete = stuck == null ? new CompletionWait(world, cluster, load).run() : stuck;
+    clientPartitions.forEach(world.network()::mend);
+    String incomplete = stuck == null ? new CompletionWait(world, cluster, load).run() : stuck;
     return incomplete != null ? incomplete : end();
   }
 

@@ -58,40 +58,46 @@ final class MembershipPreconditions {
 
   void durable(NodeId node, long index, long term) {
     durable.computeIfAbsent(node, _ -> new TreeMap<>()).merge(term, index, Math::max);
-if (term >= currentTerms.getOrDefault(node, 0L)) {
-storedInTerm.computeIfAbsent(node, _ -> new TreeMap<>()).merge(term, index, Math::max);
-}
-}
+    if (term >= currentTerms.getOrDefault(node, 0L)) {
+      storedInTerm.computeIfAbsent(node, _ -> new TreeMap<>()).merge(term, index, Math::max);
+    }
+  }
 
-void enteredTerm(NodeId node, long term) {
-currentTerms.put(node, term);
-}
+  void enteredTerm(NodeId node, long term) {
+    currentTerms.put(node, term);
+  }
 
-/// An entry may be applied only after a majority has stored it, or a later entry, during the
-/// term of that entry (dissertation §3.6.2). Copies that a later leader makes do not suffice.
-void checkCommitted(LogEntry entry) {
-Configuration applied = lastApplied;
-if (applied == null || isAcknowledged(entry, applied.voters())) {
-return;
-}
-Invariant.check(
-configurations.stream().anyMatch(each -> each.index() > applied.index() && isAcknowledged(entry, each.voters())),
-"apply precondition: entry %d of term %d in %s is applied, but no majority has stored it" + " or a later entry during that entry's term",
-entry.index(), entry.term(), partition);
-}
+  /// An entry may be applied only after a majority has stored it, or a later entry, during the term
+  /// of that entry (dissertation §3.6.2). Copies that a later leader makes do not suffice.
+  void checkCommitted(LogEntry entry) {
+    Configuration applied = lastApplied;
+    if (applied == null || isAcknowledged(entry, applied.voters())) {
+      return;
+    }
+    Invariant.check(
+        configurations.stream()
+            .anyMatch(
+                each -> each.index() > applied.index() && isAcknowledged(entry, each.voters())),
+        "apply precondition: entry %d of term %d in %s is applied, but no majority has stored it"
+            + " or a later entry during that entry's term",
+        entry.index(),
+        entry.term(),
+        partition);
+  }
 
-private boolean isAcknowledged(LogEntry entry, List<NodeId> voters) {
-Map<Long, Integer> countsByTerm = new HashMap<>();
-for (NodeId voter : voters) {
-TreeMap<Long, Long> stored = storedInTerm.getOrDefault(voter, new TreeMap<>());
-for (Map.Entry<Long, Long> highest : stored.tailMap(entry.term()).entrySet()) {
-if (highest.getValue() >= entry.index() && countsByTerm.merge(highest.getKey(), 1, Integer::sum) > voters.size() / 2) {
-return true;
-}
-}
-}
-return false;
-}
+  private boolean isAcknowledged(LogEntry entry, List<NodeId> voters) {
+    Map<Long, Integer> countsByTerm = new HashMap<>();
+    for (NodeId voter : voters) {
+      TreeMap<Long, Long> stored = storedInTerm.getOrDefault(voter, new TreeMap<>());
+      for (Map.Entry<Long, Long> highest : stored.tailMap(entry.term()).entrySet()) {
+        if (highest.getValue() >= entry.index()
+            && countsByTerm.merge(highest.getKey(), 1, Integer::sum) > voters.size() / 2) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
 
   /// The first leader of a group is elected by its initial voters.
   void elected(List<NodeId> voters) {

@@ -182,8 +182,8 @@ public final class RaftInvariants {
       }
       seat.logs.starts(start);
       MembershipPreconditions membership = preconditions.group(partition);
-membership.enteredTerm(node, start.ballot().term());
-membership.durable(node, start.lastIndex(), start.runs().getLast().term());
+      membership.enteredTerm(node, start.ballot().term());
+      membership.durable(node, start.lastIndex(), start.runs().getLast().term());
     }
 
     /// A damaged disk may lose its tail as in a crash: a bad record there looks like a torn one.
@@ -261,9 +261,9 @@ membership.durable(node, start.lastIndex(), start.runs().getLast().term());
       seat.logs.hold(entries);
       MembershipPreconditions membership = preconditions.group(partition);
       if (ballot != null) {
-membership.enteredTerm(node, ballot.term());
-}
-entries.forEach(entry -> membership.durable(node, entry.index(), entry.term()));
+        membership.enteredTerm(node, ballot.term());
+      }
+      entries.forEach(entry -> membership.durable(node, entry.index(), entry.term()));
       seat.logs.durable().look(world.nowNanos());
       if (ballot != null) {
         // One that was cast before may be written again, by a replica that has lost its log since.
@@ -349,7 +349,7 @@ entries.forEach(entry -> membership.durable(node, entry.index(), entry.term()));
         seat.group.applies(mine);
         seat.group.checkQuorum(partition, node, entry);
         preconditions.group(partition).checkCommitted(entry);
-preconditions.committed(node, partition, entry, result);
+        preconditions.committed(node, partition, entry, result);
         return;
       }
       Invariant.check(

@@ -64,6 +64,18 @@ final class DroppedReplicaTest {
   }
 
   @Test
+  void aDroppedTableTakesNoWritesAfterSuchARestart() {
+    int misled = 0;
+    for (long seed = 0; seed < SEEDS / 4; seed++) {
+      Scenario scenario = new Scenario(seed);
+      scenario.dropsTable = true;
+      assertFalse(scenario.takesWrites(), "seed " + seed);
+      misled += scenario.isMisled ? 1 : 0;
+    }
+    assertTrue(misled > 0, "the catalog was always as new as the drop");
+  }
+
+  @Test
   void forgettingTheDepartureIsDetected() {
     assertDetected(
         Defect.FORGET_DEPARTURE,
@@ -82,6 +94,9 @@ final class DroppedReplicaTest {
 
     /// Whether the node came back with an older catalog.
     private boolean isMisled;
+
+    /// Whether the table is dropped instead of the replica being moved.
+    private boolean dropsTable;
 
     Scenario(long seed) {
       world = new SimulatedWorld(seed, FaultMix.quiet());
@@ -127,7 +142,9 @@ final class DroppedReplicaTest {
           new Call.Get("t", Key.of("k"), new ReadTerms(Level.LINEARIZABLE, false, SECOND)),
           reply -> reply instanceof Reply.Read);
       client.await(
-          new Call.MoveReplica(partition.id(), from, to, false, SECOND),
+          dropsTable
+              ? new Call.DropTable("t", SECOND)
+              : new Call.MoveReplica(partition.id(), from, to, false, SECOND),
           reply -> reply instanceof Reply.Changed);
       SimulatedMachine left = cluster.machines().get(from.value() - 1);
       runUntil(() -> !gives(catalog(left), from));
