@@ -4,13 +4,7 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
-import dev.gamut.node.strategy.leaderless.LeaderlessReplica;
-import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
-import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
-import dev.gamut.protocol.paxos.PaxosCodec;
-import dev.gamut.protocol.paxos.PaxosMessage;
-import dev.gamut.protocol.raft.message.RaftCodec;
-import dev.gamut.protocol.raft.message.RaftMessage;
+import dev.gamut.node.strategy.MessageType;
 import dev.gamut.simulation.world.MessageFormat;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
@@ -124,34 +118,9 @@ record WireFormat(LongFunction<@Nullable Boolean> isLeaderless) implements Messa
     if (leaderless == null) {
       return new Message("UnknownPartition", partition, 0, 0, false, encoded);
     }
-    Object message = leaderless ? readLeaderless(in) : RaftCodec.read(in);
-    String type = message instanceof String named ? named : name(message);
-    return new Message(
-        partition == PartitionId.CATALOG.value() ? "Catalog" + type : type,
-        partition,
-        0,
-        0,
-        carriesData(message),
-        encoded);
-  }
-
-  /// Returns the message, or only its type if it has no public codec.
-  private static Object readLeaderless(ByteReader in) throws MalformedException {
-    return switch (in.u8()) {
-      case LeaderlessReplica.PLAIN -> LeaderlessCodec.read(in);
-      case LeaderlessReplica.PAXOS -> PaxosCodec.read(in);
-      default -> "Move" + firstByte(in);
-    };
-  }
-
-  private static boolean carriesData(Object message) {
-    return message instanceof RaftMessage.AppendEntries
-        || message instanceof RaftMessage.InstallSnapshot
-        || message instanceof LeaderlessMessage.WriteRequest
-        || message instanceof LeaderlessMessage.Repair
-        || message instanceof LeaderlessMessage.Fetched
-        || message instanceof LeaderlessMessage.FullSyncResponse
-        || message instanceof PaxosMessage.Commit;
+    MessageType type = leaderless ? MessageType.ofLeaderless(in) : MessageType.ofRaft(in);
+    String name = partition == PartitionId.CATALOG.value() ? "Catalog" + type.name() : type.name();
+    return new Message(name, partition, 0, 0, type.carriesData(), encoded);
   }
 
   private static int firstByte(ByteReader in) throws MalformedException {

@@ -1,0 +1,40 @@
+package dev.gamut.node.strategy;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.MalformedException;
+import dev.gamut.node.strategy.leaderless.LeaderlessReplica;
+import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
+import dev.gamut.protocol.paxos.PaxosCodec;
+import dev.gamut.protocol.paxos.PaxosMessage;
+import dev.gamut.protocol.raft.message.RaftCodec;
+import dev.gamut.protocol.raft.message.RaftMessage;
+
+/// The type of a message between replicas, for the simulator, which cannot see the protocols.
+///
+/// @param carriesData whether it transfers log entries, items or a snapshot to a replica
+public record MessageType(String name, boolean carriesData) {
+  public static MessageType ofRaft(ByteReader message) throws MalformedException {
+    return of(RaftCodec.read(message));
+  }
+
+  public static MessageType ofLeaderless(ByteReader message) throws MalformedException {
+    return switch (message.u8()) {
+      case LeaderlessReplica.PLAIN -> of(LeaderlessCodec.read(message));
+      case LeaderlessReplica.PAXOS -> of(PaxosCodec.read(message));
+      default -> new MessageType("Move" + message.u8(), false);
+    };
+  }
+
+  private static MessageType of(Object message) {
+    boolean carriesData =
+        message instanceof RaftMessage.AppendEntries
+            || message instanceof RaftMessage.InstallSnapshot
+            || message instanceof LeaderlessMessage.WriteRequest
+            || message instanceof LeaderlessMessage.Repair
+            || message instanceof LeaderlessMessage.Fetched
+            || message instanceof LeaderlessMessage.FullSyncResponse
+            || message instanceof PaxosMessage.Commit;
+    return new MessageType(message.getClass().getSimpleName(), carriesData);
+  }
+}
