@@ -153,6 +153,18 @@ public record PartitionDescriptor(
     return all;
   }
 
+  /// Returns the nodes other than replicas that may hold the only copies of a write to a sloppy
+  /// table: the handoff nodes, and a former handoff node that is still handing over its writes.
+  public List<NodeId> hintHolders() {
+    List<NodeId> holders = new ArrayList<>(peers.fallbacks());
+    Move move = peers.move();
+    if (move != null
+        && (move.stage() == Move.Stage.RETIRING || move.stage() == Move.Stage.WITHDRAWING)) {
+      holders.add(move.guest());
+    }
+    return holders;
+  }
+
   /// Returns whether a dot with the given origin can belong to this partition.
   public boolean isOrigin(long of) {
     Move move = peers.move();

@@ -96,7 +96,7 @@ final class QuorumScan {
         }
       }
       for (NodeId node :
-          spec.quorums().sloppy() ? partition.peers().fallbacks() : List.<NodeId>of()) {
+          spec.quorums().sloppy() ? partition.hintHolders() : List.<NodeId>of()) {
         NodeStatus.ReplicaStatus handoff = running.get(node);
         if (handoff == null || handoff.peers().stream().anyMatch(peer -> peer.lacks() > 0)) {
           omit(partition, "handoff node " + node + " may have writes that it has not delivered");

@@ -98,7 +98,7 @@ final class ReplicaMerge {
   }
 
   private List<NodeId> handoffNodes() {
-    return spec.quorums().sloppy() ? partition.peers().fallbacks() : List.of();
+    return spec.quorums().sloppy() ? partition.hintHolders() : List.of();
   }
 
   private void ask(List<NodeId> all, long deadlineNanos) {
