@@ -1,5 +1,6 @@
 package dev.gamut.simulation.invariant;
 
+import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
@@ -38,13 +39,31 @@ public record FeedEquality(StoredReplicas replicas) {
           // Of a snapshot the items come before their changes.
           boolean isWhole =
               store != null
-                  && StoredReplicas.get(store, StoreKeys.installing(partition.id())) == null;
+                  && StoredReplicas.get(store, StoreKeys.installing(partition.id())) == null
+ && !hasDroppedItems(store, partition);
           String wrong = store == null || !isWhole ? null : difference(table, partition, store);
           return wrong == null
               ? null
               : Text.format(
                   "change feed: %s, with a replica of %s, %s", node, partition.id(), wrong);
         });
+  }
+
+  /// Whether the replica has deleted its items after a cutover. After a restart, the catalog of every
+  /// running node can be older than that cutover.
+  private static boolean hasDroppedItems(MemoryStore store, PartitionDescriptor partition) {
+    Bytes marks = StoredReplicas.get(store, StoreKeys.state(partition, "copy"));
+    if (marks == null) {
+      return false;
+    }
+    try {
+      // The format is followed by the locked attempt, see CopyMarks.
+      ByteReader in = new ByteReader(marks);
+      in.u8();
+      return in.varint() == Long.MAX_VALUE;
+    } catch (MalformedException e) {
+      throw new IllegalStateException("the marks of a conversion cannot be read", e);
+    }
   }
 
   private static @Nullable String difference(
