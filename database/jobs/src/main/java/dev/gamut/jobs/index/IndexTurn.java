@@ -93,10 +93,8 @@ final class IndexTurn {
   }
 
   private Condition condition() {
-    Condition any = new Condition.Always();
-    return Defect.WRITE_INDEX_UNFENCED.isPlanted()
-        ? any
-        : new Condition.Fenced(turn.lock(), turn.token(), any);
+    long token = Defect.WRITE_INDEX_UNFENCED.isPlanted() ? 1 : turn.token();
+    return new Condition.Fenced(turn.lock(), token, new Condition.Always());
   }
 
   Call put(Key row, Value value) {

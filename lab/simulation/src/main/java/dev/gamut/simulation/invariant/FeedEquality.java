@@ -40,7 +40,7 @@ public record FeedEquality(StoredReplicas replicas) {
           boolean isWhole =
               store != null
                   && StoredReplicas.get(store, StoreKeys.installing(partition.id())) == null
- && !hasDroppedItems(store, partition);
+                  && !hasDroppedItems(store, partition);
           String wrong = store == null || !isWhole ? null : difference(table, partition, store);
           return wrong == null
               ? null
@@ -49,8 +49,8 @@ public record FeedEquality(StoredReplicas replicas) {
         });
   }
 
-  /// Whether the replica has deleted its items after a cutover. After a restart, the catalog of every
-  /// running node can be older than that cutover.
+  /// Whether the replica has deleted its items after a cutover. After a restart, the catalog of
+  /// every running node can be older than that cutover.
   private static boolean hasDroppedItems(MemoryStore store, PartitionDescriptor partition) {
     Bytes marks = StoredReplicas.get(store, StoreKeys.state(partition, "copy"));
     if (marks == null) {

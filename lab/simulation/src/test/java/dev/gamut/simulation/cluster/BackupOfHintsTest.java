@@ -70,10 +70,12 @@ final class BackupOfHintsTest {
   @Test
   void theHandoffNodeIsRead() {
     InjectedBug.assertDetected(
-        Defect.BACKUP_WITHOUT_HINTS, MISSING, () -> {
-  List<Reply.Row> rows = new HintedWrite().backUp().page().rows();
-  assertEquals(List.of(Key.of("k")), rows.stream().map(Reply.Row::key).toList(), MISSING);
-});
+        Defect.BACKUP_WITHOUT_HINTS,
+        MISSING,
+        () -> {
+          List<Reply.Row> rows = new HintedWrite().backUp().page().rows();
+          assertEquals(List.of(Key.of("k")), rows.stream().map(Reply.Row::key).toList(), MISSING);
+        });
   }
 
   @Test

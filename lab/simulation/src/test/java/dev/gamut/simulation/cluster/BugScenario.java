@@ -7,12 +7,14 @@ import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
+import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.workload.Workload;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -44,6 +46,8 @@ final class BugScenario {
   private int keys = 4;
   private int opsPerSecond = 20;
   private long faultyMillis = 5_000;
+  private long latencyMillis;
+  private List<TableSpec> conversions = List.of();
   private FaultMix mix = FaultMix.quiet();
   private RandomLimits limits = RandomLimits.USUAL;
   private final Set<Workload> workloads = EnumSet.noneOf(Workload.class);
@@ -78,11 +82,11 @@ final class BugScenario {
     return leaderless(new Quorums(2, 2, false, ConflictPolicy.SIBLINGS));
   }
 
-  /// Uses a multi-leader table on two sites, with majority quorums in each.
+  /// Uses a multi-leader table on two sites. Writes wait for all replicas of their site, and reads
+  /// for one.
   BugScenario multiLeader(int replicasPerSite) {
-    int majority = replicasPerSite / 2 + 1;
     strategy = StrategyKind.MULTI_LEADER;
-    quorums = new Quorums(majority, majority, false, ConflictPolicy.SIBLINGS);
+    quorums = new Quorums(1, replicasPerSite, false, ConflictPolicy.SIBLINGS);
     return cluster(2 * replicasPerSite, replicasPerSite);
   }
 
@@ -123,9 +127,44 @@ final class BugScenario {
     return this;
   }
 
+  /// Makes nodes compact their logs as early as possible.
+  BugScenario shortLogs() {
+    return limits(new RandomLimits(limits.replicas(), 0, limits.snapshotChunkBytes(), 1 << 10));
+  }
+
+  /// Limits the size of a change feed, and the number of items in a page of background work.
+  BugScenario smallReplicas(long changesBytes, int pageCount) {
+    ReplicaLimits usual = limits.replicas();
+    var small =
+        new ReplicaLimits(
+            usual.unfinishedWrites(),
+            usual.fencedLocks(),
+            usual.conflicts(),
+            usual.losses(),
+            changesBytes,
+            usual.transactionBytes(),
+            usual.replacedBytes(),
+            pageCount,
+            usual.namesKeptNanos());
+    return limits(
+        new RandomLimits(
+            small, limits.entriesKept(), limits.snapshotChunkBytes(), limits.flushBytes()));
+  }
+
+  /// Gives the table of the basic load a change feed, which every client follows.
+  BugScenario changeFeed() {
+    return table(table -> table.withChanges(Duration.ofDays(1)));
+  }
+
   BugScenario with(Workload... more) {
     workloads.addAll(List.of(more));
     return this;
+  }
+
+  /// Converts a table again and again during the faulty phase, to each specification in turn.
+  BugScenario converting(TableSpec... specs) {
+    conversions = List.of(specs);
+    return with(Workload.CONVERTED_TABLES);
   }
 
   /// Sets the length of the faulty phase.
@@ -137,6 +176,12 @@ final class BugScenario {
   /// Adds a fault of the nemesis. The rate may exceed the highest rate that campaigns draw.
   BugScenario fault(FaultKind kind, double rate) {
     mix = mix.with(kind, rate);
+    return this;
+  }
+
+  /// Adds latency to every link between nodes during the faulty phase.
+  BugScenario latency(long millis) {
+    latencyMillis = millis;
     return this;
   }
 
@@ -184,7 +229,7 @@ final class BugScenario {
       table = option.apply(table);
     }
     // With an even seed, a run that has a single kind of fault omits all workloads.
-    ClusterRun run = new ClusterRun(2 * seed - 1, mix, shape, table, limits);
+    ClusterRun run = new ClusterRun(2 * seed - 1, mix(), shape, table, limits);
     SimulatedWorld world = run.world();
     run.scriptFaults(
         faultyMillis * MILLI,
@@ -196,7 +241,24 @@ final class BugScenario {
     }
   }
 
+  /// Workloads consult the mix: without faults they use tables that may lose writes, and with one
+  /// kind they omit some steps. Two rare faults tell them that scripted faults will occur.
+  private FaultMix mix() {
+    FaultMix all = mix;
+    for (FaultKind kind : List.of(FaultKind.FRAME_DUPLICATED, FaultKind.FRAME_REORDERED)) {
+      all = triggers.isEmpty() || all.rate(kind) > 0 ? all : all.with(kind, 0.001);
+    }
+    return all;
+  }
+
   private void arm(ScriptedFault.Stage stage) {
+    if (!conversions.isEmpty()) {
+      new ScriptedConversions(stage, conversions, faultyMillis * MILLI).poll();
+    }
+    if (latencyMillis > 0) {
+      ScriptedFault lag = ScriptedFault.lag(latencyMillis, faultyMillis);
+      stage.targets().nodes().forEach(node -> lag.inject(stage, node));
+    }
     Consumer<Defect> observer = _ -> {};
     for (Trigger trigger : triggers) {
       long period = trigger.intervalMillis();

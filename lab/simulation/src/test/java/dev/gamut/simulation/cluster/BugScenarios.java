@@ -16,7 +16,8 @@ import org.junit.jupiter.api.DynamicTest;
 /// Runs [BugScenario]s as tests. Two system properties help to write or repair a scenario:
 ///
 /// - `-Dbugs=SKIP_SYNC,DROP_TAIL` runs only the scenarios of these bugs.
-/// - `-DbugSeeds=20` runs that many seeds of each, and prints the detection rate and the failures.
+/// - `-DbugSeeds=20` runs that many seeds of each with and without the bug, and prints the
+///   detection rate and the failures.
 final class BugScenarios {
   /// Any code change gives a seed another run. A scenario that detects its bug in half of all runs
   /// misses this many in a row once in 30 million changes.
@@ -74,6 +75,10 @@ final class BugScenarios {
         }
       } finally {
         Defect.clear();
+      }
+      String control = scenario.run(seed).failure();
+      if (control != null) {
+        failures.add(Text.format("  seed %d, without the bug: %s", seed, firstLine(control)));
       }
     }
     System.out.println(

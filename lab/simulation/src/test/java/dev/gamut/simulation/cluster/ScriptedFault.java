@@ -31,6 +31,14 @@ interface ScriptedFault {
       world.after(millis * MILLI, task);
     }
 
+    void delay(List<SimulatedMachine> senders, SimulatedMachine to, long latency, long millis) {
+      for (SimulatedMachine sender : senders) {
+        var link = world.network().link(sender, to);
+        link.delayBy(latency * MILLI, null);
+        after(millis, () -> link.delayBy(0, null));
+      }
+    }
+
     void cut(long millis, Consumer<NetworkPartition> links) {
       NetworkPartition cut = world.network().newCut(FaultKind.PARTITION_ONE);
       links.accept(cut);
@@ -77,12 +85,6 @@ interface ScriptedFault {
         stage.cut(millis, cut -> stage.nodesExcept(machine).forEach(n -> cut.oneWay(n, machine)));
   }
 
-  /// Partitions the machine from one other node.
-  static ScriptedFault cutOneLink(long millis) {
-    return (stage, machine) ->
-        stage.cut(millis, cut -> cut.bothWays(machine, stage.anyOf(stage.nodesExcept(machine))));
-  }
-
   /// Partitions the machine from one client.
   static ScriptedFault cutOneClient(long millis) {
     return (stage, machine) ->
@@ -91,13 +93,14 @@ interface ScriptedFault {
 
   /// Adds latency to what the other nodes send to the machine.
   static ScriptedFault lag(long latencyMillis, long millis) {
-    return (stage, machine) -> {
-      for (SimulatedMachine node : stage.nodesExcept(machine)) {
-        var link = stage.world().network().link(node, machine);
-        link.delayBy(latencyMillis * MILLI, null);
-        stage.after(millis, () -> link.delayBy(0, null));
-      }
-    };
+    return (stage, machine) ->
+        stage.delay(stage.nodesExcept(machine), machine, latencyMillis, millis);
+  }
+
+  /// Isolates a node while the others compact their logs, so that it needs a snapshot. The others
+  /// are restarted, because a leader retains the entries that a follower is missing.
+  static ScriptedFault requireSnapshot(long millis) {
+    return isolate(millis).and(kill(10).onOtherNodes().after(millis - 500));
   }
 
   /// Makes the stores of a node reject writes, so that it applies no log entries.
@@ -136,6 +139,11 @@ interface ScriptedFault {
   /// Redirects this fault to every node.
   default ScriptedFault onAllNodes() {
     return (stage, _) -> List.copyOf(stage.targets().nodes()).forEach(node -> inject(stage, node));
+  }
+
+  /// Redirects this fault to every other node.
+  default ScriptedFault onOtherNodes() {
+    return (stage, machine) -> stage.nodesExcept(machine).forEach(node -> inject(stage, node));
   }
 
   /// Redirects this fault to a random other node.

@@ -95,8 +95,7 @@ final class QuorumScan {
           omit(partition, "acknowledged writes may be stored only on " + Omissions.names(unread));
         }
       }
-      for (NodeId node :
-          spec.quorums().sloppy() ? partition.hintHolders() : List.<NodeId>of()) {
+      for (NodeId node : spec.quorums().sloppy() ? partition.hintHolders() : List.<NodeId>of()) {
         NodeStatus.ReplicaStatus handoff = running.get(node);
         if (handoff == null || handoff.peers().stream().anyMatch(peer -> peer.lacks() > 0)) {
           omit(partition, "handoff node " + node + " may have writes that it has not delivered");

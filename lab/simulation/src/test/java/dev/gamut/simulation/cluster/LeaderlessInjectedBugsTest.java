@@ -1,0 +1,121 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.BugScenario.detect;
+import static dev.gamut.simulation.cluster.BugScenarios.tests;
+import static dev.gamut.simulation.cluster.ScriptedFault.blockIncoming;
+import static dev.gamut.simulation.cluster.ScriptedFault.isolate;
+import static dev.gamut.simulation.cluster.ScriptedFault.kill;
+import static dev.gamut.simulation.cluster.ScriptedFault.powerLoss;
+import static dev.gamut.simulation.event.FaultKind.DISK_REPLACED;
+import static dev.gamut.simulation.event.FaultKind.FRAME_LOST;
+import static dev.gamut.simulation.event.FaultKind.FRAME_REORDERED;
+import static dev.gamut.simulation.workload.Workload.INDEX_AND_EXPIRY;
+import static dev.gamut.simulation.workload.Workload.LEADERLESS_COUNTERS;
+
+import dev.gamut.base.Defect;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Quorums;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+
+/// The simulator detects bugs in leaderless and multi-leader tables.
+final class LeaderlessInjectedBugsTest {
+  private static final String STALE_READ = "regular register|no resurrection";
+  private static final String NOT_REBUILT = "liveness: the rebuild of .* did not complete";
+
+  /// Quorums that promise readers nothing, so that anti-entropy is first to notice a lost write.
+  private static final Quorums ONE_REPLICA = new Quorums(1, 1, false, ConflictPolicy.SIBLINGS);
+
+  /// A call site that the coordinator of a read reaches.
+  private static final Defect COORDINATOR = Defect.SKIP_READ_QUORUM;
+
+  @TestFactory
+  Stream<DynamicTest> replicationBugsAreDetected() {
+    return tests(
+        detect(Defect.SKIP_GAP_OF_FRONTIER, "anti-entropy: .* Differs|regular register")
+            .leaderless()
+            .load(2, 20, 100)
+            .fault(FRAME_LOST, 0.2),
+        detect(Defect.FORGET_DOT_LOG, "convergence: .* (keeps a tombstone|holds Item)")
+            .leaderless()
+            .load(2, 40, 50)
+            .seconds(8)
+            .every(2_500, isolate(2_400)),
+        detect(Defect.FORGET_SEQUENCE_AT_RESTART, "a dot is one write")
+            .leaderless()
+            .load(2, 4, 100)
+            .every(700, powerLoss(50)),
+        detect(Defect.SKIP_READ_QUORUM, STALE_READ)
+            .leaderless(new Quorums(3, 1, false, ConflictPolicy.SIBLINGS))
+            .load(2, 12, 200)
+            .every(1_000, isolate(900).onAllNodes().and(kill(300).after(500))),
+        detect(Defect.CALL_SLOPPY_REGULAR, STALE_READ)
+            .leaderless(new Quorums(1, 1, true, ConflictPolicy.SIBLINGS))
+            .cluster(3, 1)
+            .partitions(3)
+            .load(2, 20, 100)
+            .seconds(12)
+            .every(4_000, kill(3_500)),
+        detect(Defect.REJOIN_WITH_OLD_STATE, NOT_REBUILT)
+            .leaderless()
+            .clients(1)
+            .seconds(4)
+            .fault(DISK_REPLACED, 40),
+        detect(Defect.REBUILD_WITH_OLD_ORIGIN, NOT_REBUILT)
+            .leaderless()
+            .clients(1)
+            .seconds(4)
+            .fault(DISK_REPLACED, 40),
+        detect(Defect.LOSE_TAKEN_VALUE, "anti-entropy: .* Differs")
+            .leaderless(ONE_REPLICA)
+            .load(1, 100, 20),
+        detect(Defect.CORRUPT_TAKEN_VALUE, "anti-entropy: .* Differs")
+            .leaderless(ONE_REPLICA)
+            .load(1, 100, 20),
+        detect(Defect.TRUST_POSITION_OF_ANOTHER, "change feed: the last change of")
+            .leaderless()
+            .changeFeed()
+            .clients(4)
+            .load(1, 40, 50)
+            .every(1_500, kill(1_000)));
+  }
+
+  @TestFactory
+  Stream<DynamicTest> conflictAndRetryBugsAreDetected() {
+    return tests(
+        detect(Defect.TAKE_FORGOTTEN_FOR_NEW, "a write takes effect once")
+            .leaderless()
+            .every(1_500, kill(50).onAllNodes()),
+        detect(Defect.COUNT_AGAIN_AFTER_QUORUM, "a counter has each amount once")
+            .leaderless()
+            .with(LEADERLESS_COUNTERS)
+            .every(1_500, isolate(1_200)),
+        detect(Defect.COUNT_WHAT_OTHERS_COUNTED, "a counter has each amount once")
+            .leaderless()
+            .with(LEADERLESS_COUNTERS)
+            .every(1_000, kill(700)));
+  }
+
+  @TestFactory
+  Stream<DynamicTest> multiLeaderBugsAreDetected() {
+    return tests(
+        detect(Defect.COUNT_FAR_REPLICAS, STALE_READ)
+            .multiLeader(2)
+            .load(2, 8, 100)
+            .seconds(8)
+            .at(COORDINATOR, 1_500, blockIncoming(1_400).onAnotherNode().and(kill(500).after(700))),
+        detect(Defect.COLLECT_WITHOUT_FAR_SITES, "discard precondition")
+            .multiLeader(1)
+            .with(INDEX_AND_EXPIRY)
+            .load(2, 20, 50)
+            .seconds(8)
+            .every(4_000, isolate(3_900)),
+        detect(Defect.RETRY_WITHOUT_ASKING_SITES, "a write takes effect once")
+            .multiLeader(1)
+            .clients(4)
+            .seconds(12)
+            .fault(FRAME_LOST, 0.4)
+            .fault(FRAME_REORDERED, 0.1));
+  }
+}

@@ -1,0 +1,103 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.BugScenario.detect;
+import static dev.gamut.simulation.cluster.BugScenarios.tests;
+import static dev.gamut.simulation.cluster.ScriptedFault.blockIncoming;
+import static dev.gamut.simulation.cluster.ScriptedFault.kill;
+import static dev.gamut.simulation.cluster.ScriptedFault.lag;
+import static dev.gamut.simulation.cluster.ScriptedFault.pause;
+import static dev.gamut.simulation.cluster.ScriptedFault.requireSnapshot;
+import static dev.gamut.simulation.cluster.ScriptedFault.stallStore;
+import static dev.gamut.simulation.event.FaultKind.CONNECTION_RESET;
+import static dev.gamut.simulation.workload.Workload.BACKUPS;
+import static dev.gamut.simulation.workload.Workload.LEADERLESS_COUNTERS;
+import static dev.gamut.simulation.workload.Workload.SETS;
+import static dev.gamut.simulation.workload.Workload.TRANSACTIONS;
+
+import dev.gamut.base.Defect;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Quorums;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+
+/// The simulator detects bugs in transactions and backups.
+final class TransactionInjectedBugsTest {
+  private static final Quorums SLOPPY = new Quorums(1, 1, true, ConflictPolicy.SIBLINGS);
+
+  @TestFactory
+  Stream<DynamicTest> transactionBugsAreDetected() {
+    return tests(
+        detect(Defect.LEAVE_READ_KEYS_UNLOCKED, "was ordered after its login had expired")
+            .with(TRANSACTIONS)
+            .clients(5)
+            .seconds(8)
+            .partitions(2)
+            .atCallSite(100, pause(80).onAnotherNode()),
+        detect(Defect.READ_LOCKED_KEYS, "not strict-serializable")
+            .with(TRANSACTIONS)
+            .partitions(2)
+            .every(1_000, lag(20, 990).onAllNodes()),
+        detect(Defect.TRUST_WHAT_WAS_READ, "was ordered after its login had expired")
+            .with(TRANSACTIONS),
+        detect(Defect.UNLOCK_UNDECIDED, "finish precondition: .* aborts")
+            .with(TRANSACTIONS)
+            .cluster(3, 1)
+            .partitions(3)
+            .latency(300),
+        detect(Defect.FORGET_WHAT_WAS_PREPARED, "deduplication precondition")
+            .with(TRANSACTIONS, BACKUPS)
+            .clients(1)
+            .latency(10)
+            .seconds(8)
+            .fault(CONNECTION_RESET, 1_200),
+        detect(Defect.FINISH_UNLESS_FORGOTTEN, "finished transactions: .* keeps")
+            .with(TRANSACTIONS)
+            .cluster(3, 1)
+            .latency(100),
+        detect(Defect.UNLOCK_BEFORE_WRITTEN, "not strict-serializable")
+            .with(TRANSACTIONS)
+            .cluster(1, 1)
+            .partitions(2)
+            .every(500, stallStore(300)),
+        detect(Defect.FORGET_LOCKS_IN_SNAPSHOT, "state-machine safety|applied equality")
+            .with(TRANSACTIONS, BACKUPS)
+            .clients(2)
+            .shortLogs()
+            .latency(20)
+            .seconds(10)
+            .every(2_500, requireSnapshot(1_500)),
+        detect(Defect.FORGET_ABSENCES, "not strict-serializable")
+            .with(TRANSACTIONS)
+            .cluster(1, 1)
+            .clients(5)
+            .seconds(8));
+  }
+
+  @TestFactory
+  Stream<DynamicTest> backupBugsAreDetected() {
+    return tests(
+        detect(Defect.SKIP_FIRST_OF_VIEW_PAGE, "a view has everything|in a cut whole or not at all")
+            .with(BACKUPS, TRANSACTIONS),
+        detect(Defect.TRUST_UNHELD_HOMES, "a cut has all of each acknowledged transaction")
+            .with(BACKUPS, TRANSACTIONS)
+            .cluster(3, 1)
+            .clients(1)
+            .seconds(12)
+            .at(Defect.FORGET_WHAT_WAS_PREPARED, 6_000, blockIncoming(5_500)),
+        detect(Defect.CUT_WITHOUT_HOLD, "a cut has all of each acknowledged transaction")
+            .with(BACKUPS, TRANSACTIONS)
+            .cluster(3, 1)
+            .clients(1)
+            .seconds(6)
+            .at(Defect.FORGET_WHAT_WAS_PREPARED, 3_000, blockIncoming(2_500)),
+        detect(Defect.BACKUP_WITHOUT_HINTS, "a backup has every acknowledged write")
+            .with(BACKUPS, SETS, LEADERLESS_COUNTERS)
+            .leaderless(SLOPPY)
+            .cluster(3, 1)
+            .partitions(3)
+            .seconds(12)
+            .latency(200)
+            .every(4_000, kill(3_000)));
+  }
+}
