@@ -100,8 +100,12 @@ final class ChangeFollower extends LogicalProcess {
           reader = reader();
           sleep(SECOND / 10);
         }
-        // Callers over HTTP ask again, also for a table that is not there yet.
-        case Reply.Failed _ when !gateways.isEmpty() && load.isRunning() -> beginAnew(SECOND / 5);
+        // The table may not exist yet.
+        case Reply.Failed _ when load.isRunning() -> {
+          // Its first changes may be trimmed before this reader returns.
+          isFromStart &= !gateways.isEmpty();
+          beginAnew(SECOND / 5);
+        }
         default -> {
           reader.close();
           return;
