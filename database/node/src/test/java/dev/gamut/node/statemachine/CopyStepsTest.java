@@ -207,6 +207,26 @@ final class CopyStepsTest {
   }
 
   @Test
+  void aSnapshotContainsTheLock() {
+    assertDetected(
+        Defect.FORGET_COPY_IN_SNAPSHOT,
+        "a write after the snapshot.*Applied",
+        () -> {
+          Partition leader = new Partition(3, TABLE);
+          leader.apply(new CopyRequest.LockAll(30, 100, WriteName.NONE));
+          Partition follower = new Partition(3, TABLE);
+          for (Store.Range range : leader.machine.snapshotRanges()) {
+            for (Store.Entry entry : leader.store.look(range).entries()) {
+              follower.store.write(new Store.Batch().put(entry.key(), entry.value()));
+            }
+          }
+          follower.restart();
+          assertEquals(
+              TransactionLocks.LOCKED, follower.put(1, "a", "v"), "a write after the snapshot");
+        });
+  }
+
+  @Test
   void theCopyKnowsWhichWritesHaveTakenEffect() {
     Result first = original.put(1, "a", "once");
     handOver();

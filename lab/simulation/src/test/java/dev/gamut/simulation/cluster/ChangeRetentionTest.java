@@ -1,0 +1,61 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.testing.InjectedBug.assertDetected;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
+import dev.gamut.base.PartitionId;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Condition;
+import dev.gamut.model.TableSpec;
+import dev.gamut.wire.Operation;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/// A consumer resumes after its next change has passed the retention period.
+final class ChangeRetentionTest {
+  private static final long SECOND = ConvertingCluster.SECOND;
+
+  private final ConvertingCluster cluster = new ConvertingCluster(3);
+
+  @Test
+  void theConsumerLearnsThatItHasMissedChanges() {
+    assertDetected(
+        Defect.FORGET_TRIMMED_CHANGES,
+        "the gap is reported",
+        () -> new ChangeRetentionTest().assertGapIsReported());
+  }
+
+  private void assertGapIsReported() {
+    cluster.create(
+        TableSpec.consensus("t")
+            .withPartitions(1)
+            .withReplicas(3)
+            .withChanges(Duration.ofSeconds(10)));
+    cluster.world.runFor(2 * SECOND);
+    put("first");
+    Bytes position = readChanges(Operation.ReadChanges.FROM_NOW).next();
+    put("missed");
+    assertEquals(1, readChanges(position).records().size());
+    cluster.world.runFor(20 * SECOND);
+    put("later");
+    assertTrue(readChanges(position).isGone(), "the gap is reported");
+  }
+
+  private void put(String key) {
+    assertTrue(
+        NodeClient.isApplied(
+            cluster.call(ConvertingCluster.put("t", key, "v", new Condition.Always()))));
+    cluster.world.runFor(SECOND);
+  }
+
+  private Reply.PartitionChanges readChanges(Bytes after) {
+    PartitionId partition = cluster.table("t").partitions().getFirst().id();
+    Reply reply = cluster.call(new Call.ReadChanges("t", partition, after, 1 << 16, 0, 5 * SECOND));
+    return assertInstanceOf(Reply.PartitionChanges.class, reply, reply::toString);
+  }
+}
