@@ -124,7 +124,8 @@ final class FocusedRun {
   private int nodes(RunParameters ordinary, int replicas) {
     boolean moves = focus == Focus.REPLICA_MOVES;
     if (ordinary.strategy().canBeResized()) {
-      return Math.max(3, replicas + (moves || entropy.chance(0.2) ? 1 + entropy.below(2) : 0));
+      boolean hasSpares = moves || entropy.chance(focus == Focus.SNAPSHOTS ? 0.4 : 0.1);
+      return Math.max(3, replicas + (hasSpares ? 1 + entropy.below(2) : 0));
     }
     if (!moves || ordinary.nodes() > replicas * ordinary.sites()) {
       return ordinary.nodes();

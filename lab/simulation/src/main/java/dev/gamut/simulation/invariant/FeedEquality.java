@@ -51,7 +51,7 @@ public record FeedEquality(StoredReplicas replicas) {
 
   /// Whether the replica has deleted its items after a cutover. After a restart, the catalog of
   /// every running node can be older than that cutover.
-  private static boolean hasDroppedItems(MemoryStore store, PartitionDescriptor partition) {
+  static boolean hasDroppedItems(MemoryStore store, PartitionDescriptor partition) {
     Bytes marks = StoredReplicas.get(store, StoreKeys.state(partition, "copy"));
     if (marks == null) {
       return false;

@@ -77,6 +77,10 @@ public record IndexEquality(StoredReplicas replicas) {
 
   private static @Nullable String difference(
       Table table, PartitionDescriptor partition, MemoryStore store) {
+    if (FeedEquality.hasDroppedItems(store, partition)) {
+      // It serves no queries, and its index entries are deleted with the replica.
+      return null;
+    }
     SortedMap<Bytes, Item> items = items(partition, store);
     for (IndexSpec index : table.indexes()) {
       if (!LocalIndexes.isBuilt(partition, index, key -> StoredReplicas.get(store, key))) {

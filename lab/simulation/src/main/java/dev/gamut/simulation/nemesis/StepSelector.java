@@ -19,12 +19,17 @@ final class StepSelector {
   private static final double PREFERRED_PER_SECOND = 2;
   private static final double OTHERS_PER_SECOND = 0.25;
 
+  /// After this time without a preferred step, the others get the full rate. Steps such as
+  /// elections and snapshots occur only as a consequence of other faults.
+  private static final double IDLE_SECONDS = 2.5;
+
   private final SeededRandom draws;
   private final List<String> preferredPrefixes;
   private final long startNanos;
   private final double eligibleShare;
   private final Group preferred = new Group(PREFERRED_PER_SECOND);
   private final Group others;
+  private long preferredSelectedNanos;
   private final Map<String, Statistics> byName = new HashMap<>();
 
   /// Steps that share a rate of selections.
@@ -55,6 +60,7 @@ final class StepSelector {
     this.draws = draws;
     this.preferredPrefixes = preferredPrefixes;
     this.startNanos = startNanos;
+    this.preferredSelectedNanos = startNanos;
     this.eligibleShare = ELIGIBLE_SHARES[draws.below(ELIGIBLE_SHARES.length)];
     this.others = preferredPrefixes.isEmpty() ? preferred : new Group(OTHERS_PER_SECOND);
   }
@@ -77,9 +83,14 @@ final class StepSelector {
       return false;
     }
     double interval = (nowNanos - startNanos) / SECOND / step.occurrences;
-    double perSecond = step.group.perSecond * step.weight / step.group.totalWeight;
+    boolean isIdle = (nowNanos - preferredSelectedNanos) / SECOND > IDLE_SECONDS;
+    double groupPerSecond = isIdle ? PREFERRED_PER_SECOND : step.group.perSecond;
+    double perSecond = groupPerSecond * step.weight / step.group.totalWeight;
     if (!draws.chance(Math.min(CHANCE_MAX, perSecond * Math.min(interval, INTERVAL_SECONDS_MAX)))) {
       return false;
+    }
+    if (step.group == preferred) {
+      preferredSelectedNanos = nowNanos;
     }
     step.weight /= 2;
     step.group.totalWeight -= step.weight;

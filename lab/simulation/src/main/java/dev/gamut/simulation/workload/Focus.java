@@ -84,9 +84,9 @@ public enum Focus {
   /// second, so that starting the cluster and the final checks would otherwise dominate.
   public int extraSeconds() {
     return switch (this) {
-      case NONE, WORKLOAD -> 0;
-      case MIGRATION, BACKUPS, NODE_CHANGES -> 5;
-      default -> 20;
+      case NONE, WORKLOAD, MIGRATION, BACKUPS, NODE_CHANGES, REPLICA_MOVES -> 0;
+      case GLOBAL_INDEX, SNAPSHOTS -> 5;
+      default -> 15;
     };
   }
 
