@@ -27,6 +27,9 @@ class DelayInjectedBugsTest {
         detect(Defect.RETRY_WITH_NEW_OPERATION_ID, "no change twice")
             .with(Workload.COUNTERS)
             .fault(FaultKind.RESPONSE_LATE, 0.7),
+        detect(Defect.ACCEPT_STALE_TERM_APPEND, "a second leader in term")
+            .with(Workload.CHOSEN_LEADERS)
+            .fault(FaultKind.PEER_MESSAGE_LATE, 0.5),
         detect(Defect.SKIP_SESSION_MARK, "receipts of a consensus table claim more")
             .with(Workload.SESSIONS)
             .fault(FaultKind.REPLICA_LAGGING, 120),
