@@ -173,6 +173,10 @@ public final class ClusterRun {
     this.faultyNanos = seconds * SECOND;
   }
 
+  public RunParameters parameters() {
+    return shape;
+  }
+
   public SimulatedWorld world() {
     return world;
   }

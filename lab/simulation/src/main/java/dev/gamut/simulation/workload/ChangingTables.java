@@ -133,6 +133,7 @@ final class ChangingTables extends LogicalProcess {
       case 6, 7, 8 -> await(new Call.Get(table, key(), reads()));
       case 9 -> await(new Call.GetMany(table, List.of(key(), Key.of("k")), reads()));
       case 10, 11, 12, 13, 14 -> transact();
+      case 15 -> await(new Call.GetConflicts(table, null, 10, Load.TIMEOUT_NANOS));
       default -> await(write(table, key()));
     }
   }
@@ -159,8 +160,7 @@ final class ChangingTables extends LogicalProcess {
   private void administer(String table) {
     await(
         switch (entropy.below(6)) {
-          case 0 -> new Call.GetStatus(Load.TIMEOUT_NANOS);
-          case 1 -> new Call.GetConflicts(table, null, 10, Load.TIMEOUT_NANOS);
+          case 0, 1 -> new Call.GetStatus(Load.TIMEOUT_NANOS);
           case 2 -> changed(new CatalogChange.SetFlag(Flag.on(NAME)));
           case 3 -> changed(new CatalogChange.RemoveFlag(NAME));
           case 4 -> {
