@@ -64,8 +64,7 @@ final class LeaderlessInjectedBugsTest {
             .fault(DISK_REPLACED, 40),
         detect(Defect.REBUILD_WITH_OLD_ORIGIN, NOT_REBUILT)
             .leaderless()
-            .clients(1)
-            .seconds(4)
+            .seconds(8)
             .fault(DISK_REPLACED, 40),
         detect(Defect.LOSE_TAKEN_VALUE, "anti-entropy: .* Differs")
             .leaderless(ONE_REPLICA)
