@@ -24,7 +24,6 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.real.program.Programs.Folders;
 import dev.gamut.simulation.cluster.ClusterRun;
 import dev.gamut.simulation.cluster.LinearizabilityFailure;
-import dev.gamut.simulation.cluster.Strategies;
 import dev.gamut.wire.NodeStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -173,9 +172,7 @@ public final class DemoCommand implements Callable<Integer> {
       Defect.plant(EnumSet.of(Defect.IGNORE_OUTCOMES));
       try {
         for (int seed = 1; seed <= SEEDS_MAX; seed++) {
-          ClusterRun run = new ClusterRun(seed, Strategies.ORDERED);
-          run.checkDuplicatesByHistory();
-          LinearizabilityFailure failure = run.run().misorder();
+          LinearizabilityFailure failure = ClusterRun.forDuplicateWrites(seed).run().misorder();
           if (failure != null) {
             narrator.say(Text.format("Found by seed %d: %s", seed, failure.rule()));
             draw(failure);

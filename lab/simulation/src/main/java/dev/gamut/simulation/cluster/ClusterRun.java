@@ -192,10 +192,13 @@ public final class ClusterRun {
     faultScript = script;
   }
 
-  /// Leaves writes that are applied twice to the linearizability check, which can draw a timeline,
-  /// instead of failing the run at the second log entry.
-  public void checkDuplicatesByHistory() {
-    cluster.preconditions.allowDuplicateWrites();
+  /// Returns a run in which clients often retry, and only the linearizability check detects a write
+  /// that is applied twice. Unlike the checks that would fail earlier, it can draw a timeline.
+  public static ClusterRun forDuplicateWrites(long seed) {
+    ClusterRun run =
+        new ClusterRun(seed, Strategies.ORDERED, Set.of(FaultKind.CONNECTION_RESET), Set.of());
+    run.cluster.preconditions.allowDuplicateWrites();
+    return run;
   }
 
   public RunReport run() {
