@@ -4,6 +4,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Cutover;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
@@ -274,7 +275,14 @@ public record RunParameters(
   /// How long client ids live: short enough in some runs for many to expire.
   long clientLifetimeMillis(SimulatedWorld world) {
     boolean isShort = beside.contains(Workload.SHORT_LIVED_CLIENTS) && !serverTimes;
-    return isShort && !hasLocks(world) ? 10_000 : 600_000;
+    // The background workers share these clients, which reject timeouts above half the lifetime.
+    // A request of a cutover may take its whole budget, which the hasty operator raises to 20 s.
+    long shortMillis = hasHastyOperator(world) ? 40_000 : 2 * Cutover.LIMIT_DEFAULT.toMillis();
+    boolean migrates = hasTravellingTables(world) || hasHastyOperator(world);
+    if (!isShort || hasLocks(world)) {
+      return 600_000;
+    }
+    return migrates ? shortMillis : 10_000;
   }
 
   /// Whether somebody calls nodes over HTTP beside each client.
