@@ -5,12 +5,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.statemachine.Command;
-import dev.gamut.node.strategy.leaderless.LeaderlessReplica;
-import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
-import dev.gamut.protocol.paxos.PaxosCodec;
-import dev.gamut.protocol.raft.log.Entry;
-import dev.gamut.protocol.raft.message.RaftCodec;
-import dev.gamut.protocol.raft.message.RaftMessage;
+import dev.gamut.node.strategy.MessageStep;
 import dev.gamut.simulation.world.ProtocolStep;
 import dev.gamut.simulation.world.ProtocolSteps;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -96,9 +91,9 @@ final class StepDecoder implements ProtocolSteps.Decoder {
           Boolean leaderless = isLeaderless.apply(number);
           Route route = new Route(from, to, new PartitionId(number));
           if (Boolean.TRUE.equals(leaderless)) {
-            reached(leaderlessName(message), route);
+            report(MessageStep.ofLeaderless(message), route);
           } else if (leaderless != null) {
-            raft(RaftCodec.read(message), route);
+            report(MessageStep.ofRaft(message), route);
           }
         });
   }
@@ -109,30 +104,26 @@ final class StepDecoder implements ProtocolSteps.Decoder {
     steps.reached(new ProtocolStep(name, route.from(), route.to(), route.partition()));
   }
 
-  private void raft(RaftMessage message, Route route) {
+  private void report(MessageStep message, Route route) {
     switch (message) {
-      case RaftMessage.AppendEntries append -> {
+      case MessageStep.Append append -> {
         ArrayDeque<SentEntry> sent = sentTo(route.to(), route.partition());
         while (!sent.isEmpty() && sent.getLast().index() > append.prevIndex()) {
           sent.removeLast();
         }
-        for (Entry entry : append.entries()) {
+        for (MessageStep.Appended entry : append.entries()) {
           String name = name(entry);
           sent.add(new SentEntry(entry.index(), name));
           reached(name + ".append", route);
         }
       }
-      case RaftMessage.AppendEntriesAccepted accepted -> {
+      case MessageStep.Accepted accepted -> {
         ArrayDeque<SentEntry> sent = sentTo(route.from(), route.partition());
         while (!sent.isEmpty() && sent.getFirst().index() <= accepted.matchIndex()) {
           reached(sent.removeFirst().name() + ".accepted", route);
         }
       }
-      case RaftMessage.InstallSnapshot chunk -> {
-        String part = chunk.last() ? "last" : chunk.chunk() == 0 ? "first" : "middle";
-        reached("Raft.InstallSnapshot." + part, route);
-      }
-      default -> reached("Raft." + typeOf(message), route);
+      case MessageStep.Named(String name) -> reached(name, route);
     }
   }
 
@@ -141,20 +132,12 @@ final class StepDecoder implements ProtocolSteps.Decoder {
         new Follower(partition, node.name()), _ -> new ArrayDeque<>());
   }
 
-  private static String leaderlessName(ByteReader message) throws MalformedException {
-    return switch (message.u8()) {
-      case LeaderlessReplica.PLAIN -> "Leaderless." + typeOf(LeaderlessCodec.read(message));
-      case LeaderlessReplica.PAXOS -> "Paxos." + typeOf(PaxosCodec.read(message));
-      default -> "Move.message" + message.u8();
-    };
-  }
-
-  private static String name(Entry entry) {
-    if (entry.kind() != Entry.Kind.COMMAND || entry.payload().isEmpty()) {
+  private static String name(MessageStep.Appended entry) {
+    if (entry.command().isEmpty()) {
       return "Raft." + entry.kind();
     }
     try {
-      return name(Command.decode(entry.payload()).operation());
+      return name(Command.decode(entry.command()).operation());
     } catch (MalformedException e) {
       throw new IllegalStateException("a leader sent an entry that cannot be decoded", e);
     }
