@@ -38,6 +38,8 @@ final class PairCoverageTest {
       Map.of(
           "option sloppy",
           run -> run.quorums().sloppy(),
+          "fault switch_disturbed",
+          run -> run.beside().contains(Workload.CONVERTED_TABLES),
           "operation remove_member",
           run -> run.beside().contains(Workload.NODES_THAT_JOIN),
           "operation get_conflicts",
