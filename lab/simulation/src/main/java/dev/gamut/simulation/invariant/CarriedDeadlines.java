@@ -14,7 +14,9 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.SendTime;
 import dev.gamut.world.Connection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /// A request that a node passes on has no more time left than its caller gave it: whoever restarts
 /// the time at each hop lets nodes work for callers that gave up long ago.
@@ -24,8 +26,11 @@ public final class CarriedDeadlines implements TappedConnections.Tap {
 
   private final SimulatedWorld world;
 
-  /// By [#slowestNanos], when writes end that their callers want passed on.
+  /// The latest deadline of each write, by [#slowestNanos].
   private final Map<OperationId, Long> deadlines = new HashMap<>();
+
+  /// The writes of which at least one attempt allowed forwarding.
+  private final Set<OperationId> forwardable = new HashSet<>();
 
   public CarriedDeadlines(SimulatedWorld world) {
     this.world = world;
@@ -65,10 +70,14 @@ public final class CarriedDeadlines implements TappedConnections.Tap {
 
   private void asked(Request asking) {
     Envelope request = asking.envelope();
-    // A caller's retry gives more time, also if it goes straight to a transaction's home.
-    if ((request.passOn() || deadlines.containsKey(request.operation()))
-        && !request.operation().equals(OperationId.NONE)) {
-      deadlines.merge(request.operation(), slowestNanos() + request.remainingNanos(), Math::max);
+    if (request.operation().equals(OperationId.NONE)) {
+      return;
+    }
+    // Every attempt extends the deadline, including one sent directly to a transaction's
+    // coordinator before or after the attempt that may be forwarded.
+    deadlines.merge(request.operation(), slowestNanos() + request.remainingNanos(), Math::max);
+    if (request.passOn()) {
+      forwardable.add(request.operation());
     }
   }
 
@@ -81,13 +90,16 @@ public final class CarriedDeadlines implements TappedConnections.Tap {
   private void passedOn(Request passed) {
     Envelope request = passed.envelope();
     Long deadline = deadlines.get(request.operation());
-    if (deadline == null || passed.operation().kind() == OperationKind.END_TRANSACTION) {
+    if (deadline == null
+        || !forwardable.contains(request.operation())
+        || passed.operation().kind() == OperationKind.END_TRANSACTION) {
       return;
     }
     long left = Math.max(0, deadline - slowestNanos());
     Invariant.check(
         request.remainingNanos() <= left + TOLERANCE_NANOS,
-        "%s was passed on with %d ms left, and its caller waits for %d ms more",
+        "%s of %s was passed on with %d ms left, and its caller waits for %d ms more",
+        passed.operation().kind(),
         request.operation(),
         request.remainingNanos() / 1_000_000,
         left / 1_000_000);
