@@ -18,7 +18,7 @@ final class Artifacts {
 
   /// Of use only to the build itself.
   private static final Set<String> INTERNAL =
-      Set.of("testing", "browser", "architecture", "integration");
+      Set.of("testing", "browser", "architecture", "integration", "fuzz");
 
   private static List<String> all(Pattern pattern, String file) throws IOException {
     String text = Files.readString(Sources.ROOT.resolve(file));
