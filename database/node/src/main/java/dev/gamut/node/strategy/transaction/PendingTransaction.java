@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction over several partitions at the leader of its home, from its request to its
@@ -363,8 +364,20 @@ final class PendingTransaction {
         && reason == Result.Reason.OPERATION_ID_REUSED;
   }
 
+  /// Whether the stored outcome belongs to this transaction, under its checksum in the other
+  /// command format. A new leader can receive a retry before it has applied the earlier decision.
+  private boolean isDecidedInOtherFormat() {
+    return first.request().operation()
+            instanceof Operation.OfTransaction(TransactionRequest.Commit commit)
+        && IntStream.of(commit.checksum(), commit.asAsked().checksum())
+            .filter(checksum -> checksum != id.request())
+            .anyMatch(checksum -> home.state.retries().hasFingerprint(operation(), checksum));
+  }
+
   private void settled(Result result, @Nullable Receipt receipt) {
-    end(result, receipt);
+    // The next retry adopts the id of the stored outcome, and receives that outcome.
+    boolean needsRetry = isReused(result) && isDecidedInOtherFormat();
+    end(needsRetry ? TransactionCoordinator.LEADER_CHANGED : result, receipt);
     boolean isOpen =
         result instanceof Result.Written(Outcome.Unknown(Outcome.Cause cause)) && !cause.isFinal();
     if (isOpen) {

@@ -71,7 +71,7 @@ final class TransactionCoordinatorTest {
   private List<Integer> fingerprints = List.of();
   private final TableStateMachine machine =
       new TableStateMachine(store, HOME, new LocalIndexes(HOME, List.of(), 0));
-  private final TransactionCoordinator coordinator = coordinator();
+  private TransactionCoordinator coordinator = coordinator();
 
   private TransactionCoordinator coordinator() {
     host.others = new Participants();
@@ -170,17 +170,43 @@ final class TransactionCoordinatorTest {
     return commit(Long.MAX_VALUE, new Step(1, new TableId(4), key, always, update));
   }
 
+  /// Applies the log entry at an index, counted from 1, and responds to whoever proposed it.
+  private void apply(int index, boolean isEarlierFormat) {
+    NodeCall call = log.get(index - 1);
+    Request request = call.request();
+    Command command =
+        new Command(HOME.epoch(), request.envelope().operation(), request.operation());
+    Bytes payload = (isEarlierFormat ? command.forEarlierReleases() : command).encode();
+    LogEntry entry = new LogEntry(index, 1, HybridTime.ofMillis(index), payload);
+    machine.apply(entry, new Store.Batch(), result -> call.answer(result, null));
+  }
+
+  @Test
+  void aRetryThatOvertakesTheDecisionOfAFormerLeaderIsNotRejected() {
+    whenPrepared = APPLIED;
+    host.areCommandsKnown = false;
+    Caller original = commitUpdate();
+    coordinator = coordinator();
+    host.areCommandsKnown = true;
+    Caller retry = commitUpdate();
+
+    apply(1, true);
+    apply(2, false);
+    assertEquals(List.of(TransactionCoordinator.LEADER_CHANGED), retry.answers());
+
+    Caller last = commitUpdate();
+    apply(log.size(), false);
+    assertInstanceOf(Result.Written.class, original.answers().getFirst());
+    assertEquals(original.answers(), last.answers());
+  }
+
   @Test
   void aRetryIsRecognizedAfterTheCommandFormatHasBecomeKnown() {
     whenPrepared = APPLIED;
     host.areCommandsKnown = false;
     commitUpdate();
     Request decision = log.getLast().request();
-    Command command =
-        new Command(HOME.epoch(), decision.envelope().operation(), decision.operation());
-    LogEntry entry =
-        new LogEntry(1, 1, HybridTime.ofMillis(1), command.forEarlierReleases().encode());
-    machine.apply(entry, new Store.Batch(), result -> log.getLast().answer(result, null));
+    apply(1, true);
 
     host.areCommandsKnown = true;
     commitUpdate();
