@@ -431,6 +431,13 @@
             <includes>
               <include>**/*.java</include>
             </includes>
+            <!-- JUnit only warns about a test that it cannot run, such as a private method. -->
+            <properties>
+              <configurationParameters>
+                junit.platform.discovery.issue.severity.critical=warning
+                junit.platform.discovery.issue.failure.phase=discovery
+              </configurationParameters>
+            </properties>
             <runOrder>alphabetical</runOrder>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <trimStackTrace>false</trimStackTrace>

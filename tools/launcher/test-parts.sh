@@ -39,7 +39,8 @@ run_part() { # NAME
   outcome=failed
   if [ -e "$state/$1.status" ]; then
     outcome=passed
-    echo "$sources $seconds" >"$state/$1.passed"
+    # Otherwise a run that resumes after the change was undone would skip the part.
+    if [ "$(fingerprint)" = "$sources" ]; then echo "$sources $seconds" >"$state/$1.passed"; fi
   fi
 }
 

@@ -38,6 +38,9 @@ read_reports() {
       return value
     }
     function flush() { if (test != "") print outcome, test; test = "" }
+    # The output and messages of tests are in CDATA sections, and can resemble a report.
+    is_text { is_text = $0 !~ /\]\]><\/[A-Za-z-]+>$/; next }
+    /<!\[CDATA\[/ && !/\]\]><\/[A-Za-z-]+>$/ { is_text = 1 }
     /^<testsuite / { suite = attribute("name"); sub(/.*\./, "", suite); cases = 0 }
     /^  <testcase / {
       flush()

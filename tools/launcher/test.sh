@@ -53,12 +53,15 @@ maven_tests() { # MAVEN_ARGUMENT…
     say "the build failed; see $out/test.log"
     verdict=1
   fi
-  # Surefire reports a crashed or timed-out JVM only in its log.
-  if grep -q '^\[ERROR\]' "$out/test.log"; then verdict=1; fi
   case " $* " in
-    *' -DskipTests'* | *' -Dmaven.test.skip'*) ;;
+    *' -DskipTests '* | *' -DskipTests=true '* | *' -Dmaven.test.skip '* | *' -Dmaven.test.skip=true '*) ;;
     *) check_results "$out/test.results" || verdict=1 ;;
   esac
+  # Surefire reports a crashed or timed-out JVM only in its log.
+  if [ "$verdict" = 0 ] && grep -q '^\[ERROR\]' "$out/test.log"; then
+    say "$out/test.log has lines that begin with [ERROR]: a JVM exited or timed out, or a test printed them"
+    verdict=1
+  fi
   return "$verdict"
 }
 

@@ -82,6 +82,26 @@ final class TestRunnerTest {
   }
 
   @Test
+  void aPartThatPassedOnChangedSourcesRunsAgainAfterTheChangeIsUndone() throws Exception {
+    write("tests/parts.txt", "edit never 1 -\n    test -e target/ran || touch New.java\n" + PARTS);
+    assertEquals(1, test("--full").code());
+
+    Files.delete(checkout.resolve("New.java"));
+    assertEquals(0, test("--full").code());
+    assertEquals("first second third fourth first second third fourth", takeRan());
+  }
+
+  @Test
+  void theOutputOfATestIsNotReadAsPartOfTheReport() throws Exception {
+    String output = "<![CDATA[text\n    <failure/>\n]]]]><![CDATA[>\n</testsuite>\n]]>";
+    String test = "<testcase name=\"reads\">\n    <system-out>" + output + "</system-out>\n  ";
+    report(test + "</testcase>");
+    assertReports(0, "passed");
+    report(test + "</testcase>\n  <testcase name=\"writes\">\n    <skipped/>\n  </testcase>");
+    assertReports(1, "DiskTest#writes was skipped");
+  }
+
+  @Test
   void anUnknownPartIsRejectedBeforeAnyRuns() throws Exception {
     Result result = test("--part", "first,frist");
     assertEquals(2, result.code());

@@ -1,6 +1,8 @@
 package dev.gamut.architecture;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.architecture.Sources.Source;
 import java.io.IOException;
@@ -16,7 +18,12 @@ import org.junit.jupiter.api.Test;
 /// Ensures that every test belongs to a tier, and that every possible skip has a stated reason.
 final class TestTierRules {
   private static final Pattern CONDITION = Pattern.compile("^\\s*@(Disabled|Enabled)");
-  private static final Pattern ASSUMPTION = Pattern.compile("^import .*junit.*\\.Assumptions\\b");
+  private static final Pattern ASSUMPTION = Pattern.compile("org\\.junit\\..*\\.Assumptions\\b");
+  private static final Pattern MEMBER_CLASS = Pattern.compile("^ {2}(\\w+ )*class \\w+");
+  private static final Pattern MEMBER_TEST =
+      Pattern.compile(
+          "^ {4,}@(Test|TestFactory|ParameterizedTest|RepeatedTest)(\\(.*)?$"
+              + "|^ +(\\w+ )*class \\w+ extends \\w+(Contract|Test)\\b");
 
   /// These scripts start the parts, and are not parts themselves.
   private static final Set<String> DRIVERS = Set.of("run", "select");
@@ -26,6 +33,46 @@ final class TestTierRules {
   @Test
   void noTestIsDisabledOrWaitsForAProperty() {
     assertEquals(List.of(), matching(CONDITION), "give the test a tag instead");
+  }
+
+  /// JUnit reports such a method only if its class also has a test that can run.
+  @Test
+  void noTestMethodIsPrivateOrStatic() {
+    Pattern hidden = Pattern.compile("@(Test|TestFactory)\\n +(private|static) ");
+    assertEquals(
+        List.of(),
+        TESTS.stream()
+            .filter(test -> hidden.matcher(String.join("\n", test.lines())).find())
+            .map(Source::path)
+            .toList());
+  }
+
+  /// Surefire does not look for tests in a static member class.
+  @Test
+  void everyMemberClassWithTestsIsNested() {
+    assertEquals(
+        List.of(),
+        TESTS.stream().filter(test -> hasHiddenTests(test.lines())).map(Source::path).toList(),
+        "use an inner class with @Nested");
+    assertTrue(hasHiddenTests(List.of("  static class A {", "    @Test")));
+    assertTrue(hasHiddenTests(List.of("  static class A extends StoreContract {")));
+    assertFalse(hasHiddenTests(List.of("  @Nested", "  class A {", "    @Test")));
+  }
+
+  private static boolean hasHiddenTests(List<String> lines) {
+    boolean isAnnotated = false;
+    boolean isNested = false;
+    for (String line : lines) {
+      isAnnotated |= line.strip().equals("@Nested");
+      if (MEMBER_CLASS.matcher(line).find()) {
+        isNested = isAnnotated;
+        isAnnotated = false;
+      }
+      if (!isNested && MEMBER_TEST.matcher(line).find()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Test
