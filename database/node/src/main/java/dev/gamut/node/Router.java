@@ -148,6 +148,10 @@ final class Router {
       shards.first().run(() -> passOn(call));
       return;
     }
+    if (call instanceof ForwardedCall passed && mayHaveLeftGroup(replica, shard)) {
+      forwarder.pass(passed, null);
+      return;
+    }
     Result.Refused refused = check(call, replica, shard);
     Degradation given = shard.load().degradations().of(replica.descriptor().table());
     if (refused == null) {
@@ -161,6 +165,15 @@ final class Router {
       replica.handle(
           isForFollowers(counted, replica) ? ofFollower(counted, replica, shard) : counted);
     }
+  }
+
+  /// The catalog does not advance the moves of a dropped table. A replica that such a move removes
+  /// from its Raft group keeps running, but never learns who leads the group.
+  private static boolean mayHaveLeftGroup(Replica replica, Shard shard) {
+    PartitionDescriptor descriptor = replica.descriptor();
+    return descriptor.peers().move() != null
+        && shard.specOf(descriptor.table()) == null
+        && !replica.status().role().equals("leader");
   }
 
   /// A change of a document as its table is now.

@@ -12,11 +12,9 @@ import dev.gamut.node.request.RequestChain;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.MessageBatch;
-import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.TransactionRequest;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -70,20 +68,9 @@ public final class ForwardedCall implements NodeCall {
     if (result instanceof Result.Refused refused && leader != null && hops < HOPS_MAX) {
       refusal = refused;
       forwarder.pass(this, leader);
-    } else if (hops == 0 && isUnroutedClose(result)) {
-      forwarder.pass(this, null);
     } else {
       end(result, receipt);
     }
-  }
-
-  /// A move of a dropped table never completes in the catalog, so this node may retain a replica
-  /// that has left its group and will never learn the leader. The catalog leader, which sends this
-  /// request, has no client that would try another node.
-  private boolean isUnroutedClose(Result result) {
-    return result instanceof Result.Refused refused
-        && refused.reason() == Result.Reason.NOT_LEADER
-        && request().operation() instanceof Operation.OfTransaction(TransactionRequest.Close _);
   }
 
   private static @Nullable NodeId leader(Result.Refused refused) {

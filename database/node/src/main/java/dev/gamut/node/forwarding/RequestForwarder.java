@@ -228,7 +228,8 @@ public final class RequestForwarder {
   }
 
   private void turnFrom(PartitionId partition, NodeId by) {
-    List<NodeId> replicas = replicas(partition);
+    List<NodeId> replicas = new ArrayList<>(replicas(partition));
+    replicas.remove(self());
     int index = replicas.indexOf(by);
     if (index >= 0) {
       preferred.put(partition, replicas.get((index + 1) % replicas.size()));
