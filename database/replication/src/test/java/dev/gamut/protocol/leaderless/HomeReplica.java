@@ -78,6 +78,9 @@ final class HomeReplica {
 
   private long starts;
 
+  /// The number of durable records that only the store retains.
+  private int truncated;
+
   private record Logged(Dot dot, Bytes encodedKey) {}
 
   HomeReplica(
@@ -119,6 +122,11 @@ final class HomeReplica {
             hashes.tree));
   }
 
+  /// Removes all durable records from the log. Their effects remain in the store.
+  void truncateLog() {
+    truncated = durable.size();
+  }
+
   void crash() {
     up = false;
     unsynced.clear();
@@ -147,7 +155,7 @@ final class HomeReplica {
 
   private List<LeaderlessInitialState.Left> left() {
     List<LeaderlessInitialState.Left> left = new ArrayList<>();
-    for (LogRecord record : durable) {
+    for (LogRecord record : durable.subList(truncated, durable.size())) {
       if (record instanceof LogRecord.CoordinatedWrite mint
           && !mint.sibling().name().isNone()
           && !refused.contains(mint.dot())) {

@@ -26,11 +26,6 @@ public final class LeaderlessWrites implements CoordinatedWriteListener {
   /// Judged by who writes there, as what expires. Only looked up.
   private final Set<Bytes> elsewhere = new HashSet<>();
 
-  /// The first write of each such key, and the keys for which it received two dots.
-  private final Map<Bytes, Item.Sibling> firstElsewhere = new HashMap<>();
-
-  private final Set<Bytes> duplicated = new HashSet<>();
-
   private long events;
   private long checks;
 
@@ -50,12 +45,6 @@ public final class LeaderlessWrites implements CoordinatedWriteListener {
     if (sibling.value().expires() || elsewhere.contains(encodedKey)) {
       // What goes by itself is judged by who wrote it, and so is all else that is written there.
       judgedElsewhere(encodedKey);
-      Item.Sibling original = firstElsewhere.putIfAbsent(encodedKey, sibling);
-      if (original != null
-          && original.name().equals(sibling.name())
-          && !original.dot().equals(sibling.dot())) {
-        duplicated.add(encodedKey);
-      }
       return;
     }
     Bytes first = places.putIfAbsent(sibling.dot(), encodedKey);
@@ -79,11 +68,6 @@ public final class LeaderlessWrites implements CoordinatedWriteListener {
   public void judgedElsewhere(Bytes encodedKey) {
     elsewhere.add(encodedKey);
     keys.remove(encodedKey);
-  }
-
-  /// Returns whether two replicas executed the first write of a key that is judged elsewhere.
-  public boolean isDuplicated(Bytes encodedKey) {
-    return duplicated.contains(encodedKey);
   }
 
   public KeyWrites key(Bytes encodedKey) {

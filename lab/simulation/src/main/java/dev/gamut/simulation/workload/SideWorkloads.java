@@ -57,10 +57,7 @@ final class SideWorkloads {
             : null;
     boolean isMixed = shape.strategy().ordersWrites() && shape.has(world, Workload.MIXED_ITEMS);
     mixed = isMixed ? new MixedItems(world, shape) : null;
-    typed =
-        shape.has(world, Workload.TYPED_CALLS)
-            ? new TypedCalls(world, shape, records.writes())
-            : null;
+    typed = shape.has(world, Workload.TYPED_CALLS) ? new TypedCalls(world, shape, records) : null;
   }
 
   /// What is wrong with the counters, sets and changes of leaderless tables; null for nothing.

@@ -8,6 +8,7 @@ import dev.gamut.client.core.ClientConfig;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.invariant.DuplicateAdds;
 import dev.gamut.simulation.invariant.LeaderlessWrites;
 import dev.gamut.simulation.pairs.Feature;
 import dev.gamut.simulation.workload.LogicalProcess.Seat;
@@ -18,7 +19,6 @@ import dev.gamut.world.ClientWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// Applications that use the blocking Java API, unmodified, in virtual time. Each client process
 /// has one [Gamut], which its [TypedUser]s share. In runs with conversions, their tables are
@@ -27,6 +27,7 @@ final class TypedCalls {
   private final SimulatedWorld world;
   private final RunParameters shape;
   private final LeaderlessWrites writes;
+  private final DuplicateAdds duplicates;
   private final TableSpecs specs;
   private final RandomSource entropy;
   private final TokenLists carts = new TokenLists("cart");
@@ -41,10 +42,11 @@ final class TypedCalls {
   private final List<String> tables = new ArrayList<>(List.of(TypedUpdates.TABLE));
   private int clients;
 
-  TypedCalls(SimulatedWorld world, RunParameters shape, LeaderlessWrites writes) {
+  TypedCalls(SimulatedWorld world, RunParameters shape, RunRecords records) {
     this.world = world;
     this.shape = shape;
-    this.writes = writes;
+    writes = records.writes();
+    duplicates = records.duplicates();
     entropy = world.entropy("typed calls");
     specs = new TableSpecs(shape, entropy);
     isMerging = entropy.chance(shape.sites() > 1 ? 0.85 : 0.6);
@@ -86,7 +88,7 @@ final class TypedCalls {
       case TypedUpdates.TABLE -> new TypedUpdates(setup, carts, isMerging);
       case TypedTransactions.TABLE -> new TypedTransactions(setup, ledgers);
       case TypedCounter.TABLE -> new TypedCounter(setup, client);
-      default -> new TypedSet(setup);
+      default -> new TypedSet(setup, duplicates);
     };
   }
 
@@ -131,11 +133,6 @@ final class TypedCalls {
   /// Returns whether a read by a majority includes every acknowledged write.
   boolean areReadsCurrent() {
     return shape.sites() == 1 && !hasSmallQuorums;
-  }
-
-  /// Returns whether a retry gave the first write of a key a second dot.
-  boolean isDuplicated(Key key) {
-    return Stream.of(PartitionBy.values()).map(key::place).anyMatch(writes::isDuplicated);
   }
 
   /// Excludes a key from the checks of the main leaderless table.

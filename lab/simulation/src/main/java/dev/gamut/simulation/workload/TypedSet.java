@@ -1,8 +1,11 @@
 package dev.gamut.simulation.workload;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.client.SharedSet;
 import dev.gamut.model.Key;
+import dev.gamut.model.PartitionBy;
+import dev.gamut.simulation.invariant.DuplicateAdds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,13 +19,18 @@ final class TypedSet extends TypedUser {
   private static final String KEY = "k3-labels";
 
   private final SharedSet set;
+  private final DuplicateAdds duplicates;
   private final List<String> present = new ArrayList<>();
   private final List<String> rejected = new ArrayList<>();
   private final List<String> removed = new ArrayList<>();
   private int count;
 
-  TypedSet(Setup setup) {
+  /// The time of the first final check, which follows healing and the completion of all moves.
+  private long settledNanos = Long.MAX_VALUE;
+
+  TypedSet(Setup setup, DuplicateAdds duplicates) {
     super(setup);
+    this.duplicates = duplicates;
     set = gamut.table(TABLE).asSet(KEY);
   }
 
@@ -39,6 +47,7 @@ final class TypedSet extends TypedUser {
   private void add(int size) {
     List<String> elements = Stream.generate(() -> name + count++).limit(size).toList();
     elements.forEach(element -> application.own(Key.of(KEY, element)));
+    elements.stream().flatMap(TypedSet::encodedKeys).forEach(duplicates::watch);
     Status status =
         size == 1
             ? perform(() -> set.add(elements.getFirst()))
@@ -68,15 +77,21 @@ final class TypedSet extends TypedUser {
 
   @Override
   @Nullable String finalFault() {
+    settledNanos = Math.min(settledNanos, load.nowNanos());
     // A page of a typed scan would exceed the request budget of a simulated node.
     List<String> lost = present.stream().filter(element -> !set.contains(element)).toList();
-    // A removal covers only the dots that it observed. Replicas delete a duplicate later, but may
-    // forget it when they restart.
-    Stream<String> gone =
-        removed.stream().filter(element -> !application.isDuplicated(Key.of(KEY, element)));
+    Stream<String> gone = removed.stream().filter(element -> !mayReturn(element));
     List<String> extra = Stream.concat(rejected.stream(), gone).filter(set::contains).toList();
     return lost.isEmpty() && extra.isEmpty()
         ? null
         : Text.format("a typed set has its elements: it lacks %s and contains %s", lost, extra);
+  }
+
+  private boolean mayReturn(String element) {
+    return encodedKeys(element).anyMatch(key -> duplicates.mayReturn(TABLE, key, settledNanos));
+  }
+
+  private static Stream<Bytes> encodedKeys(String element) {
+    return Stream.of(PartitionBy.values()).map(Key.of(KEY, element)::place);
   }
 }

@@ -31,7 +31,19 @@ final class DropDuringMoveTest {
   private static final long SECOND = 1_000_000_000L;
   private static final RunParameters SHAPE =
       new RunParameters(
-          4, 1, 1, 1, 1, 1, 1, 3, StrategyKind.CONSENSUS, PartitionBy.HASH, Quorums.NONE, false, false);
+          4,
+          1,
+          1,
+          1,
+          1,
+          1,
+          1,
+          3,
+          StrategyKind.CONSENSUS,
+          PartitionBy.HASH,
+          Quorums.NONE,
+          false,
+          false);
 
   private final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
   private final SimulatedCluster cluster = new SimulatedCluster(world, SHAPE, (_, _, _) -> {});

@@ -11,6 +11,7 @@ import static dev.gamut.simulation.event.FaultKind.FRAME_LOST;
 import static dev.gamut.simulation.event.FaultKind.FRAME_REORDERED;
 import static dev.gamut.simulation.workload.Workload.INDEX_AND_EXPIRY;
 import static dev.gamut.simulation.workload.Workload.LEADERLESS_COUNTERS;
+import static dev.gamut.simulation.workload.Workload.TYPED_CALLS;
 
 import dev.gamut.base.Defect;
 import dev.gamut.model.ConflictPolicy;
@@ -37,6 +38,13 @@ final class LeaderlessInjectedBugsTest {
             .leaderless()
             .load(2, 20, 100)
             .fault(FRAME_LOST, 0.2),
+        detect(Defect.IGNORE_TWINS, "a typed set has its elements")
+            .leaderless()
+            .with(TYPED_CALLS)
+            .clients(3)
+            .load(1, 4, 2)
+            .seconds(12)
+            .every(2_500, isolate(1_500)),
         detect(Defect.FORGET_DOT_LOG, "convergence: .* (keeps a tombstone|holds Item)")
             .leaderless()
             .load(2, 40, 50)

@@ -1,0 +1,136 @@
+package dev.gamut.protocol.leaderless;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.Now;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Context;
+import dev.gamut.model.Item;
+import dev.gamut.model.Value;
+import dev.gamut.model.WriteName;
+import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
+import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
+import dev.gamut.protocol.leaderless.message.LeaderlessTimer;
+import dev.gamut.protocol.leaderless.message.MergeRules;
+import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
+import dev.gamut.protocol.leaderless.state.ReplicaSet;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// An add reaches only n1, which is isolated. Its retry receives a second dot on n2, and a removal
+/// supersedes that dot. The tests show when the first dot is deleted too, and when it remains, as
+/// "Duplicates" in `docs/internals/protocols/leaderless.md` specifies.
+final class DuplicateAddTest {
+  private static final long MILLI = 1_000_000;
+  private static final Bytes KEY = Bytes.utf8("element");
+  private static final List<NodeId> NODES = Stream.of(1, 2, 3).map(NodeId::new).toList();
+  private static final List<Dot> FIRST_ATTEMPT = List.of(new Dot(1, 1));
+
+  private final ArrayDeque<Runnable> messages = new ArrayDeque<>();
+  private final List<HomeReplica> replicas = NODES.stream().map(this::replica).toList();
+  private long millis = 1;
+  private boolean isFirstIsolated = true;
+
+  @BeforeEach
+  void addTwiceAndRemove() {
+    replicas.forEach(replica -> replica.start(now()));
+    Value element = Value.bytes(Bytes.utf8("x"));
+    WriteName add = new WriteName(7, 1);
+    write(replicas.get(0), element, add, Context.NOTHING);
+    HomeReplica second = replicas.get(1);
+    write(second, element, add, Context.NOTHING);
+    assertEquals(List.of(new Dot(2, 1)), liveDots(second));
+    write(second, Value.TOMBSTONE, new WriteName(7, 2), Context.of(second.filled(KEY)));
+    assertEquals(List.of(), liveDots(second));
+  }
+
+  @Test
+  void duplicateIsDeletedAfterAShortNetworkPartition() {
+    runFor(20_000);
+    assertAfterHealing(List.of());
+  }
+
+  @Test
+  void duplicateIsDeletedAfterARestartIfTheLogsContainBothAttempts() {
+    replicas.forEach(HomeReplica::crash);
+    replicas.forEach(replica -> replica.restart(now()));
+    assertAfterHealing(List.of());
+  }
+
+  @Test
+  void duplicateRemainsAfterARestartWithTruncatedLogs() {
+    replicas.forEach(HomeReplica::truncateLog);
+    replicas.forEach(HomeReplica::crash);
+    replicas.forEach(replica -> replica.restart(now()));
+    assertAfterHealing(FIRST_ATTEMPT);
+  }
+
+  @Test
+  void duplicateRemainsAfterANetworkPartitionThatOutlastsPolling() {
+    runFor(70_000);
+    assertAfterHealing(FIRST_ATTEMPT);
+  }
+
+  private void assertAfterHealing(List<Dot> expected) {
+    isFirstIsolated = false;
+    runFor(120_000);
+    replicas.forEach(replica -> assertEquals(expected, liveDots(replica), "on " + replica.id));
+  }
+
+  private static List<Dot> liveDots(HomeReplica replica) {
+    return replica.filled(KEY).live().stream().map(Item.Sibling::dot).toList();
+  }
+
+  private HomeReplica replica(NodeId id) {
+    return new HomeReplica(
+        id,
+        new ReplicaSet(id, NODES, List.of()),
+        new MergeRules(ConflictPolicy.ADD_WINS, 64, true),
+        LeaderlessConfig.defaults(),
+        this::send);
+  }
+
+  private void send(HomeReplica from, LeaderlessEffect effect) {
+    if (effect instanceof LeaderlessEffect.Send(var to, var message)
+        && !(isFirstIsolated && List.of(from.id, to).contains(NODES.getFirst()))) {
+      HomeReplica receiver = replicas.get(NODES.indexOf(to));
+      messages.add(() -> receiver.step(new LeaderlessEvent.Received(from.id, message), now()));
+    }
+  }
+
+  private void write(HomeReplica coordinator, Value value, WriteName name, Context context) {
+    long deadline = (millis + 500) * MILLI;
+    coordinator.step(
+        new LeaderlessEvent.Put(millis, KEY, value, name, context, 2, deadline), now());
+    runFor(1_000);
+  }
+
+  private void runFor(long durationMillis) {
+    for (long end = millis + durationMillis; millis < end; millis += 50) {
+      for (HomeReplica replica : replicas) {
+        while (replica.unsyncedCount() > 0) {
+          replica.sync(now());
+        }
+        for (LeaderlessTimer timer : List.copyOf(replica.timers.keySet())) {
+          if (replica.timers.getOrDefault(timer, Long.MAX_VALUE) <= millis * MILLI) {
+            replica.timers.remove(timer);
+            replica.step(new LeaderlessEvent.TimerFired(timer), now());
+          }
+        }
+      }
+      while (!messages.isEmpty()) {
+        messages.remove().run();
+      }
+    }
+  }
+
+  private Now now() {
+    return new Now(millis * MILLI, 10_000 + millis);
+  }
+}
