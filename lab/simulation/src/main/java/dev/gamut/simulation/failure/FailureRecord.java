@@ -134,7 +134,11 @@ final class FailureRecord {
     expect("status", "open|fixed|dismissed", "open, fixed or dismissed", problems);
     expect("commit", "(" + HASH + "|unknown).*", "a commit hash or unknown", problems);
     expect("modified", "yes|no|unknown", "yes, no or unknown", problems);
-    expect("command", "(\\./)?gamut simulate --seed -?\\d+.*", "the replay command", problems);
+    expect(
+        "command",
+        "(\\./)?gamut (simulate --seed -?\\d+|test -).*",
+        "the replay command",
+        problems);
     expect("message", ".+", "the failure message", problems);
     if (!isOpen()) {
       expect("cause", ".+", "an explanation of the failure", problems);
