@@ -427,6 +427,8 @@
             <!-- Two classes at a time, each alone in its JVM: what one plants or clogs there, no
                  other sees. In an order that is the same everywhere. -->
             <forkCount>${forkCount}</forkCount>
+            <!-- A test that hangs fails the run instead of blocking it. -->
+            <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
             <!-- Every class that contains tests runs, whatever its name is. -->
             <includes>
               <include>**/*.java</include>
