@@ -481,8 +481,8 @@ public final class SimulatedCluster implements RunRecords.Machines {
     return latest().tables().values();
   }
 
-  /// The latest catalog that a running node has.
-  Catalog latest() {
+  @Override
+  public Catalog latest() {
     return running.values().stream()
         .map(Node::catalog)
         .max(Comparator.comparingLong(Catalog::version))

@@ -146,6 +146,11 @@ public final class Load {
     return records.pairs().heard(process.dialer(), way);
   }
 
+  /// Returns the addresses of the cluster's current members.
+  List<String> memberAddresses() {
+    return records.machines().latest().members().stream().map(member -> member.address()).toList();
+  }
+
   private void begin(Seat seat, boolean creates, List<String> addresses) {
     if (creates) {
       create(seat.process(), seat.core());

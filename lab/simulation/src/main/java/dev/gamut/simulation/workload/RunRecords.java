@@ -2,6 +2,7 @@ package dev.gamut.simulation.workload;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.checker.history.History;
+import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.simulation.invariant.DuplicateAdds;
 import dev.gamut.simulation.invariant.LeaderlessWrites;
@@ -27,6 +28,9 @@ public record RunRecords(
     PairRecorder pairs) {
   /// Where nodes run.
   public interface Machines {
+    /// Returns the latest catalog that a running node has.
+    Catalog latest();
+
     /// A machine that has not run a node yet, as the node that it would be.
     Member free();
 

@@ -46,6 +46,10 @@ abstract class SlowReader extends LogicalProcess {
 
   final void restartClient() {
     client.close();
+    // All of the original nodes may have been decommissioned by now.
+    load.memberAddresses().stream()
+        .filter(each -> !addresses.contains(each))
+        .forEach(addresses::add);
     client = connect();
   }
 
