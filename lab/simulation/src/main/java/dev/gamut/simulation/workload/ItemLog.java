@@ -181,7 +181,8 @@ final class ItemLog {
             ? Math.max(0, found.value().ttlMillis()) == ttl
             : found.value().expires()
                 && (changed.deadlineMillis == 0
-                    || changed.deadlineMillis == found.deadlineMillis());
+                    || changed.deadlineMillis == found.deadlineMillis()
+                    || isFinishedLate(state, changed.deadlineMillis, found));
     Invariant.check(
         isRight,
         "an item keeps its TTL: %s found %s of %s with %d ms",
@@ -190,6 +191,14 @@ final class ItemLog {
         state.item,
         found.value().ttlMillis());
     state.deadlineMillis = found.deadlineMillis();
+  }
+
+  /// A locked item does not expire. A transaction that finishes after the item's deadline writes it
+  /// with the shortest TTL.
+  private static boolean isFinishedLate(State state, long deadlineMillis, Item.Sibling found) {
+    return !state.transaction.isEmpty()
+        && found.version().time().millis() >= deadlineMillis
+        && found.value().ttlMillis() == 1;
   }
 
   /// Returns the states that a linearizable read during an interval may return.
