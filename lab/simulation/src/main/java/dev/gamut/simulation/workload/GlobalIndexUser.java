@@ -8,6 +8,7 @@ import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionMarks;
+import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.jobs.TableWorkers;
 import dev.gamut.jobs.turn.Surroundings;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes documents that nobody else writes, and looks for them by a global index: each is found
@@ -33,18 +35,30 @@ import org.jspecify.annotations.Nullable;
 /// Each client keeps the index, too, as the nodes do, and leaves it to others now and then while
 /// writes of it are under way. Now and then one of them drops it and makes another one, by another
 /// field and mostly under the same name.
+///
+/// In a focused run, half of these indexes are built like that of a large table: in many pages,
+/// during writes, and by several workers in succession.
 final class GlobalIndexUser extends LogicalProcess {
   private static final String TABLE = "indexed";
   private static final List<String> FIELDS = List.of("group", "twin");
   private static final int GROUPS = 3;
   private static final int KEYS = 3;
+  private static final int KEYS_IN_BUILD = 8;
   private static final long LEASE_MILLIS = 1_500;
   private static final long PAUSE_NANOS_MAX = 300 * MILLI;
+  private static final long PAGE_DELAY_NANOS_MAX = 200 * MILLI;
+
+  /// Workers look for new indexes every two seconds.
+  private static final long BUILD_START_NANOS = 2_500 * MILLI;
 
   /// The index as all clients of a run know it.
   static final class SharedIndex {
     private String name = "by-group";
     private int made;
+    private boolean hasSmallPages;
+
+    /// Until this time, a build in small pages is presumed to be in progress.
+    private long buildingUntilNanos;
 
     /// Null while somebody changes it.
     private @Nullable IndexSpec now;
@@ -82,13 +96,45 @@ final class GlobalIndexUser extends LogicalProcess {
   private TableWorkers workers() {
     return new TableWorkers(
         new Surroundings(
-            seat.core()::submit,
+            this::submitForWorker,
             seat.process().loops().getFirst(),
             seat.process().clock(),
             entropy,
             name,
             LEASE_MILLIS,
             TableConverter.ENTRY_BYTES));
+  }
+
+  private void submitForWorker(Call call, Consumer<Reply> answer) {
+    if (index.hasSmallPages
+        && load.isRunning()
+        && call instanceof TableBoundCall(var id, Call.Scan scan)
+        && scan.table().equals(TABLE)) {
+      Call small = new TableBoundCall(id, withSmallPage(scan));
+      index.buildingUntilNanos = load.nowNanos() + 2 * PAGE_DELAY_NANOS_MAX;
+      later(entropy.between(1, PAGE_DELAY_NANOS_MAX), () -> submitPage(small, answer));
+    } else {
+      submit(call, answer);
+    }
+  }
+
+  private Call.Scan withSmallPage(Call.Scan scan) {
+    PageRequest page =
+        new PageRequest(1 + entropy.below(3), scan.page().sizeMax(), scan.page().resume());
+    return new Call.Scan(scan.table(), scan.range(), page, scan.terms());
+  }
+
+  private void submitPage(Call scan, Consumer<Reply> answer) {
+    submit(scan, answer);
+    if (load.isRunning() && entropy.chance(0.25)) {
+      workers.close(() -> {});
+      workers = workers();
+      later(entropy.between(1, PAUSE_NANOS_MAX), workers::start);
+    }
+  }
+
+  private boolean isBuilding() {
+    return load.nowNanos() < index.buildingUntilNanos;
   }
 
   void begin() {
@@ -109,14 +155,15 @@ final class GlobalIndexUser extends LogicalProcess {
       if (!load.isRunning()) {
         sleep(PAUSE_NANOS_MAX);
         query(entropy.below(GROUPS));
-      } else if (now != null && entropy.chance(0.03)) {
+      } else if (now != null && !isBuilding() && entropy.chance(0.03)) {
         script(() -> remake(now));
         write();
       } else if (entropy.chance(0.05)) {
         workers.close(() -> {});
         workers = workers();
+        TableWorkers next = workers;
         sleepUpTo(2 * SECOND);
-        workers.start();
+        next.start();
       } else {
         write();
       }
@@ -129,11 +176,15 @@ final class GlobalIndexUser extends LogicalProcess {
       sleep(PAUSE_NANOS_MAX);
     }
     index.now = wanted;
+    if (index.hasSmallPages) {
+      index.buildingUntilNanos = load.nowNanos() + BUILD_START_NANOS;
+    }
   }
 
   /// Makes it anew by another field, while the workers of the old one may still be at it.
   private void remake(IndexSpec old) {
     index.now = null;
+    index.hasSmallPages = load.isFocused() && entropy.chance(0.5);
     Reply reply = change(new CatalogChange.DropIndex(TABLE, old.name()));
     createIndex(index.next(reply instanceof Reply.Changed));
   }
@@ -147,7 +198,9 @@ final class GlobalIndexUser extends LogicalProcess {
 
   private void write() {
     sleepUpTo(PAUSE_NANOS_MAX);
-    String key = name + "-" + entropy.below(KEYS) + "-" + unknown;
+    // Separate keys, so that writes after the build do not repair what it missed.
+    int number = isBuilding() ? KEYS + entropy.below(KEYS_IN_BUILD) : entropy.below(KEYS);
+    String key = name + "-" + number + "-" + unknown;
     int group = entropy.below(GROUPS);
     Value document =
         Value.document(Text.format("{\"group\":\"g%d\",\"twin\":\"g%d\"}", group, twin(group)));
@@ -155,7 +208,10 @@ final class GlobalIndexUser extends LogicalProcess {
     if (await(new Call.Put(TABLE, Key.of(key), document, new Condition.Always(), terms))
         instanceof Reply.Written(Outcome.Applied _, _)) {
       groups.put(key, group);
-      query(entropy.chance(0.5) ? group : entropy.below(GROUPS));
+      // A query would wait for the build, and so prevent further writes during it.
+      if (!isBuilding()) {
+        query(entropy.chance(0.5) ? group : entropy.below(GROUPS));
+      }
     } else {
       groups.clear();
       unknown++;
