@@ -40,6 +40,7 @@ public final class Preconditions {
   private final Map<PartitionId, MembershipPreconditions> groups = new HashMap<>();
   private final TransactionPreconditions transactions;
   private final WritePreconditions writes = new WritePreconditions();
+  private final Map<NodeId, AcceptorPreconditions> nodeAcceptors = new HashMap<>();
   private final LeasePreconditions leases;
   private final LeaderlessPreconditions leaderless;
   private final CutoverPreconditions cutovers;
@@ -154,11 +155,13 @@ public final class Preconditions {
   final class NodeSteps implements StepObserver {
     private final NodeId node;
     private final boolean mayLose;
+    private final AcceptorPreconditions acceptors;
 
     /// @param mayLose whether its disk may lose synced data
     NodeSteps(NodeId node, boolean mayLose) {
       this.node = node;
       this.mayLose = mayLose;
+      this.acceptors = nodeAcceptors.computeIfAbsent(node, _ -> new AcceptorPreconditions());
     }
 
     /// A log may lose only entries whose effects the store would retain in a crash.
@@ -192,6 +195,19 @@ public final class Preconditions {
     @Override
     public void leaving(PartitionDescriptor partition, Frontier seen) {
       leaderless.leaving(node, partition, seen);
+    }
+
+    @Override
+    public void promising(
+        AcceptorKey key, BallotNumber ballot, BallotNumber reported, long settledBelow) {
+      if (!mayLose) {
+        acceptors.promising(key, ballot, reported, settledBelow);
+      }
+    }
+
+    @Override
+    public void accepting(AcceptorKey key, BallotNumber ballot) {
+      acceptors.accepting(key, ballot);
     }
 
     @Override

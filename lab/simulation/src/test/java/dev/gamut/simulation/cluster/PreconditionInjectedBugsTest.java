@@ -24,6 +24,10 @@ final class PreconditionInjectedBugsTest {
             .cluster(4, 2)
             .seconds(10)
             .every(250, ScriptedFault.stallDisk(240)),
+        detect(Defect.PROMISE_ANY_BALLOT, "promise precondition")
+            .leaderless()
+            .clients(4)
+            .load(4, 6, 400),
         detect(Defect.NEVER_COMMIT_CUTOVER, "liveness: the conversion of table")
             .clients(1)
             .seconds(3)

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.base.Invariant;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
+import dev.gamut.base.Invariant;
+import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
-import dev.gamut.base.Version;
 import dev.gamut.simulation.workload.ItemLog.Content;
 import dev.gamut.simulation.workload.ItemLog.ItemId;
 import dev.gamut.simulation.workload.ItemLog.State;

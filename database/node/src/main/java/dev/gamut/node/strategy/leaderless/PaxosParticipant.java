@@ -9,6 +9,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
+import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
@@ -20,12 +21,16 @@ import dev.gamut.node.strategy.leaderless.state.ProposedDots;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.node.strategy.replica.ReplicaObserver;
+import dev.gamut.node.strategy.replica.StepObserver.AcceptorKey;
+import dev.gamut.node.strategy.replica.StepObserver.BallotNumber;
 import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.TransferredItem;
 import dev.gamut.protocol.leaderless.message.Write;
+import dev.gamut.protocol.paxos.Ballot;
 import dev.gamut.protocol.paxos.GarbageCollectionConfig;
 import dev.gamut.protocol.paxos.PaxosCodec;
 import dev.gamut.protocol.paxos.PaxosMessage;
@@ -42,6 +47,7 @@ final class PaxosParticipant implements PaxosHost {
 
   private final ReplicaHost host;
   private final Shared replica;
+  private final PartitionId partition;
   private final long origin;
   private final PaxosCoordinator conditional;
   private final AcceptorGarbageCollector collector;
@@ -66,6 +72,7 @@ final class PaxosParticipant implements PaxosHost {
       GarbageCollectionConfig config) {
     this.host = host;
     this.replica = replica;
+    this.partition = descriptor.id();
     this.origin = descriptor.originOf(host.self());
     this.conditional =
         new PaxosCoordinator(
@@ -228,9 +235,28 @@ final class PaxosParticipant implements PaxosHost {
               PaxosMessage answer = replica.machine().acceptor().take(index);
               replica.seenMore().run();
               if (answer != null) {
+                observe(question, answer);
                 send(from, answer);
               }
             });
+  }
+
+  private void observe(PaxosMessage question, PaxosMessage answer) {
+    ReplicaObserver probe = host.probe();
+    if (probe == null || !(question instanceof PaxosMessage.OfKey request)) {
+      return;
+    }
+    AcceptorKey key = new AcceptorKey(partition, origin, request.key());
+    if (answer instanceof PaxosMessage.Promise(_, Ballot ballot, var state, long settledBelow, _)) {
+      Ballot reported = state.isInDoubt() ? state.accepted() : state.committed();
+      probe.steps().promising(key, number(ballot), number(reported), settledBelow);
+    } else if (answer instanceof PaxosMessage.Accepted(_, Ballot ballot)) {
+      probe.steps().accepting(key, number(ballot));
+    }
+  }
+
+  private static BallotNumber number(Ballot ballot) {
+    return new BallotNumber(ballot.round(), ballot.proposer());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.replica;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.PartitionDescriptor;
@@ -13,6 +14,14 @@ public interface StepObserver {
   /// @param lockedFor the last cutover attempt for which it was locked as a source; 0 for none
   /// @param openedFor the last cutover attempt for which it was opened as a target; 0 for none
   record LeaderlessProgress(Frontier seen, long lockedFor, long openedFor) {}
+
+  /// One key of one Paxos acceptor.
+  ///
+  /// @param origin identifies the replica within its partition
+  record AcceptorKey(PartitionId partition, long origin, Bytes key) {}
+
+  /// A Paxos ballot. Both parts are unsigned, and the round is the more significant.
+  record BallotNumber(long round, long proposer) {}
 
   /// The journal is about to discard the entries of a partition before `firstIndex`.
   void compacting(PartitionId partition, long firstIndex);
@@ -29,6 +38,15 @@ public interface StepObserver {
 
   /// A leaderless replica reports to the catalog that the others have all of its data.
   void leaving(PartitionDescriptor partition, Frontier seen);
+
+  /// A Paxos acceptor is about to send a promise.
+  ///
+  /// @param reported the highest ballot that it reports as accepted or decided
+  /// @param settledBelow the round below which it may have discarded its state
+  void promising(AcceptorKey key, BallotNumber ballot, BallotNumber reported, long settledBelow);
+
+  /// A Paxos acceptor is about to confirm that it has accepted a proposal.
+  void accepting(AcceptorKey key, BallotNumber ballot);
 
   /// The leader of the lock table confirms a renewal.
   ///
