@@ -45,7 +45,9 @@ import dev.gamut.resilience.RetryBudget;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.Intent;
+import dev.gamut.world.BatonSteps;
 import dev.gamut.world.ClientWorld;
+import dev.gamut.world.Steps;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.InvocationTargetException;
@@ -222,6 +224,7 @@ final class NullArgumentsTest {
         Map.entry(Collection.class, List.of()),
         Map.entry(Document.class, new Document<>(key, "v", Version.NONE)),
         Map.entry(Seen.class, new Seen<>(key, "v", new ReadResult(null, null))),
+        Map.entry(Steps.class, new BatonSteps()),
         Map.entry(Scan.class, carts.scan()),
         Map.entry(KeyRange.class, KeyRange.all()),
         Map.entry(Codec.class, Codec.text()),

@@ -25,6 +25,7 @@ final class InjectedBugRules {
           "BugScenarios.java", "measures detection rates on request",
           "DemoCommand.java", "shows how the simulator finds a bug",
           "SimulateCommandTest.java", "needs a failing run to check how it is reported",
+          "DropDuringMoveTest.java", "holds a drop back until a replica move has reached its stage",
           "ComparingCost.java", "measures how long anti-entropy takes to find lost writes");
 
   private static BugReferences references;

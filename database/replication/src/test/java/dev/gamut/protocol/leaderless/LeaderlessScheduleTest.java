@@ -3,10 +3,12 @@ package dev.gamut.protocol.leaderless;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.model.ConflictPolicy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Many random schedules; `-Dseed=N` runs the one that failed, `-Dleaderless.schedules=N` that many
 /// of each kind.
+@Tag("slow")
 final class LeaderlessScheduleTest {
   private static final Long ONLY = Long.getLong("seed");
   private static final int SEEDS = Integer.getInteger("leaderless.schedules", 350);
