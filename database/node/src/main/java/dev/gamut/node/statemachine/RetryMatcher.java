@@ -65,6 +65,16 @@ public final class RetryMatcher {
     return outcomes.fingerprint(id) == fingerprint;
   }
 
+  /// Returns the fingerprints for a participant's request to abort a transaction that it has
+  /// prepared: the one that it stored, unless that is the checksum. The home must store the same
+  /// one, because the checksum does not identify a retry after the next conversion.
+  public List<Integer> fingerprintsOf(Transactions.Prepared prepared) {
+    int stored = outcomes.fingerprint(prepared.operation());
+    return stored == RequestFingerprints.NONE || stored == prepared.request()
+        ? List.of()
+        : List.of(stored);
+  }
+
   /// Returns whether the outcome stored under a command's id belongs to a different request.
   boolean isReused(Command command) {
     return isReused(command.id(), command.operation(), command.isPresent());
@@ -107,7 +117,7 @@ public final class RetryMatcher {
   private List<Integer> candidates(Operation operation, boolean isPresentFormat) {
     List<Integer> candidates = new ArrayList<>();
     if (operation instanceof Operation.OfTransaction(var request) && request.request() != 0) {
-      // An abort that a participant requested stores the checksum.
+      // A step without fingerprints stores the checksum.
       candidates.add(request.request());
       candidates.addAll(request.fingerprints());
       return candidates;

@@ -61,7 +61,8 @@ final class LeftLocks {
     others.ask(
         of.home(),
         of.operation(),
-        new TransactionRequest.Abort(of.request(), Outcome.Aborted.COLLISION),
+        new TransactionRequest.Abort(
+            of.request(), Outcome.Aborted.COLLISION, state.retries().fingerprintsOf(of)),
         LeaderLog.ANSWER_NANOS,
         result -> {
           switch (result) {

@@ -27,6 +27,7 @@ import dev.gamut.node.Requests;
 import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.node.statemachine.RetryMatcher;
 import dev.gamut.node.statemachine.TableStateMachine;
 import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.node.strategy.replica.LoggedCall;
@@ -377,6 +378,47 @@ final class TransactionCoordinatorTest {
     log.getLast().answer(Result.Refused.forNow(Result.Reason.OVERLOADED, "busy"), null);
     assertEquals(2, log.size());
     assertEquals(fingerprints, requestOf(log.getLast()).fingerprints());
+  }
+
+  /// Prepares a transaction with the checksum 77, and returns the request that its home receives
+  /// when the locks stay.
+  private TransactionRequest orphanedAbort(List<Integer> sent) {
+    send(new TransactionRequest.Prepare(OTHER, 77, List.of(step(1, HOME.table())), sent));
+    apply(1, false);
+    loop.pass(1_000_000);
+    LeftLocks locks = new LeftLocks(new Participants(), machine.transactions(), coordinator.log);
+    locks.look(0);
+    locks.look(1_000_000_000);
+    return asked.getLast();
+  }
+
+  /// A conversion changes the checksum of a retry, but not its fingerprints.
+  @Test
+  void anAbortThatAParticipantRequestedMatchesARetryAfterAConversion() {
+    Operation abort = new Operation.OfTransaction(orphanedAbort(List.of(55, 56)));
+    OperationId id = Requests.name(9, 2, 2);
+    TableStateMachine home =
+        new TableStateMachine(store, HOME, new LocalIndexes(HOME, List.of(), 0));
+    Bytes payload = new Command(HOME.epoch(), id, abort).encode();
+    home.apply(new LogEntry(1, 1, HybridTime.ofMillis(1), payload), new Store.Batch(), _ -> {});
+
+    RetryMatcher retries = home.transactions().retries();
+    assertFalse(retries.isReused(id, decision(77, List.of(55, 56))), "the same attempt");
+    assertFalse(retries.isReused(id, decision(88, List.of(55, 56))), "a retry");
+    assertFalse(retries.isReused(id, decision(88, List.of(54, 55))), "a retry with another TTL");
+    assertTrue(retries.isReused(id, decision(99, List.of(66))), "another transaction");
+  }
+
+  private static Operation decision(int checksum, List<Integer> sent) {
+    return new Operation.OfTransaction(
+        new TransactionRequest.Decide(List.of(), List.of(OTHER), checksum, sent));
+  }
+
+  /// Release 0.4.0 cannot read fingerprints.
+  @Test
+  void aParticipantSendsNoFingerprintsIfItReceivedNone() {
+    assertEquals(
+        new TransactionRequest.Abort(77, Outcome.Aborted.COLLISION), orphanedAbort(List.of()));
   }
 
   private Caller send(TransactionRequest step) {
