@@ -49,7 +49,7 @@ final class ClockMonitor {
     this.clock = clock;
     this.shards = shards;
     this.catalog = catalog;
-    this.clocks = new Clocks(self);
+    this.clocks = new Clocks(self, clock.monotonicNanos());
   }
 
   void runMaintenance() {
@@ -91,7 +91,7 @@ final class ClockMonitor {
         long shown = ClockReading.middle(clock.wall());
         shards.first().send(from, CHANNEL, 0, out -> out.u8(SHOWN).i64(askedNanos).i64(shown));
       } else {
-        clocks.read(from, ClockReading.answered(in.i64(), askedNanos, clock.monotonicNanos()));
+        clocks.readResponse(from, in.i64(), askedNanos, clock.monotonicNanos());
         compare();
       }
     } catch (MalformedException e) {

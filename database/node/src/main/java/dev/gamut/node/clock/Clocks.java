@@ -16,14 +16,28 @@ import org.jspecify.annotations.Nullable;
 /// A reading is kept when its node is gone: this process's monotonic time goes on for it.
 public final class Clocks {
   private final NodeId self;
+  private final long startedNanos;
   private final Map<NodeId, ClockReading> readings = new TreeMap<>();
 
-  public Clocks(NodeId self) {
+  /// @param startedNanos a monotonic time no later than this process's first request
+  public Clocks(NodeId self, long startedNanos) {
     this.self = self;
+    this.startedNanos = startedNanos;
+  }
+
+  /// Records a peer's response, unless it answers a request of an earlier process of this node.
+  /// After a reboot, that request's monotonic time has another origin, and the reading would be
+  /// wrong by half the difference.
+  ///
+  /// @param askedNanos the monotonic time of the request, as echoed by the peer
+  public void readResponse(NodeId node, long shownMillis, long askedNanos, long nowNanos) {
+    if (askedNanos - startedNanos >= 0 && nowNanos - askedNanos >= 0) {
+      read(node, ClockReading.answered(shownMillis, askedNanos, nowNanos));
+    }
   }
 
   /// Takes what another node's clock showed.
-  public void read(NodeId node, ClockReading reading) {
+  void read(NodeId node, ClockReading reading) {
     ClockReading older = readings.get(node);
     if (older == null || reading.replaces(older)) {
       readings.put(node, reading);

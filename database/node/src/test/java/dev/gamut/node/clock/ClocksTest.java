@@ -22,7 +22,7 @@ final class ClocksTest {
   private static final NodeId THIRD = new NodeId(3);
   private static final List<NodeId> ALL = List.of(SELF, SECOND, THIRD);
 
-  private final Clocks clocks = new Clocks(SELF);
+  private final Clocks clocks = new Clocks(SELF, 0);
 
   private static WallTime wall(long millis) {
     return new WallTime(millis - 10, millis + 10);
@@ -84,6 +84,28 @@ final class ClocksTest {
     assertEquals(NOON - HOUR, time());
     clocks.read(SECOND, ClockReading.answered(NOON + 2_000, 0, 4_000 * MILLI));
     assertEquals(NOON, time());
+  }
+
+  /// The uptime before a reboot is usually longer, so the request appears to be from the future.
+  @Test
+  void aResponseToARequestFromBeforeARebootDoesNotSetTheTimeBack() {
+    clocks.readOwn(ClockReading.own(wall(NOON), 0), ALL);
+    clocks.readResponse(THIRD, NOON, 90 * HOUR * MILLI, 2 * MILLI);
+    clocks.readResponse(SECOND, NOON, 0, 2 * MILLI);
+    clocks.readResponse(SECOND, NOON, 90 * HOUR * MILLI, 2 * MILLI);
+    assertEquals(NOON, time());
+    assertEquals(Map.of(), clocks.wrong(requireNonNull(clocks.agreed(ALL.size()))));
+  }
+
+  @Test
+  void onlyResponsesToRequestsOfThisProcessCount() {
+    clocks.readOwn(ClockReading.own(wall(NOON), 0), ALL);
+    for (long askedNanos : new long[] {-90 * HOUR * MILLI, -1, 2 * MILLI + 1}) {
+      clocks.readResponse(SECOND, NOON, askedNanos, 2 * MILLI);
+      assertNull(clocks.agreed(ALL.size()), "requested at " + askedNanos);
+    }
+    clocks.readResponse(SECOND, NOON - HOUR, 0, 0);
+    assertEquals(NOON - HOUR, time());
   }
 
   @Test
