@@ -6,6 +6,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.raft.log.SnapshotPoint;
 import dev.gamut.protocol.raft.message.MemberLists;
+import dev.gamut.protocol.raft.message.Membership;
 import dev.gamut.protocol.raft.message.RaftMessage.Electorate;
 import dev.gamut.protocol.raft.message.RaftMessage.PreVote;
 import dev.gamut.protocol.raft.message.RaftMessage.PreVoteResponse;
@@ -29,7 +30,7 @@ final class Voter {
         request.term() > state.term
             && !state.isLeaderFresh()
             && canVoteFor(from, request.electorate())
-            && covers(request.lastIndex(), request.lastTerm());
+            && covers(from, request.lastIndex(), request.lastTerm());
     long term = granted ? request.term() : state.term;
     state.send(from, new PreVoteResponse(term, granted));
   }
@@ -59,23 +60,26 @@ final class Voter {
     DefensiveBranch.SECOND_VOTE_DENIED.takenIf(!free);
     return free
         && canVoteFor(candidate, request.electorate())
-        && covers(request.lastIndex(), request.lastTerm());
+        && covers(candidate, request.lastIndex(), request.lastTerm());
   }
 
   /// §3.6.1: a candidate must have all that this voter has, or gave up for a snapshot.
-  private boolean covers(long lastIndex, long lastTerm) {
+  private boolean covers(NodeId candidate, long lastIndex, long lastTerm) {
     if (state.behind) {
       return true;
     }
     SnapshotPoint givenUp = Defect.FORGET_GIVEN_UP_LOG.isPlanted() ? null : state.givenUp;
-    SnapshotPoint end = givenUp == null ? endOfVoter() : givenUp;
+    SnapshotPoint end = givenUp == null ? endOfVoter(candidate) : givenUp;
     return end.isCoveredBy(lastIndex, lastTerm) || Defect.GRANT_VOTE_TO_SHORTER_LOG.isPlanted();
   }
 
   /// The end of what this voter may have been counted for. A list that it votes in no more is
   /// committed by the others, and so is all behind it: a candidate that lacks that list can win
   /// only if too few of them have it. Did this voter insist on it, perhaps nobody could win.
-  private SnapshotPoint endOfVoter() {
+  ///
+  /// If the candidate is the only other voter, nothing was committed without it. The entries before
+  /// the list that it lacks are then uncommitted too: it sent them before they were durable.
+  private SnapshotPoint endOfVoter(NodeId candidate) {
     MemberLists.Listed next = state.members.pending();
     if (next == null
         || next.members().isVoter(state.self)
@@ -84,7 +88,9 @@ final class Voter {
         || Defect.VOTE_BY_FAREWELL.isPlanted()) {
       return state.log.end();
     }
-    long last = next.index() - 1;
+    Membership committed = state.members.committed().members();
+    boolean isOnlyOtherVoter = committed.voters().size() == 2 && committed.isVoter(candidate);
+    long last = isOnlyOtherVoter ? Math.max(state.commit, state.log.baseIndex()) : next.index() - 1;
     return new SnapshotPoint(last, state.log.termAt(last), HybridTime.ZERO);
   }
 
