@@ -2,6 +2,7 @@ package dev.gamut.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gamut.base.TestMode;
 import dev.gamut.base.Text;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -70,6 +71,7 @@ final class ReplayTest {
   private static List<String> forked(String... options) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(TestMode.OPTION);
     command.addAll(Arrays.asList(options));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), Forked.class.getName()));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
