@@ -55,6 +55,7 @@ public final class ClusterRun {
 
   private final long seed;
   private final RunParameters shape;
+  private final RandomLimits limits;
   private final SimulatedWorld world;
   private final SimulatedCluster cluster;
   private final LeaderlessWrites writes;
@@ -158,6 +159,7 @@ public final class ClusterRun {
   ClusterRun(long seed, FaultMix mix, RunParameters shape, TableSpec table, RandomLimits limits) {
     this.seed = seed;
     this.shape = shape;
+    this.limits = limits;
     this.world = new SimulatedWorld(seed, mix);
     this.writes = new LeaderlessWrites(shape.quorums().conflict(), shape.sites());
     var duplicates =
@@ -258,7 +260,8 @@ public final class ClusterRun {
     String stuck = progress();
     // Conversion workers run on client machines here, and must reach every replica.
     clientPartitions.forEach(world.network()::mend);
-    String incomplete = stuck == null ? new CompletionWait(world, cluster, load).run() : stuck;
+    String incomplete =
+        stuck == null ? new CompletionWait(world, cluster, load, limits.replicas()).run() : stuck;
     return incomplete != null ? incomplete : end();
   }
 

@@ -1,15 +1,20 @@
 package dev.gamut.simulation.cluster;
 
 import dev.gamut.base.Text;
+import dev.gamut.node.statemachine.ReplicaLimits;
+import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.invariant.PendingOperations;
 import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that the background operations that are pending after the faults have healed complete in
 /// bounded time, while clients continue and operators start nothing new.
-record CompletionWait(SimulatedWorld world, SimulatedCluster cluster, Load load) {
+record CompletionWait(
+    SimulatedWorld world, SimulatedCluster cluster, Load load, ReplicaLimits limits) {
   private static final long SECOND = 1_000_000_000L;
 
   /// Failed cutover attempts are retried with a backoff of up to 30 seconds.
@@ -19,6 +24,9 @@ record CompletionWait(SimulatedWorld world, SimulatedCluster cluster, Load load)
   /// meet the bound if a wrong clock has shown a time that is still further ahead than this.
   private static final long CLOCK_AHEAD_MILLIS_MAX = 20_000;
 
+  /// The shortest distance between sites that a run can draw.
+  private static final LinkProfile NEAR = LinkProfile.remote(SECOND / 1_000);
+
   /// Returns the operations that did not complete, or null.
   @Nullable String run() {
     load.pauseOperators();
@@ -27,16 +35,38 @@ record CompletionWait(SimulatedWorld world, SimulatedCluster cluster, Load load)
         .anyMatch(each -> each.shownMillis() - world.wallMillis() > CLOCK_AHEAD_MILLIS_MAX)) {
       pending.removeIf(operation -> operation.startsWith(PendingOperations.CONVERSION));
     }
+    boolean converts = pending.stream().anyMatch(op -> op.startsWith(PendingOperations.CONVERSION));
+    boolean hasSmallPages = limits.pageCount() < ReplicaLimits.DEFAULT.pageCount();
+    List<Runnable> restore = converts && hasSmallPages ? shortenLinks() : List.of();
     long deadline = world.nowNanos() + BOUND_SECONDS * SECOND;
     while (!pending.isEmpty() && world.nowNanos() < deadline) {
       cluster.runAll();
       world.runFor(SECOND / 4);
       pending.retainAll(cluster.preconditions.pendingOperations());
     }
+    restore.forEach(Runnable::run);
     return pending.isEmpty()
         ? null
         : Text.format(
             "liveness: %s did not complete within %d s of healing",
             String.join(", ", pending), BOUND_SECONDS);
+  }
+
+  /// A conversion copies one page of changes per round trip. With pages of a few changes and
+  /// distant sites, clients write faster than that, and no bound can be met.
+  ///
+  /// @return the actions that restore the links
+  private List<Runnable> shortenLinks() {
+    List<Runnable> restore = new ArrayList<>();
+    for (SimulatedMachine from : cluster.machines()) {
+      for (SimulatedMachine to : cluster.machines()) {
+        LinkProfile before = world.network().link(from, to).profile();
+        if (before.baseNanos() > NEAR.baseNanos()) {
+          world.network().profile(from, to, NEAR);
+          restore.add(() -> world.network().profile(from, to, before));
+        }
+      }
+    }
+    return restore;
   }
 }

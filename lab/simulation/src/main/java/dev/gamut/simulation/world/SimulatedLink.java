@@ -32,6 +32,10 @@ public final class SimulatedLink {
     this.profile = profile;
   }
 
+  public LinkProfile profile() {
+    return profile;
+  }
+
   void profile(LinkProfile newProfile) {
     profile = newProfile;
   }
