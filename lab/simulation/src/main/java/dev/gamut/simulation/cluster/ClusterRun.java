@@ -1,6 +1,7 @@
 package dev.gamut.simulation.cluster;
 
 import dev.gamut.base.RandomSource;
+import dev.gamut.base.TestMode;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.linearizability.CheckResult;
 import dev.gamut.checker.linearizability.Limits;
@@ -213,6 +214,7 @@ public final class ClusterRun {
   }
 
   public RunReport run() {
+    TestMode.require("a simulated run");
     return BatonSteps.onVirtualThread(this::runHere);
   }
 
