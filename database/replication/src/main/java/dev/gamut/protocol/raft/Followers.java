@@ -103,6 +103,24 @@ final class Followers {
             });
   }
 
+  /// Whether a majority has the entry with which a follower joined this term. That follower counts
+  /// even while it recovers, because it votes with this entry afterward.
+  ///
+  /// @param own the last durable index of this replica
+  boolean haveJoinOf(Progress joiner, long own) {
+    long copies = 
+        members()
+            .agreed(
+                slot -> {
+                  Progress follower = all[slot];
+                  if (follower == null) {
+                    return own;
+                  }
+                  return follower == joiner || counts(follower) ? follower.matchIndex : 0;
+                });
+    return joiner.joined && copies >= joiner.joinedIndex;
+  }
+
   /// What a list that is not committed yet has to wait for: where a majority was all voters, a
   /// replica that lost its log votes for whoever goes by that list. So all of them have to know of
   /// the next one. Who recovers learns of it before it takes part again, see [Leader#ownCommit].

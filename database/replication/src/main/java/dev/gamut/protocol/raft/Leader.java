@@ -191,7 +191,17 @@ final class Leader {
 
   /// Of the commit index, what a replica has to have that takes part in this leader's term; 0 when
   /// that is not known yet, or nobody waits for the replica to learn of the latest members.
-  long ownCommit() {
+  ///
+  /// In a group that reports lost writes, it is also 0 until a majority has the entry that records
+  /// the replica's loss. Once the replica has recovered, no later leader would learn of that loss.
+  long ownCommit(NodeId recovering) {
+    Progress follower = followers.of(recovering);
+    if (state.config.reportsTails()
+        && follower != null
+        && follower.hasLostLog
+        && !followers.haveJoinOf(follower, ownCopy())) {
+      return 0;
+    }
     boolean isKnown = state.commit >= state.ownFirstIndex && !state.quorum.replacesAll();
     return isKnown ? state.commit : 0;
   }

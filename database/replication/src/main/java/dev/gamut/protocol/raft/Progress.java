@@ -71,6 +71,9 @@ final class Progress {
   /// Whether the log says that it has joined this term.
   boolean joined;
 
+  /// The index of the entry that says so.
+  long joinedIndex;
+
   /// Answers to earlier rounds may be of before it lost that.
   private long countsFromRound;
 

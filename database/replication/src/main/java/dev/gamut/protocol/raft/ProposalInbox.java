@@ -54,6 +54,7 @@ final class ProposalInbox {
       return Entries.NONE;
     }
     follower.joined = true;
+    follower.joinedIndex = state.log.lastIndex() + 1;
     return joined(Joined.of(follower.node, follower.hasLostLog));
   }
 

@@ -198,7 +198,7 @@ public final class Recovery {
             state.behind,
             holdsNothing(),
             leads,
-            leads ? leading.ownCommit() : 0,
+            leads ? leading.ownCommit(from) : 0,
             state.members.told());
     state.sendOncePersisted(from, answer, Defect.VOTE_BEFORE_PERSIST);
   }
