@@ -45,6 +45,8 @@ public enum Defect {
   SKIP_CHECK_QUORUM,
   /// Raft: a replica takes a snapshot that is older than what it has applied.
   TAKE_OLDER_SNAPSHOT,
+  /// Raft: a replica compares only the index of a snapshot with its log, and not the term.
+  IGNORE_SNAPSHOT_TERM,
   /// Raft: a learner becomes a voter before it has the log.
   PROMOTE_EARLY,
   /// Raft: a replica that joins a group votes at once, as in a new group.
@@ -164,6 +166,8 @@ public enum Defect {
   FORGET_INDEX_IN_SNAPSHOT,
   /// Node: items expire by the time of the last write, so that they are back after a restart.
   EXPIRE_BY_LOG_ALONE,
+  /// Node: expiry deletes an item even if it was rewritten after it was found expired.
+  EXPIRE_ANY_VERSION,
   /// Client: a scan that needs a quorum of replicas is content with one.
   SCAN_ONE_REPLICA,
   /// Views of several partitions are opened while transactions over them are decided.
@@ -336,6 +340,8 @@ public enum Defect {
   NOTE_SAVED_AS_LOST,
   /// Single leader: nobody says that what a former leader acknowledged may be lost.
   FORGET_FORMER_LEADER,
+  /// Single leader: the loss range of a former leader is dropped when it returns without its log.
+  FORGET_LOST_DISK,
   /// Transactions: keys that one has only read are not locked while others decide (write skew).
   LEAVE_READ_KEYS_UNLOCKED,
   /// Transactions: reads see what is locked as it was before (read skew).

@@ -46,7 +46,7 @@ final class FormerLeaders {
       lead(joined, entry, before, batch);
     }
     Bytes range = open.remove(joined.node().value(), batch);
-    if (range != null && joined.hasLostLog()) {
+    if (range != null && joined.hasLostLog() && !Defect.FORGET_LOST_DISK.isPlanted()) {
       gone.put(entry.index(), range, batch);
     }
   }

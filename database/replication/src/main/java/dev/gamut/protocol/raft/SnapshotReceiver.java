@@ -76,7 +76,8 @@ final class SnapshotReceiver {
   /// Whether the log here already has the point (then it is committed, too).
   private boolean isKnown(SnapshotPoint known) {
     if (known.index() > state.commit) {
-      if (!state.log.has(known.index(), known.term())) {
+      if (!state.log.has(known.index(), known.term())
+          && !(known.index() <= state.log.lastIndex() && Defect.IGNORE_SNAPSHOT_TERM.isPlanted())) {
         return false;
       }
       state.verified = Math.max(state.verified, known.index());

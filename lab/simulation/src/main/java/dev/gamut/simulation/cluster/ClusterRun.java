@@ -245,6 +245,7 @@ public final class ClusterRun {
     Nemesis nemesis = new Nemesis(world, targets());
     cluster.onGroupChange(nemesis::groupChanges);
     load.onCopyStep(nemesis::copyProceeds);
+    load.allowFaults(nemesis.directedFaults());
     world.takeChances(true);
     nemesis.preferSteps(shape.focus().stepPrefixes());
     nemesis.start();

@@ -423,6 +423,11 @@ public final class SimulatedCluster implements RunRecords.Machines {
     return lost;
   }
 
+  @Override
+  public boolean isReportedLost(Version write) {
+    return invariants.losses().contains(write);
+  }
+
   /// Those that they do not list any more, because a ledger is full and says so.
   Set<Version> unlistedLosses() {
     boolean isFull =

@@ -1,10 +1,12 @@
 package dev.gamut.simulation.invariant;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.base.Version;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
@@ -40,6 +42,7 @@ public final class Preconditions {
   private final Map<PartitionId, MembershipPreconditions> groups = new HashMap<>();
   private final TransactionPreconditions transactions;
   private final WritePreconditions writes = new WritePreconditions();
+  private final ExpiryPreconditions expiry = new ExpiryPreconditions();
   private final Map<NodeId, AcceptorPreconditions> nodeAcceptors = new HashMap<>();
   private final LeasePreconditions leases;
   private final LeaderlessPreconditions leaderless;
@@ -97,6 +100,9 @@ public final class Preconditions {
     if (step.tookEffect()) {
       cutovers.written(step);
       writes.tookEffect(step, writesOf(operation));
+      if (operation instanceof Operation.Write write) {
+        expiry.tookEffect(step, write);
+      }
     }
     if (operation instanceof Operation.OfTransaction(TransactionRequest request)) {
       transactions.committed(step, request);
@@ -208,6 +214,11 @@ public final class Preconditions {
     @Override
     public void accepting(AcceptorKey key, BallotNumber ballot) {
       acceptors.accepting(key, ballot);
+    }
+
+    @Override
+    public void expiring(PartitionId partition, Bytes key, Version version) {
+      expiry.expiring(partition, key, version.time());
     }
 
     @Override

@@ -28,10 +28,13 @@ final class ActiveFaults {
   }
 
   /// Ends a fault after a time between two bounds.
-  void add(Runnable end, long nanosMin, long nanosMax) {
+  ///
+  /// @return a task that ends it earlier
+  Runnable add(Runnable end, long nanosMin, long nanosMax) {
     Lasting lasting = new Lasting(end);
     inForce.add(lasting);
     world.after(draws.between(nanosMin, nanosMax), () -> end(lasting));
+    return () -> end(lasting);
   }
 
   /// Does something more after a time between two bounds, unless all faults have ended by then.
@@ -43,6 +46,10 @@ final class ActiveFaults {
             next.run();
           }
         });
+  }
+
+  boolean areOver() {
+    return areOver;
   }
 
   void endAll() {

@@ -101,6 +101,11 @@ public final class Nemesis {
     targets.nodes().forEach(SimulatedMachine::heal);
   }
 
+  /// Returns the faults that workloads may inject until [#heal] is called.
+  public DirectedFaults directedFaults() {
+    return new DirectedFaults(world, targets, lastings, processes);
+  }
+
   /// Sends one fault now. Does nothing when the world offers no target for it.
   public void strike(FaultKind kind) {
     switch (kind) {

@@ -130,22 +130,40 @@ final class ExpiringItems {
     /// Replaces what it finds; another key after a write that may take effect at any time.
     private void write(int slot) {
       Written key = null;
+      boolean races = false;
       sleepUpTo(SECOND);
       while (load.isRunning()) {
         key = key == null || key.isOpen ? newKey(slot) : key;
-        Item found = get(TABLE, key.key) instanceof Reply.Read(Item item, _) ? item : null;
+        Item found = null;
+        if (races) {
+          readSoon(key);
+        } else if (get(TABLE, key.key) instanceof Reply.Read(Item item, _)) {
+          found = item;
+        }
+        races = false;
         long ttl = entropy.chance(0.15) ? DELETED : drawTtl();
         key.isOpen = true;
         if (load.isRunning()) {
           ended(key, found, await(write(key.key, condition(found), ttl)), ttl);
           boolean isSoonGone = ttl > 0 && ttl <= 1_000;
           if (isSoonGone && entropy.chance(0.6)) {
-            sleep((ttl + entropy.between(-100, 300)) * MILLI);
+            races = table.strategy().ordersWrites() && entropy.chance(0.5);
+            sleep((ttl + (races ? entropy.between(0, 20) : entropy.between(-100, 300))) * MILLI);
           } else {
             sleepUpTo(2 * SECOND);
           }
         }
       }
+    }
+
+    /// Reads a key while its next write is in flight. A read that finds the previous value expired
+    /// requests its deletion, which then races with the write.
+    private void readSoon(Written key) {
+      script(
+          () -> {
+            sleepUpTo(MILLI << entropy.below(3));
+            read(key);
+          });
     }
 
     private Written newKey(int slot) {
@@ -193,7 +211,10 @@ final class ExpiringItems {
     private void read() {
       // The latest of all clients, and some that nobody writes any more.
       int back = Math.min(keys.size(), entropy.chance(0.8) ? 6 : 20);
-      Written key = keys.get(keys.size() - 1 - entropy.below(back));
+      read(keys.get(keys.size() - 1 - entropy.below(back)));
+    }
+
+    private void read(Written key) {
       Expected expected = new Expected(key, world.wallMillis());
       if (get(TABLE, key.key) instanceof Reply.Read(Item item, _)) {
         expected.judge(item == null ? Item.NOTHING : item);

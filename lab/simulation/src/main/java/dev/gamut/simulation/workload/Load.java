@@ -17,6 +17,7 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.invariant.KeyWrites;
+import dev.gamut.simulation.nemesis.DirectedFaults;
 import dev.gamut.simulation.pairs.Feature;
 import dev.gamut.simulation.workload.LogicalProcess.Seat;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -63,6 +64,9 @@ public final class Load {
   private final SideWorkloads operators;
   public final FinalChecks finalChecks = new FinalChecks();
   private final AcknowledgedWrites acknowledged = new AcknowledgedWrites();
+  /// Null before the faulty phase.
+  @Nullable DirectedFaults faults;
+
   private boolean running = true;
   private boolean areOperatorsPaused;
   private boolean created;
@@ -192,6 +196,11 @@ public final class Load {
 
   public boolean created() {
     return created;
+  }
+
+  /// Lets workloads inject faults of their own.
+  public void allowFaults(DirectedFaults allowed) {
+    faults = allowed;
   }
 
   /// Stops operators from starting or canceling operations. Clients continue.

@@ -1,6 +1,7 @@
 package dev.gamut.simulation.workload;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.base.Version;
 import dev.gamut.checker.history.History;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
@@ -30,6 +31,9 @@ public record RunRecords(
   public interface Machines {
     /// Returns the latest catalog that a running node has.
     Catalog latest();
+
+    /// Returns whether a single-leader table has ever listed a write as lost.
+    boolean isReportedLost(Version write);
 
     /// A machine that has not run a node yet, as the node that it would be.
     Member free();

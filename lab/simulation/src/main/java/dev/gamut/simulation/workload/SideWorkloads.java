@@ -101,6 +101,9 @@ final class SideWorkloads {
       boolean drainsNodes = !shape.hasNodesThatJoin(world);
       new HastyOperator(seat, shape, records, drainsNodes, world.entropy("hasty operator")).start();
     }
+    if (DeposedLeaders.isIn(world, shape)) {
+      new DeposedLeaders(seat, world, records, addresses).begin();
+    }
     if (shape.hasChosenLeaders(world)) {
       new Operator.LeaderChooser(seat, world.entropy("chosen leaders")).begin();
     }

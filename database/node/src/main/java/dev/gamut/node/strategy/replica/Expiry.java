@@ -74,6 +74,10 @@ public final class Expiry {
     if (of == null) {
       throw new IllegalStateException("no log passes the time of " + encodedKey);
     }
+    ReplicaObserver probe = host.probe();
+    if (probe != null) {
+      probe.steps().expiring(of.id(), encodedKey, expired.single().version());
+    }
     writes.accept(
         OwnCall.delete(host, of, encodedKey, expired, result -> done.accept(refusal(result))));
   }

@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.replica;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Level;
@@ -60,7 +61,10 @@ public record OwnCall(
       Bytes encodedKey,
       Item item,
       Consumer<Result> done) {
-    Condition unchanged = new Condition.VersionIs(item.single().version());
+    Condition unchanged =
+        Defect.EXPIRE_ANY_VERSION.isPlanted()
+            ? new Condition.Always()
+            : new Condition.VersionIs(item.single().version());
     return of(host, partition, new Operation.Delete(encodedKey, unchanged), done);
   }
 

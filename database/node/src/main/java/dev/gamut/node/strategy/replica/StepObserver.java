@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.replica;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.PartitionId;
+import dev.gamut.base.Version;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.lock.ClaimId;
 
@@ -47,6 +48,9 @@ public interface StepObserver {
 
   /// A Paxos acceptor is about to confirm that it has accepted a proposal.
   void accepting(AcceptorKey key, BallotNumber ballot);
+
+  /// A replica has found this version of an item expired, and is about to request its deletion.
+  void expiring(PartitionId partition, Bytes key, Version version);
 
   /// The leader of the lock table confirms a renewal.
   ///
