@@ -108,7 +108,7 @@ final class Followers {
   ///
   /// @param own the last durable index of this replica
   boolean haveJoinOf(Progress joiner, long own) {
-    long copies = 
+    long copies =
         members()
             .agreed(
                 slot -> {

@@ -1,16 +1,15 @@
 package dev.gamut.simulation.workload;
 
-import dev.gamut.base.RandomSource;
+import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
-import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
-import dev.gamut.base.NodeId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;

@@ -64,6 +64,7 @@ public final class Load {
   private final SideWorkloads operators;
   public final FinalChecks finalChecks = new FinalChecks();
   private final AcknowledgedWrites acknowledged = new AcknowledgedWrites();
+
   /// Null before the faulty phase.
   @Nullable DirectedFaults faults;
 
