@@ -1,13 +1,13 @@
 package dev.gamut.simulation.invariant;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
@@ -47,6 +47,7 @@ public final class Preconditions {
   private final LeasePreconditions leases;
   private final LeaderlessPreconditions leaderless;
   private final CutoverPreconditions cutovers;
+  private final DuplicateDeletes duplicates = new DuplicateDeletes();
 
   /// @param first the catalog before any change
   /// @param nodeCatalogs returns the catalog that a node has applied, or null if it is not running
@@ -226,10 +227,14 @@ public final class Preconditions {
       leases.renewed(claim, ageNanos);
     }
 
-    /// A disk that loses synced data may lose the record of a cutover lock too.
-    void coordinated(PartitionId partition, Dot dot) {
-      if (!mayLose) {
-        cutovers.coordinated(node, partition, dot);
+    /// A disk that loses synced data may lose the record of a cutover lock too. The deletion of a
+    /// duplicate may follow the cutover: no client requested it, and a migration is documented to
+    /// retain a duplicate that has not been deleted yet.
+    void coordinated(
+        PartitionId partition, Bytes encodedKey, Item.Sibling sibling, Frontier superseded) {
+      duplicates.coordinated(encodedKey, sibling);
+      if (!mayLose && !duplicates.matches(encodedKey, sibling, superseded)) {
+        cutovers.coordinated(node, partition, sibling.dot());
       }
     }
   }

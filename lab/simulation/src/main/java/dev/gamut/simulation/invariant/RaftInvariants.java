@@ -415,7 +415,7 @@ public final class RaftInvariants {
     @Override
     public void coordinated(
         PartitionId partition, Bytes encodedKey, Item.Sibling sibling, Frontier superseded) {
-      steps.coordinated(partition, sibling.dot());
+      steps.coordinated(partition, encodedKey, sibling, superseded);
       writes.made(encodedKey, sibling, superseded);
     }
 
