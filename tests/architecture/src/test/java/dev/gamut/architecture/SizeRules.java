@@ -19,6 +19,14 @@ final class SizeRules {
   private static final Pattern PUBLIC_API =
       Pattern.compile("(clients/java|common/model)/src/main/java/dev/gamut/\\w+/\\w+\\.java");
 
+  /// Returns the files whose length is limited. `Defect` is exempt: it is one enum with a constant
+  /// for each injected bug, and grows with every regression test.
+  private static List<Source> limitedFiles() {
+    return Sources.java().stream()
+        .filter(source -> !source.path().endsWith("/dev/gamut/base/Defect.java"))
+        .toList();
+  }
+
   /// Counts the lines of a file. The Javadoc of the public API is excluded: a released class cannot
   /// be split, and the limit must not be a reason to leave its methods undocumented.
   private static int size(Source source) {
@@ -32,7 +40,7 @@ final class SizeRules {
   @Test
   void noFileIsTooLongToRead() {
     List<String> tooLong =
-        Sources.java().stream()
+        limitedFiles().stream()
             .filter(source -> size(source) > FILE_LINES_MAX)
             .map(source -> source.path() + " has " + size(source) + " lines")
             .toList();
@@ -42,7 +50,7 @@ final class SizeRules {
   @Test
   void longFilesOnlyShrink() throws IOException {
     Map<String, Integer> sizes = new TreeMap<>();
-    for (Source source : Sources.java()) {
+    for (Source source : limitedFiles()) {
       if (size(source) > FILE_LINES_WANTED) {
         sizes.put(source.path(), size(source));
       }
