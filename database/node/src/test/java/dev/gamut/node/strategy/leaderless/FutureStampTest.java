@@ -11,17 +11,10 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
-import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
-import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
-import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.Quorums;
-import dev.gamut.model.StrategyKind;
-import dev.gamut.model.TableId;
-import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.LoneReplicaHost;
@@ -39,35 +32,14 @@ import org.junit.jupiter.api.Test;
 /// A proposal is believed as far ahead of the clock as a plain write is. Adopted, the stamp of one
 /// wrong clock would keep all replicas from writing until its time has come.
 final class FutureStampTest {
-  private static final NodeId SELF = new NodeId(1);
   private static final NodeId OTHER = new NodeId(2);
-  private static final PartitionId ID = new PartitionId(7);
   private static final Bytes PLACE = Key.of("k").place(PartitionBy.RANGE);
   private static final Ballot BALLOT = new Ballot(7, 7);
 
   /// How far ahead is believed.
   private static final long AHEAD_MAX_MILLIS = 500;
 
-  private final LoneHome home =
-      new LoneHome(
-          SELF,
-          new PartitionDescriptor(
-              ID,
-              new TableId(1),
-              PartitionDescriptor.FIRST_EPOCH,
-              1,
-              Bytes.EMPTY,
-              null,
-              List.of(SELF, OTHER),
-              new PartitionDescriptor.Peers(List.of(), List.of(1L, 2L))),
-          new TableSpec(
-              "t",
-              StrategyKind.LEADERLESS,
-              PartitionBy.RANGE,
-              1,
-              2,
-              List.of(),
-              new Quorums(1, 1, false, ConflictPolicy.SIBLINGS)));
+  private final LoneHome home = new LoneHome(LoneHome.table(2, 1));
 
   private Bytes proposal(long aheadMillis) {
     Version version =

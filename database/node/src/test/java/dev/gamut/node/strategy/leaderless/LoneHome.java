@@ -4,10 +4,16 @@ import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.ConflictLedger;
@@ -22,6 +28,8 @@ import dev.gamut.storage.journal.RecoveredGroup;
 import dev.gamut.world.StepLoop;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// A replica of a leaderless partition, and nobody else: a test says what the others say.
@@ -33,11 +41,18 @@ public final class LoneHome {
   static final int MOVING = 2;
   private static final long TENTH = 100_000_000;
 
+  public static final PartitionId ID = new PartitionId(7);
+
   private final StepLoop loop = new StepLoop();
   public final MemoryStore store;
   public final LoneReplicaHost host;
   public final LeaderlessStateMachine machine;
   private @Nullable Replica replica;
+
+  /// Starts the replica on node 1 of [#partition].
+  public LoneHome(TableSpec table) {
+    this(new NodeId(1), partition(table), table);
+  }
 
   public LoneHome(NodeId self, PartitionDescriptor descriptor, TableSpec table) {
     this(self, descriptor, table, null);
@@ -92,6 +107,27 @@ public final class LoneHome {
             LoneReplicaHost.tuning(RaftConfig.defaults(), descriptor.replicas().size()))
         .start(StrategyKind.LEADERLESS, started -> replica = started);
     pass();
+  }
+
+  /// Returns a table with one partition, siblings and a read quorum of one.
+  public static TableSpec table(int replicas, int writeQuorum) {
+    Quorums quorums = new Quorums(1, writeQuorum, false, ConflictPolicy.SIBLINGS);
+    return new TableSpec(
+        "t", StrategyKind.LEADERLESS, PartitionBy.RANGE, 1, replicas, List.of(), quorums);
+  }
+
+  /// Returns the table's partition. Its nodes and their origins are numbered from 1.
+  static PartitionDescriptor partition(TableSpec table) {
+    return new PartitionDescriptor(
+        ID,
+        new TableId(1),
+        PartitionDescriptor.FIRST_EPOCH,
+        1,
+        Bytes.EMPTY,
+        null,
+        IntStream.rangeClosed(1, table.replicaCount()).mapToObj(NodeId::new).toList(),
+        new PartitionDescriptor.Peers(
+            List.of(), LongStream.rangeClosed(1, table.replicaCount()).boxed().toList()));
   }
 
   public Replica replica() {

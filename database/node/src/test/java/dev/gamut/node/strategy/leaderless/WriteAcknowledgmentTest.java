@@ -5,19 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.gamut.base.ByteReader;
-import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.MalformedException;
-import dev.gamut.base.NodeId;
-import dev.gamut.base.PartitionId;
-import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
-import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.Quorums;
-import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
@@ -36,30 +29,13 @@ import org.junit.jupiter.api.Test;
 
 /// When a leaderless replica may acknowledge a write, and when it may confirm a cutover lock.
 final class WriteAcknowledgmentTest {
-  private static final NodeId SELF = new NodeId(1);
-  private static final PartitionDescriptor PARTITION =
-      new PartitionDescriptor(
-          new PartitionId(7),
-          new TableId(1),
-          PartitionDescriptor.FIRST_EPOCH,
-          1,
-          Bytes.EMPTY,
-          null,
-          List.of(SELF, new NodeId(2)),
-          new PartitionDescriptor.Peers(List.of(), List.of(1L, 2L)));
-
-  private static TableSpec table(int writeQuorum) {
-    Quorums quorums = new Quorums(1, writeQuorum, false, ConflictPolicy.SIBLINGS);
-    return new TableSpec("t", StrategyKind.LEADERLESS, PartitionBy.RANGE, 1, 2, List.of(), quorums);
-  }
-
   private static TableSpec inCutover(TableSpec table) {
     return TableCopy.switching(TableCopy.copiedTo(table, new TableId(2)), 1);
   }
 
   private static List<Result> send(LoneHome home, Operation operation) {
     Asked call =
-        new Asked(Requests.to(PARTITION.id()).asks(operation, Level.OF_TABLE), new ArrayList<>());
+        new Asked(Requests.to(LoneHome.ID).asks(operation, Level.OF_TABLE), new ArrayList<>());
     home.replica().handle(call);
     home.pass();
     home.pass();
@@ -85,7 +61,7 @@ final class WriteAcknowledgmentTest {
         Defect.COUNT_ITSELF_BEFORE_DURABLE,
         "responses before the sync.*Applied",
         () -> {
-          LoneHome home = new LoneHome(SELF, PARTITION, table(1));
+          LoneHome home = new LoneHome(LoneHome.table(2, 1));
           home.host.stallDisk();
           List<Result> responses = write(home);
           assertEquals(List.of(), responses, "responses before the sync");
@@ -102,7 +78,7 @@ final class WriteAcknowledgmentTest {
         Defect.LOCK_WHILE_WRITING,
         "responses during a write.*CopyState",
         () -> {
-          LoneHome home = new LoneHome(SELF, PARTITION, inCutover(table(2)));
+          LoneHome home = new LoneHome(inCutover(LoneHome.table(2, 2)));
           assertEquals(List.of(), write(home));
           List<Result> responses = lock(home);
           assertEquals(List.of(), responses, "responses during a write");
@@ -129,10 +105,10 @@ final class WriteAcknowledgmentTest {
         Defect.FORGET_LOCK_AT_RESTART,
         "responses while locked.*Applied",
         () -> {
-          TableSpec table = inCutover(table(1));
-          LoneHome before = new LoneHome(SELF, PARTITION, table);
+          TableSpec table = inCutover(LoneHome.table(2, 1));
+          LoneHome before = new LoneHome(table);
           assertInstanceOf(Result.CopyState.class, lock(before).getFirst());
-          LoneHome restarted = new LoneHome(PARTITION, table, before);
+          LoneHome restarted = new LoneHome(LoneHome.partition(table), table, before);
           List<Result> responses = write(restarted);
           assertEquals(List.of(), responses, "responses while locked");
           restarted.replica().alter(TableCopy.givenUp(table));
