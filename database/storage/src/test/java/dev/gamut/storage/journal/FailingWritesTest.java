@@ -32,21 +32,61 @@ final class FailingWritesTest {
       acknowledged = 0;
       MemoryDisk disk = new MemoryDisk(RandomSource.seeded(seed));
       SmallWorld world = new SmallWorld(RandomSource.seeded(seed));
-      var dependencies =
-          new Journal.Dependencies(
-              disk, world.worker(), world.worker(), world.clock(), RandomSource.seeded(seed));
-      Journal journal = Journal.open(dependencies, CONFIG, Bytes::length).journal();
-      Appender appender = journal.appender(world.loop(), new Patient());
+      Appender appender = open(disk, world, seed);
       disk.setFaults(new DiskFaults(0, 0, 0.7, 0, 0, 0, 0));
       for (int i = 1; i <= ENTRIES; i++) {
-        appender.entry(GROUP, i, Bytes.wrap(new byte[100]));
-        appender.commit(() -> acknowledged++);
+        append(appender, i);
         world.settle(100_000_000);
       }
       disk.setFaults(DiskFaults.NONE);
       world.settle(1_000_000_000);
       assertEquals(ENTRIES, acknowledged, "seed " + seed);
     }
+  }
+
+  /// The journal prefers another segment after failures, but must not wait for one.
+  @Test
+  void aFailedWriteIsRetriedInPlaceWhenNoSegmentIsSpare() throws IOException {
+    MemoryDisk disk = new MemoryDisk(RandomSource.seeded(1));
+    SmallWorld world = new SmallWorld(RandomSource.seeded(1));
+    Appender appender = open(disk, world, 1);
+    int entries = capacity() - 2;
+    for (int i = 1; i < entries; i++) {
+      append(appender, i);
+      world.settle(100_000_000);
+    }
+    disk.setFaults(new DiskFaults(0, 0, 1, 0, 0, 0, 0));
+    append(appender, entries);
+    world.settle(60_000_000_000L);
+    assertEquals(entries - 1, acknowledged);
+    disk.setFaults(DiskFaults.NONE);
+    world.settle(60_000_000_000L);
+    assertEquals(entries, acknowledged, "after the disk has recovered");
+  }
+
+  /// Returns the number of entries that fill a journal on a disk without faults.
+  private static int capacity() throws IOException {
+    FailingWritesTest test = new FailingWritesTest();
+    SmallWorld world = new SmallWorld(RandomSource.seeded(1));
+    Appender appender = open(new MemoryDisk(RandomSource.seeded(1)), world, 1);
+    for (int i = 1; test.acknowledged == i - 1; i++) {
+      test.append(appender, i);
+      world.settle(100_000_000);
+    }
+    return test.acknowledged;
+  }
+
+  private static Appender open(MemoryDisk disk, SmallWorld world, long seed) throws IOException {
+    var dependencies =
+        new Journal.Dependencies(
+            disk, world.worker(), world.worker(), world.clock(), RandomSource.seeded(seed));
+    Journal journal = Journal.open(dependencies, CONFIG, Bytes::length).journal();
+    return journal.appender(world.loop(), new Patient());
+  }
+
+  private void append(Appender appender, int index) {
+    appender.entry(GROUP, index, Bytes.wrap(new byte[100]));
+    appender.commit(() -> acknowledged++);
   }
 
   static final class Patient implements JournalListener {

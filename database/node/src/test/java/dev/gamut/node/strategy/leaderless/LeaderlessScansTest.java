@@ -2,15 +2,59 @@ package dev.gamut.node.strategy.leaderless;
 
 import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
+import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.PartitionBy;
+import dev.gamut.model.Quorums;
 import dev.gamut.model.SessionMark;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableSpec;
+import dev.gamut.node.Requests;
+import dev.gamut.node.strategy.Asked;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class LeaderlessScansTest {
+  private static Result send(LoneHome home, Operation operation) {
+    Asked call =
+        new Asked(Requests.to(LoneHome.ID).asks(operation, Level.OF_TABLE), new ArrayList<>());
+    home.replica().handle(call);
+    home.pass();
+    home.pass();
+    return call.answers().getFirst();
+  }
+
+  private static int scan(LoneHome home) {
+    Result page = send(home, new Operation.Scan(Bytes.EMPTY, null, Bytes.EMPTY, 10, 1_000));
+    return assertInstanceOf(Result.Page.class, page).items().size();
+  }
+
+  /// The second replica never responds, so the tombstone is not collected.
+  @Test
+  void aScanOmitsTombstones() {
+    Quorums quorums = new Quorums(1, 1, false, ConflictPolicy.LAST_WRITER_WINS);
+    LoneHome home =
+        new LoneHome(
+            new TableSpec(
+                "t", StrategyKind.LEADERLESS, PartitionBy.RANGE, 1, 2, List.of(), quorums));
+    Bytes key = Key.of("k").place(PartitionBy.RANGE);
+    send(home, Requests.put(key, "v"));
+    assertEquals(1, scan(home));
+    send(home, new Operation.Delete(key, new Condition.Always()));
+    assertEquals(0, scan(home));
+  }
+
   /// The replica lacks the third write of origin 7, and has shown the fourth.
   @Test
   void aSessionHasSeenWhatAScanShowedBehindAGap() {
