@@ -1,5 +1,7 @@
 package dev.gamut.architecture;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +42,8 @@ final class Sources {
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
+    // Most rules would pass on an empty list.
+    assertTrue(paths.contains(ROOT.resolve("gamut")), ROOT + " is not the root of the checkout");
     Collections.sort(paths);
     return paths.stream().map(Sources::read).toList();
   }

@@ -47,6 +47,18 @@ final class TestTierRules {
             .toList());
   }
 
+  /// `EmptyFactoryCheck` applies only where `gamut-testing` is on the class path.
+  @Test
+  void noFactoryOrParameterizedTestCanBeEmpty() throws IOException {
+    assertEquals(List.of(), matching(Pattern.compile("allowZeroInvocations\\s*=")));
+    for (Source test : TESTS) {
+      if (test.lines().stream().anyMatch(line -> line.strip().startsWith("@TestFactory"))) {
+        String pom = Files.readString(Sources.ROOT.resolve(module(test)).resolve("pom.xml"));
+        assertTrue(pom.contains(">gamut-testing<"), test.path() + " requires gamut-testing");
+      }
+    }
+  }
+
   /// Surefire does not look for tests in a static member class.
   @Test
   void everyMemberClassWithTestsIsNested() {
@@ -127,7 +139,7 @@ final class TestTierRules {
     String artifacts = Files.readString(Sources.ROOT.resolve(".ci/artifacts"));
     List<String> outside =
         TESTS.stream()
-            .map(test -> test.path().substring(0, test.path().indexOf("/src/test/")))
+            .map(TestTierRules::module)
             .distinct()
             .filter(module -> !pom.contains("<module>" + module + "<"))
             .filter(module -> !artifacts.contains("$home/" + module + '"'))
@@ -147,6 +159,10 @@ final class TestTierRules {
         .filter(test -> test.lines().stream().anyMatch(pattern.asPredicate()))
         .map(TestTierRules::className)
         .toList();
+  }
+
+  private static String module(Source test) {
+    return test.path().substring(0, test.path().indexOf("/src/test/"));
   }
 
   private static String className(Source source) {

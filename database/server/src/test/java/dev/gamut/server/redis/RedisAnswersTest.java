@@ -1,6 +1,7 @@
 package dev.gamut.server.redis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +26,9 @@ final class RedisAnswersTest {
     try (RealRedisNode node = RealRedisNode.start(folder);
         Stream<Path> files = Files.list(SCRIPTS)) {
       List<String> wrong = new ArrayList<>();
-      for (Path file : files.sorted().toList()) {
+      List<Path> scripts = files.sorted().toList();
+      assertFalse(scripts.isEmpty(), "no scripts in " + SCRIPTS);
+      for (Path file : scripts) {
         if (other != null) {
           Files.write(file, run(other, Files.readAllLines(file)));
         }

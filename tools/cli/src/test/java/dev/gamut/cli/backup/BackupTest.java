@@ -1,6 +1,7 @@
 package dev.gamut.cli.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.cli.ExitCode;
@@ -50,7 +51,9 @@ final class BackupTest {
 
   private List<Path> files() throws IOException {
     try (Stream<Path> files = Files.walk(Path.of(backups))) {
-      return files.filter(Files::isRegularFile).sorted().toList();
+      List<Path> found = files.filter(Files::isRegularFile).sorted().toList();
+      assertFalse(found.isEmpty(), "no files in " + backups);
+      return found;
     }
   }
 
