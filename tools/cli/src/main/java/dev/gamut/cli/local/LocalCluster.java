@@ -413,8 +413,9 @@ public final class LocalCluster {
     CONT;
 
     void send(ProcessHandle process) throws IOException, InterruptedException {
+      // Uses the shell's builtin, because minimal systems have no kill executable.
       Process kill =
-          new ProcessBuilder("kill", "-" + name(), Long.toString(process.pid()))
+          new ProcessBuilder("sh", "-c", "kill -s " + name() + " " + process.pid())
               .redirectErrorStream(true)
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .start();
