@@ -194,16 +194,18 @@ final class Leader {
   ///
   /// In a group that reports lost writes, it is also 0 until a majority has the entry that records
   /// the replica's loss. Once the replica has recovered, no later leader would learn of that loss.
+  /// The replica must then have that entry too: it may have lost it again since acknowledging it.
   long ownCommit(NodeId recovering) {
     Progress follower = followers.of(recovering);
-    if (state.config.reportsTails()
-        && follower != null
-        && follower.hasLostLog
-        && !followers.haveJoinOf(follower, ownCopy())) {
-      return 0;
+    long required = state.commit;
+    if (state.config.reportsTails() && follower != null && follower.hasLostLog) {
+      if (!followers.haveJoinOf(follower, ownCopy())) {
+        return 0;
+      }
+      required = Math.max(required, follower.joinedIndex);
     }
     boolean isKnown = state.commit >= state.ownFirstIndex && !state.quorum.replacesAll();
-    return isKnown ? state.commit : 0;
+    return isKnown ? required : 0;
   }
 
   private void appended(NodeId from, AppendEntriesAccepted message) {
@@ -360,7 +362,12 @@ final class Leader {
     boolean own = agreed >= state.ownFirstIndex || Defect.COMMIT_OLDER_TERM.isPlanted();
     DefensiveBranch.OLDER_TERM_NOT_COMMITTED.takenIf(agreed > state.commit && !own);
     if (agreed > state.commit && own) {
+      boolean isChangePending = state.members.pending() != null;
       state.advanceCommit(agreed);
+      if (isChangePending) {
+        // A departing voter may now receive its removal, see Replicator.lastSendable.
+        followers.forEach(replicator::feed);
+      }
       heartbeats.committed();
       startWaitingReads();
     }

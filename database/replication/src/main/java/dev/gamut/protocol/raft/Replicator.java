@@ -6,6 +6,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.protocol.raft.FollowerStatus.Stage;
 import dev.gamut.protocol.raft.log.Entries;
 import dev.gamut.protocol.raft.log.Entry;
+import dev.gamut.protocol.raft.message.MemberLists;
 import dev.gamut.protocol.raft.message.RaftEffect;
 import dev.gamut.protocol.raft.message.RaftMessage.AppendEntries;
 import java.util.List;
@@ -63,16 +64,37 @@ final class Replicator {
       return;
     }
     if (follower.nextIndex == from && isOurs(from, entries)) {
-      send(follower, entries, bytesOf(entries));
+      int count = (int) Math.min(entries.size(), lastSendable(follower) + 1 - from);
+      List<Entry> sendable = entries.subList(0, count);
+      send(follower, sendable, bytesOf(sendable));
     }
     feed(follower);
+  }
+
+  /// Returns the last index that may be sent to a follower.
+  ///
+  /// A departing voter receives its removal only after all earlier entries are committed. It cannot
+  /// campaign once it has the removal, so an earlier entry that only it had would make it reject
+  /// every candidate that needs its vote. A group of two is exempt: it commits nothing without that
+  /// voter, and [Voter] handles the case.
+  private long lastSendable(Progress follower) {
+    MemberLists.Listed pending = state.members.pending();
+    if (pending == null) {
+      return state.log.lastIndex();
+    }
+    boolean withholdsRemoval =
+        state.commit < pending.index() - 1
+            && state.members.committed().members().isVoter(follower.node)
+            && !pending.members().isVoter(follower.node)
+            && !state.quorum.replacesAll();
+    return withholdsRemoval ? pending.index() - 1 : state.log.lastIndex();
   }
 
   private void probe(Progress follower) {
     if (follower.probing || follower.loadingFrom != 0) {
       return;
     }
-    if (follower.nextIndex > state.log.lastIndex()) {
+    if (follower.nextIndex > lastSendable(follower)) {
       send(follower, Entries.NONE, 0);
     } else {
       sendNext(follower);
@@ -82,7 +104,7 @@ final class Replicator {
   private void stream(Progress follower) {
     while (follower.stage == Stage.REPLICATE
         && follower.loadingFrom == 0
-        && follower.nextIndex <= state.log.lastIndex()
+        && follower.nextIndex <= lastSendable(follower)
         && !follower.isFull(state.config)) {
       sendNext(follower);
     }
@@ -99,7 +121,7 @@ final class Replicator {
       long to = state.log.cachedFrom();
       state.effects.add(new RaftEffect.LoadEntries(next, to, state.config.appendBytesMax()));
     } else {
-      long end = state.log.lastIndex() + 1;
+      long end = lastSendable(follower) + 1;
       Entries entries = state.log.slice(next, end, state.config.appendBytesMax());
       send(follower, entries, entries.bytes());
     }

@@ -61,6 +61,7 @@ final class RaftInvariants {
             new CommittedIsDurable(),
             new MajorityOfOwnList(),
             new MembersChangeOneByOne(),
+            new RemovalFollowsCommittedEntries(),
             new StateMachineSafety(),
             reads);
   }
@@ -322,6 +323,27 @@ final class RaftInvariants {
         long last = voter.durable.isEmpty() ? voter.base.index() : voter.durable.getLast().index();
         boolean hadIt = last >= before.index() || voter.lost.containsKey(before.index());
         hold(hadIt, "%s votes, and its log ends at %s", node, last);
+      }
+    }
+  }
+
+  /// A voter of three or more has its own removal only if all earlier entries are committed.
+  /// Otherwise it could block every election until the leader returns.
+  private final class RemovalFollowsCommittedEntries implements Property {
+    @Override
+    public void stepped(TestReplica replica) {
+      MemberLists lists = replica.raft().members();
+      List<NodeId> former = lists.committed().members().voters();
+      MemberLists.Listed latest = lists.latest();
+      if (former.size() > 2
+          && former.contains(replica.id)
+          && !latest.members().isVoter(replica.id)) {
+        hold(
+            committed.size() >= latest.index() - 1,
+            "%s has its removal at %s, but only %s entries are committed",
+            replica.id,
+            latest.index(),
+            committed.size());
       }
     }
   }
