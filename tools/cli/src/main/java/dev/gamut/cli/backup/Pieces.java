@@ -6,6 +6,8 @@ import dev.gamut.cli.backup.Manifest.Piece;
 import dev.gamut.cli.backup.Manifest.Region;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -27,6 +29,10 @@ import org.jspecify.annotations.Nullable;
 ///     +{"key":…}  insert this line
 final class Pieces {
   private static final Pattern KEEP_OR_DROP = Pattern.compile("[=-][0-9]{1,9}");
+
+  /// The largest decompressed piece. Every release ends a region after 16 Mi characters (at most 48
+  /// MiB), plus one item of a few MiB before escaping; a delta is smaller than its region.
+  static final int TEXT_BYTES_MAX = 128 << 20;
 
   private final BackupStorage storage;
 
@@ -72,8 +78,26 @@ final class Pieces {
     if (!matches(piece, bytes)) {
       throw Backups.damaged(piece.file(), "SHA-256 checksum mismatch");
     }
+    return new String(decompress(piece, bytes), StandardCharsets.UTF_8);
+  }
+
+  /// Decompresses no more than the size in the gzip trailer (RFC 1952, ISIZE).
+  private static byte[] decompress(Piece piece, byte[] bytes) {
     try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      int size =
+          ByteBuffer.wrap(bytes)
+              .order(ByteOrder.LITTLE_ENDIAN)
+              .getInt(bytes.length - Integer.BYTES);
+      if (size < 0 || size > TEXT_BYTES_MAX) {
+        throw Backups.damaged(
+            piece.file(),
+            "its decompressed size exceeds the limit of " + (TEXT_BYTES_MAX >> 20) + " MiB");
+      }
+      byte[] text = in.readNBytes(size);
+      if (in.read() >= 0) {
+        throw Backups.damaged(piece.file(), "it contains more data than it declares");
+      }
+      return text;
     } catch (IOException _) {
       throw Backups.damaged(piece.file(), "it is not a valid gzip file");
     }
