@@ -316,7 +316,7 @@ final class TransactionsTest {
   private @Nullable Result beforeLog(OperationId id, TransactionRequest request) {
     Operation operation = new Operation.OfTransaction(request);
     Request asked = Requests.to(DESCRIPTOR.id()).named(id).asks(operation);
-    return Refusals.beforeLog(machine, new Asked(asked, new ArrayList<>()), 0, Stream::empty);
+    return Refusals.beforeLog(machine, new Asked(asked, new ArrayList<>()), 0, Stream::empty, 0);
   }
 
   /// Golden bytes: later releases read them.

@@ -278,7 +278,8 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
 
   @Override
   public void endTurn() {
-    writes.propose(host.monotonicNanos(), this::step);
+    long unappliedEntries = raft.lastIndex() - applier.position().index();
+    writes.propose(host.monotonicNanos(), unappliedEntries, this::step);
     reads.ask(this::step);
   }
 

@@ -80,10 +80,12 @@ final class PendingWrites {
     host.touch();
   }
 
-  void propose(long nowNanos, Consumer<RaftEvent> step) {
+  /// @param unappliedEntries all entries of the log that are not applied, of any term
+  void propose(long nowNanos, long unappliedEntries, Consumer<RaftEvent> step) {
     if (arrived.isEmpty()) {
       return;
     }
+    int inherited = Math.clamp(unappliedEntries - appended.size(), 0, Integer.MAX_VALUE / 2);
     List<Proposal> proposals = new ArrayList<>(arrived.size());
     List<Runnable> refusals = new ArrayList<>(0);
     for (NodeCall call : arrived) {
@@ -92,7 +94,8 @@ final class PendingWrites {
         continue;
       }
       Result refusal =
-          Refusals.beforeLog(machine, call, proposed.size() + appended.size(), this::unapplied);
+          Refusals.beforeLog(
+              machine, call, proposed.size() + appended.size(), this::unapplied, inherited);
       if (refusal != null) {
         refusals.add(() -> call.answer(refusal, null));
         continue;

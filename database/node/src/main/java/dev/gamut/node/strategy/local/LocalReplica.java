@@ -153,10 +153,12 @@ public final class LocalReplica implements Replica {
   public void endTurn() {
     long now = host.monotonicNanos();
     List<LogEntry> entries = new ArrayList<>(arrived.size());
+    int inherited = (int) Math.max(0, recoveredIndex - applier.position().index());
     while (!arrived.isEmpty()) {
       NodeCall call = arrived.poll();
       Result refusal =
-          Refusals.beforeLog(machine, call, unanswered.size(), () -> unanswered.values().stream());
+          Refusals.beforeLog(
+              machine, call, unanswered.size(), () -> unanswered.values().stream(), inherited);
       if (refusal != null) {
         call.answer(refusal, null);
         continue;

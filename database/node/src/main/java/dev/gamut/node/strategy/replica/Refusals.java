@@ -6,12 +6,17 @@ import dev.gamut.model.Outcome;
 import dev.gamut.node.statemachine.StateMachine;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Result;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The refusals that several parts of a strategy give.
 public final class Refusals {
+  private static final Result.Refused APPLYING_INHERITED =
+      Result.Refused.forNow(
+          Result.Reason.OVERLOADED, "the partition is still applying earlier writes: retry later");
+
   /// A request was not carried out, since nobody waits for it any more.
   public static final Result.Refused TOO_LATE =
       Result.Refused.of(
@@ -28,21 +33,30 @@ public final class Refusals {
   ///
   /// @param unappliedCount the size of `unapplied`
   /// @param unapplied those that are in the log and not applied
+  /// @param inheritedCount further unapplied entries, from an earlier term or process. Any of them
+  ///   may be a write of the same client.
   public static @Nullable Result beforeLog(
       StateMachine machine,
       NodeCall write,
       int unappliedCount,
-      Supplier<Stream<NodeCall>> unapplied) {
+      Supplier<Stream<NodeCall>> unapplied,
+      int inheritedCount) {
     if (write.request().operation().kind() == OperationKind.END_TRANSACTION) {
       return null;
     }
     OperationId id = write.request().envelope().operation();
-    Outcome refusal =
-        machine.refusal(
-            id,
-            unappliedCount,
-            () -> (int) unapplied.get().filter(each -> clientOf(each) == id.client()).count());
-    return refusal == null ? null : new Result.Written(refusal);
+    IntSupplier own =
+        () -> (int) unapplied.get().filter(each -> clientOf(each) == id.client()).count();
+    Outcome refusal = machine.refusal(id, unappliedCount, own);
+    if (refusal != null) {
+      return new Result.Written(refusal);
+    }
+    boolean mayExceedLimit =
+        inheritedCount > 0
+            && machine.refusal(
+                    id, unappliedCount + inheritedCount, () -> own.getAsInt() + inheritedCount)
+                != null;
+    return mayExceedLimit ? APPLYING_INHERITED : null;
   }
 
   private static long clientOf(NodeCall write) {
