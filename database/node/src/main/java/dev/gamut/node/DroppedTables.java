@@ -1,9 +1,11 @@
 package dev.gamut.node;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
+import dev.gamut.model.Move;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
@@ -19,8 +21,10 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The work of the catalog's leader for dropped tables: a transaction that was decided there must
 /// be finished elsewhere before the decision goes. So it has each partition end its transactions,
@@ -28,15 +32,28 @@ import java.util.Set;
 final class DroppedTables {
   private static final long ANSWER_NANOS = 1_000_000_000;
 
+  /// A group that has a running majority elects a leader well within this time.
+  private static final long NO_LEADER_NANOS = 60_000_000_000L;
+
+  /// After this long without a call, this node has not led the catalog continuously.
+  private static final long INTERRUPTED_NANOS = 10_000_000_000L;
+
   private final Shard first;
   private final CatalogProposals proposals;
+  private final MemberLiveness liveness;
 
   /// The partitions of each table that have yet to say that nothing is left there.
   private final Map<TableId, Set<PartitionId>> left = new HashMap<>();
 
   private final Set<PartitionId> asked = new HashSet<>();
 
-  DroppedTables(Shard first, CatalogProposals proposals) {
+  /// Since when a partition that may be lost has had all its remaining nodes, but no leader.
+  private final Map<PartitionId, Long> noLeaderSince = new HashMap<>();
+
+  private long proceededNanos;
+
+  DroppedTables(Shard first, CatalogProposals proposals, MemberLiveness liveness) {
+    this.liveness = liveness;
     this.first = first;
     this.proposals = proposals;
   }
@@ -46,6 +63,11 @@ final class DroppedTables {
     if (!catalog.dropped().isEmpty() && Defect.NEVER_FORGET_DROPPED_TABLE.isPlanted()) {
       return;
     }
+    long now = first.monotonicNanos();
+    if (catalog.dropped().isEmpty() || now - proceededNanos > INTERRUPTED_NANOS) {
+      noLeaderSince.clear();
+    }
+    proceededNanos = now;
     for (Table table : catalog.dropped()) {
       Set<PartitionId> partitions = left.get(table.id());
       if (partitions == null) {
@@ -67,14 +89,46 @@ final class DroppedTables {
     left.keySet().retainAll(catalog.dropped().stream().map(Table::id).toList());
   }
 
-  /// Whether so many of its nodes are given up for lost that it will never decide anything again.
-  private static boolean isLost(Catalog catalog, PartitionDescriptor partition) {
-    long left =
-        partition.replicas().stream()
-            .map(catalog::member)
-            .filter(member -> member != null && member.state() != Member.State.LOST)
-            .count();
-    return 2 * left <= partition.replicas().size();
+  /// Whether so many of its nodes are lost that it will never decide anything again.
+  ///
+  /// The catalog does not advance the moves of a dropped table, so it does not know how far the
+  /// Raft group has come. If that makes a difference, the group is lost only if it remains without
+  /// a leader although all its remaining nodes are running.
+  private boolean isLost(Catalog catalog, PartitionDescriptor partition) {
+    List<List<NodeId>> groups = possibleGroups(partition);
+    long lost = groups.stream().filter(group -> !hasMajority(catalog, group)).count();
+    if (lost == 0 || lost == groups.size()) {
+      return lost > 0;
+    }
+    if (remaining(catalog, partition.participants()).anyMatch(liveness::isDown)) {
+      noLeaderSince.remove(partition.id());
+      return false;
+    }
+    long now = first.monotonicNanos();
+    return now - noLeaderSince.computeIfAbsent(partition.id(), _ -> now) >= NO_LEADER_NANOS;
+  }
+
+  /// Returns the voters before, during and after the partition's move, if it has one.
+  private static List<List<NodeId>> possibleGroups(PartitionDescriptor partition) {
+    Move move = partition.peers().move();
+    if (move == null) {
+      return List.of(partition.replicas());
+    }
+    List<NodeId> all = partition.participants();
+    NodeId optional = move.resizes() ? move.guest() : move.from();
+    return List.of(
+        partition.replicas(), all, all.stream().filter(node -> !node.equals(optional)).toList());
+  }
+
+  private static boolean hasMajority(Catalog catalog, List<NodeId> group) {
+    return 2 * remaining(catalog, group).count() > group.size();
+  }
+
+  private static Stream<NodeId> remaining(Catalog catalog, List<NodeId> nodes) {
+    return nodes.stream()
+        .map(catalog::member)
+        .filter(member -> member != null && member.state() != Member.State.LOST)
+        .map(Member::id);
   }
 
   private void ask(TableId table, PartitionDescriptor partition) {
@@ -95,6 +149,10 @@ final class DroppedTables {
 
   private void answered(TableId table, PartitionId partition, Result result) {
     asked.remove(partition);
+    if (result instanceof Result.Refused refused && refused.reason() == Result.Reason.RECOVERING) {
+      // Either a leader waits for the participants of a transaction, or a replica is starting.
+      noLeaderSince.remove(partition);
+    }
     Set<PartitionId> partitions = left.get(table);
     if (partitions != null && result instanceof Result.Missing) {
       partitions.remove(partition);

@@ -57,7 +57,7 @@ final class MemberLiveness {
     return !node.equals(self) && detector.isSilentFor(node, nanos);
   }
 
-  private boolean isDown(NodeId node) {
+  boolean isDown(NodeId node) {
     return detector.hasEnded(node) || isSilentFor(node, SILENT_NANOS);
   }
 

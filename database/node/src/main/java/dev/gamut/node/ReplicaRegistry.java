@@ -111,7 +111,7 @@ final class ReplicaRegistry {
     this.copies = new OlderCopyMonitor(self, node.catalog(), node.world(), shards.first(), found);
     this.proposals = proposals;
     this.liveness = liveness;
-    this.dropped = new DroppedTables(shards.first(), proposals);
+    this.dropped = new DroppedTables(shards.first(), proposals, liveness);
     this.switches = new TableSwitches(shards.first(), proposals, node.catalog().get());
     this.memberCheck =
         new MemberCheck(self, node.catalog(), proposals, shards.first(), node.world().fatal());
