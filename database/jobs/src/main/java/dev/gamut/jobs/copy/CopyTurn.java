@@ -45,7 +45,7 @@ final class CopyTurn implements Backfill.Target {
   private static final int PAGE_SIZE = 256 << 10;
   private static final int WHOLE_PERMILLE = 1_000;
 
-  /// Once a page of changes has no more, what is missing is written within some 50 ms.
+  /// A page with this many changes shows that the copy is behind; see [ChangeBacklog] for others.
   private static final int CLOSE_COUNT = 500;
 
   /// Short: a question that a node still holds when the keys are locked keeps callers waiting.
@@ -65,6 +65,7 @@ final class CopyTurn implements Backfill.Target {
   final Turn turn;
   final TableReader reader;
   final CopyWriter writer;
+  private final ChangeBacklog backlog;
   private final LeftOverValues leftOver;
   private final ItemConversion conversion;
   private BuildProgress progress = BuildProgress.begin(0, 0, ChangePosition.NOW);
@@ -83,6 +84,7 @@ final class CopyTurn implements Backfill.Target {
     this.turn = turn;
     this.reader =
         new TableReader(turn, worker.only(worker.original), worker.original, this::restart);
+    this.backlog = new ChangeBacklog(turn, reader);
     this.writer = new CopyWriter(turn);
     this.leftOver = new LeftOverValues(turn, writer, worker.leftOver);
     this.conversion = new ItemConversion(worker.original.spec(), worker.copy.spec());
@@ -240,13 +242,14 @@ final class CopyTurn implements Backfill.Target {
                 found.changes(),
                 () -> {
                   progress = progress.at(found.position(), progress.knownMillis());
-                  boolean isClose =
+                  boolean mayBeClose =
                       found.changes().size() < CLOSE_COUNT
                           && turn.surroundings().nowNanos() >= notBeforeNanos;
-                  if (isClose) {
-                    look(this::switchIfReady);
+                  Runnable behind = () -> note(progress, this::follow);
+                  if (mayBeClose) {
+                    backlog.check(found, () -> look(this::switchIfReady), behind);
                   } else {
-                    note(progress, this::follow);
+                    behind.run();
                   }
                 }));
   }

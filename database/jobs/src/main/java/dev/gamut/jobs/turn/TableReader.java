@@ -80,6 +80,39 @@ public final class TableReader {
         });
   }
 
+  /// Answers with the position after the table's latest change. It has no partitions if some did
+  /// not respond.
+  public void findEnd(Consumer<ChangePosition> done) {
+    ChangeReader probe = changes(ChangePosition.NOW);
+    probe.next(
+        0,
+        reply -> {
+          probe.close();
+          if (!turn.isOver()) {
+            done.accept(
+                reply instanceof Reply.Changes found ? found.position() : ChangePosition.NOW);
+          }
+        });
+  }
+
+  /// Returns whether all changes up to a result of [#findEnd] were handed out.
+  public boolean hasRead(ChangePosition end) {
+    for (PartitionDescriptor partition : table.partitions()) {
+      PartitionPosition wanted = positionIn(end, partition.id());
+      PartitionPosition read = positionIn(partition.id());
+      if (wanted == null) {
+        continue;
+      }
+      if (read == null
+          || (partition.isLeaderless()
+              ? !read.seen().coversAll(wanted.seen())
+              : read.index() < wanted.index())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /// Answers with a page of the items as the last write has left them: a replica that is behind
   /// could miss changes that were read already.
   public void page(int countMax, int sizeMax, @Nullable Bytes resume, Consumer<Reply.Page> done) {
@@ -128,6 +161,11 @@ public final class TableReader {
   /// Up to where the changes of a partition were handed out; null before it has said where they
   /// begin.
   public @Nullable PartitionPosition positionIn(PartitionId partition) {
+    return positionIn(position, partition);
+  }
+
+  private static @Nullable PartitionPosition positionIn(
+      ChangePosition position, PartitionId partition) {
     try {
       return PartitionPosition.read(position.partitions().getOrDefault(partition, Bytes.EMPTY));
     } catch (MalformedException _) {

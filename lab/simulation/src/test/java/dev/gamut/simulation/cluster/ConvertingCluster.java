@@ -86,6 +86,16 @@ final class ConvertingCluster {
     }
   }
 
+  /// Sets the latency between the worker and every other machine.
+  void setWorkerRoundTrip(long nanos) {
+    LinkProfile link = new LinkProfile(nanos / 2, 0, 1L << 30, 1L << 26);
+    for (SimulatedMachine machine : world.machines()) {
+      if (machine != copier.machine()) {
+        world.network().between(copier.machine(), machine, link);
+      }
+    }
+  }
+
   Reply call(Call call) {
     return client.await(call);
   }

@@ -105,6 +105,38 @@ final class CutoverTest {
   }
 
   @Test
+  void aConsensusTableIsNotLockedWithABacklogOfLargeValues() {
+    assertBacklogIsCopiedBeforeTheLock(CONSENSUS.withPartitions(1));
+  }
+
+  @Test
+  void aLeaderlessTableIsNotLockedWithABacklogOfLargeValues() {
+    assertBacklogIsCopiedBeforeTheLock(LEADERLESS.withPartitions(1));
+  }
+
+  /// Each page of changes reaches its size limit with a few dozen changes.
+  private void assertBacklogIsCopiedBeforeTheLock(TableSpec table) {
+    cluster.create(table);
+    cluster.setWorkerRoundTrip(80_000_000);
+    Table before = cluster.begin(CONSENSUS.withPartitions(2));
+    proceed(before, CopyStep.LIMIT_BUDGET, 1_000);
+    String large = "v".repeat(2_000);
+    for (int i = 0; i < 4_000; i++) {
+      put("k", large + i, ALWAYS);
+    }
+    assertTrue(
+        cluster.holdsWithin(
+            () -> {
+              Table now = cluster.table("t");
+              Cutover cutover = Cutover.of(now.spec());
+              assertEquals(0, cutover == null ? 0 : cutover.failedAttempts(), "failed attempts");
+              return !now.id().equals(before.id());
+            },
+            90));
+    assertEquals(large + 3_999, cluster.read("t", "k"));
+  }
+
+  @Test
   void aLeaderlessTableIsNotLockedWhileAReplicaIsDown() {
     cluster.create(LEADERLESS);
     put("k", "v", ALWAYS);
