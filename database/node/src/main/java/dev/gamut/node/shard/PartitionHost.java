@@ -84,6 +84,7 @@ public final class PartitionHost implements ReplicaHost {
         shard.store(),
         settings.limits(),
         shard.time()::wallMillis,
+        shard.time()::monotonicNanos,
         () -> shard.counters().count(ReplicaEvent.VALUE_LOST));
   }
 

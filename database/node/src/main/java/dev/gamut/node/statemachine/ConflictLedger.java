@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// The values that one replica of a last-writer-wins partition dropped because a concurrent one was
 /// stamped later, until a window is over. They are written in the batch that drops them, so they
@@ -28,6 +29,10 @@ import java.util.function.LongSupplier;
 /// The window begins when this replica applies the loss, by its own clock, which no other replica
 /// has to come to: the stamp of the winner may be older than the window when a split has lasted.
 /// What is applied again after a crash begins its window again, and so is kept a little longer.
+///
+/// That clock may be wrong, for example before the node has compared it with others. So a stretch
+/// is deleted only once this process has also held it for a window of monotonic time, and values
+/// that this process added are listed until then.
 ///
 /// A value, format 1: `format u8 = 1 · lost at millis varint · value` as [LostValue].
 ///
@@ -48,6 +53,10 @@ public final class ConflictLedger {
   private final Witness witness;
   private final ArrayDeque<Stretch> stretches = new ArrayDeque<>();
   private long next = 1;
+
+  /// The number of the first value that was not loaded from the store.
+  private long firstAdded = 1;
+
   private long bytes;
   private long dropped;
   private long droppedMillis;
@@ -67,12 +76,23 @@ public final class ConflictLedger {
   }
 
   /// The clock of the ledger, and the counter of what it loses.
-  public record Witness(LongSupplier wallMillis, Runnable lost) {}
+  ///
+  /// @param monotonicNanos null if the ledger is replicated state, which only the log's time may
+  ///   change
+  public record Witness(
+      LongSupplier wallMillis, @Nullable LongSupplier monotonicNanos, Runnable lost) {
+    public Witness(LongSupplier wallMillis, Runnable lost) {
+      this(wallMillis, null, lost);
+    }
+  }
 
   /// Values one after the other.
-  private record Stretch(long first, long count, long bytes, long firstMillis, long lastMillis) {
+  ///
+  /// @param sinceNanos when this process began or loaded it; not stored
+  private record Stretch(
+      long first, long count, long bytes, long firstMillis, long lastMillis, long sinceNanos) {
     Stretch with(long size, long millis) {
-      return new Stretch(first, count + 1, bytes + size, firstMillis, millis);
+      return new Stretch(first, count + 1, bytes + size, firstMillis, millis, sinceNanos);
     }
   }
 
@@ -125,11 +145,12 @@ public final class ConflictLedger {
     boolean isFull =
         open == null
             || open.bytes() + size > bounds.bytesMax() / STRETCHES
-            || millis - open.firstMillis() > bounds.windowMillis() / STRETCHES;
+            || millis - open.firstMillis() > bounds.windowMillis() / STRETCHES
+            || heldMillis(open) > bounds.windowMillis() / STRETCHES;
     if (!isFull) {
       stretches.removeLast();
     }
-    Stretch before = isFull ? new Stretch(next, 0, 0, millis, millis) : open;
+    Stretch before = isFull ? new Stretch(next, 0, 0, millis, millis, nowNanos()) : open;
     stretches.addLast(before.with(size, millis));
     bytes += size;
     next++;
@@ -137,6 +158,27 @@ public final class ConflictLedger {
 
   private boolean isOver(long millis, long nowMillis) {
     return nowMillis - millis > bounds.windowMillis();
+  }
+
+  private long nowNanos() {
+    LongSupplier clock = witness.monotonicNanos();
+    return clock == null ? 0 : clock.getAsLong();
+  }
+
+  private long heldMillis(Stretch stretch) {
+    return (nowNanos() - stretch.sinceNanos()) / 1_000_000;
+  }
+
+  /// Whether monotonic time shows that a stretch's window may not be over.
+  private boolean isRecent(Stretch stretch) {
+    return witness.monotonicNanos() != null && heldMillis(stretch) <= bounds.windowMillis();
+  }
+
+  /// Returns the number from which values are listed whatever the wall clock shows.
+  private long firstRecent() {
+    long first =
+        stretches.stream().filter(this::isRecent).mapToLong(Stretch::first).min().orElse(next);
+    return Math.max(first, firstAdded);
   }
 
   /// The oldest stretch goes.
@@ -154,7 +196,9 @@ public final class ConflictLedger {
   public void save(Store.Batch batch) {
     if (!stretches.isEmpty()) {
       long now = witness.wallMillis().getAsLong();
-      while (!stretches.isEmpty() && isOver(stretches.getFirst().lastMillis(), now)) {
+      while (!stretches.isEmpty()
+          && isOver(stretches.getFirst().lastMillis(), now)
+          && !isRecent(stretches.getFirst())) {
         drop(batch);
       }
     }
@@ -173,6 +217,7 @@ public final class ConflictLedger {
           } catch (MalformedException e) {
             throw new IllegalStateException("a conflict ledger cannot be read", e);
           }
+          firstAdded = next;
           done.run();
         });
   }
@@ -205,7 +250,7 @@ public final class ConflictLedger {
     int count = in.count(4);
     List<Stretch> read = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      read.add(new Stretch(0, in.varint(), in.varint(), in.varint(), in.varint()));
+      read.add(new Stretch(0, in.varint(), in.varint(), in.varint(), in.varint(), 0));
     }
     in.finish();
     long first = next;
@@ -213,7 +258,13 @@ public final class ConflictLedger {
       first -= each.count();
       bytes += each.bytes();
       stretches.addFirst(
-          new Stretch(first, each.count(), each.bytes(), each.firstMillis(), each.lastMillis()));
+          new Stretch(
+              first,
+              each.count(),
+              each.bytes(),
+              each.firstMillis(),
+              each.lastMillis(),
+              nowNanos()));
     }
   }
 
@@ -289,11 +340,12 @@ public final class ConflictLedger {
   private Result page(Operation.GetConflicts asked, Store.Page page) {
     long now = witness.wallMillis().getAsLong();
     List<Result.ConflictEntry> found = new ArrayList<>();
+    long firstRecent = firstRecent();
     Bytes goesOn = page.next();
     long below = goesOn == null ? 0 : StoreKeys.conflictNumber(goesOn) + 1;
     for (Store.Entry entry : page.entries()) {
       Result.ConflictEntry noted = decode(entry);
-      if (isOver(noted.millis(), now)) {
+      if (isOver(noted.millis(), now) && StoreKeys.conflictNumber(entry.key()) < firstRecent) {
         below = 0;
         break;
       }

@@ -38,13 +38,19 @@ final class ConflictLedgerTest {
   private long nowMillis = 1_000_000;
   private long counted;
 
+  /// The part of [#nowMillis] that did not really pass.
+  private long clockErrorMillis;
+
   private ConflictLedger ledger(long bytesMax) {
     ConflictLedger ledger =
         new ConflictLedger(
             store,
             DESCRIPTOR,
             new ConflictLedger.Bounds(WINDOW, bytesMax),
-            new ConflictLedger.Witness(() -> nowMillis, () -> counted++));
+            new ConflictLedger.Witness(
+                () -> nowMillis,
+                () -> (nowMillis - clockErrorMillis) * 1_000_000,
+                () -> counted++));
     List<Boolean> loaded = new ArrayList<>();
     ledger.load(() -> loaded.add(true));
     assertEquals(List.of(true), loaded);
@@ -135,6 +141,44 @@ final class ConflictLedgerTest {
     assertEquals(1, stored());
     lose(ledger);
     assertEquals(0, stored(), "the next batch takes it out of the store");
+  }
+
+  private void stepClock(long millis) {
+    nowMillis += millis;
+    clockErrorMillis += millis;
+  }
+
+  @Test
+  void aClockThatIsAheadAfterARestartDeletesNothing() {
+    lose(ledger(1 << 20), value("a", 1));
+    stepClock(2 * WINDOW);
+    ConflictLedger restarted = ledger(1 << 20);
+    lose(restarted);
+    stepClock(-2 * WINDOW);
+    assertEquals(List.of(1L), all(restarted));
+    nowMillis += WINDOW + 1;
+    lose(restarted);
+    assertEquals(0, stored());
+  }
+
+  @Test
+  void valuesRecordedWhileTheClockWasBehindAreListedForAWindow() {
+    stepClock(-2 * WINDOW);
+    ConflictLedger ledger = ledger(1 << 20);
+    lose(ledger, value("a", 1));
+    stepClock(2 * WINDOW);
+    nowMillis += WINDOW;
+    lose(ledger);
+    assertEquals(List.of(1L), all(ledger));
+    nowMillis++;
+    assertEquals(List.of(), all(ledger));
+  }
+
+  @Test
+  void aRestartDoesNotListExpiredValuesAgain() {
+    lose(ledger(1 << 20), value("a", 1));
+    nowMillis += WINDOW + 1;
+    assertEquals(List.of(), all(ledger(1 << 20)));
   }
 
   @Test

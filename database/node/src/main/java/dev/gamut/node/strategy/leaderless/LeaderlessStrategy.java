@@ -24,7 +24,8 @@ public final class LeaderlessStrategy implements Strategy {
             host.store(),
             partition,
             host.limits().conflicts(),
-            new ConflictLedger.Witness(host.wallMillis(), host.onValueLost()));
+            new ConflictLedger.Witness(
+                host.wallMillis(), host.monotonicNanos(), host.onValueLost()));
     ChangeFeed changes = new ChangeFeed(host.store(), partition, host.limits().changesBytes());
     changes.want(table.spec().changesMillis());
     return new LeaderlessStateMachine(

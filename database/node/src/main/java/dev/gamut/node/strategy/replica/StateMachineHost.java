@@ -15,4 +15,5 @@ public record StateMachineHost(
     Store store,
     ReplicaLimits limits,
     LongSupplier wallMillis,
+    LongSupplier monotonicNanos,
     Runnable onValueLost) {}
