@@ -246,6 +246,7 @@ public final class ClusterRun {
     cluster.onGroupChange(nemesis::groupChanges);
     load.onCopyStep(nemesis::copyProceeds);
     load.allowFaults(nemesis.directedFaults());
+    nemesis.allowKills(load.killableClients());
     world.takeChances(true);
     nemesis.preferSteps(shape.focus().stepPrefixes());
     nemesis.start();

@@ -69,9 +69,12 @@ final class FocusedRun {
     return switch (focus) {
       case SNAPSHOTS ->
           List.of(FaultKind.PARTITION_ONE, FaultKind.SNAPSHOT_START_LATE, FaultKind.TRANSFER_LATE);
-      case MIGRATION -> List.of(FaultKind.SWITCH_DISTURBED, FaultKind.REQUEST_LATE);
-      case TRANSACTIONS, BACKUPS -> List.of(FaultKind.REQUEST_LATE);
-      case FAILOVER, LOCKS -> List.of(FaultKind.LEADER_OUTLIVED);
+      case MIGRATION ->
+          List.of(FaultKind.SWITCH_DISTURBED, FaultKind.REQUEST_LATE, FaultKind.CLIENT_KILLED);
+      case TRANSACTIONS, BACKUPS -> List.of(FaultKind.REQUEST_LATE, FaultKind.CLIENT_KILLED);
+      case GLOBAL_INDEX -> List.of(FaultKind.CLIENT_KILLED);
+      case LOCKS -> List.of(FaultKind.LEADER_OUTLIVED, FaultKind.CLIENT_KILLED);
+      case FAILOVER -> List.of(FaultKind.LEADER_OUTLIVED);
       case PAXOS -> List.of(FaultKind.DECISION_LATE, FaultKind.DECIDER_CUT_OFF);
       case REPAIR -> List.of(FaultKind.WRITE_LATE, FaultKind.PARTITION_HALVES);
       default -> List.of();

@@ -106,6 +106,8 @@ public enum FaultKind {
   REPLICA_LAGGING(Measure.PER_MINUTE, 30, Mixed.INDEPENDENTLY),
   /// A node has slow event loops or rejects requests, for a long time.
   NODE_OVERLOADED(Measure.PER_MINUTE, 20, Mixed.INDEPENDENTLY),
+  /// A client or background worker dies with requests in flight, and a new instance replaces it.
+  CLIENT_KILLED(Measure.PER_MINUTE, 30, Mixed.INDEPENDENTLY),
 
   /// A frame or stream stopped by a cut or partition.
   FRAME_BLOCKED(Measure.CONSEQUENCE, 0),

@@ -37,6 +37,7 @@ public final class Nemesis {
   private final StepNemesis steps;
   private List<String> preferredSteps = List.of();
   private final SlowNodeNemesis slowNodes;
+  private final ClientNemesis clients;
   private int generation;
 
   /// Whether the next leader that changes its group loses its power.
@@ -55,6 +56,7 @@ public final class Nemesis {
     this.switches = new SwitchNemesis(world, victims, draws, lastings);
     this.steps = new StepNemesis(world, targets, lastings);
     this.slowNodes = new SlowNodeNemesis(world, victims, draws, lastings);
+    this.clients = new ClientNemesis(world, lastings);
     this.clocks = new ClockNemesis(world, draws, lastings);
   }
 
@@ -78,6 +80,11 @@ public final class Nemesis {
     preferredSteps = prefixes;
   }
 
+  /// Sets the victims of [FaultKind#CLIENT_KILLED]. The list may grow later.
+  public void allowKills(List<? extends ClientNemesis.Victim> killable) {
+    clients.setVictims(killable);
+  }
+
   /// Begins to send faults, and turns the chances on if they were off; after a healing, again.
   public void start() {
     generation++;
@@ -97,6 +104,7 @@ public final class Nemesis {
     world.note("everything heals");
     world.takeChances(false);
     steps.disarm();
+    clients.disarm();
     lastings.endAll();
     targets.nodes().forEach(SimulatedMachine::heal);
   }
@@ -137,6 +145,7 @@ public final class Nemesis {
       case DISK_REPLACED -> processes.replaceDisk(victims.damageable());
       case DISK_ROLLED_BACK -> processes.rollDiskBack(victims.damageable());
       case PROCESS_KILLED -> processes.kill(victims.running());
+      case CLIENT_KILLED -> clients.strike(preferredSteps);
       case PAUSED -> processes.pause(kind, victims.running());
       case LEADER_PAUSED -> processes.pause(kind, victims.leader());
       case LOOP_STALLED -> processes.stallLoop(victims.running());

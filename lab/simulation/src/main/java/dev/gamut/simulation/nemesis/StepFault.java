@@ -15,8 +15,8 @@ import java.util.List;
 final class StepFault {
   private static final long MILLI = 1_000_000;
 
-  /// What happens to the victim. A client keeps the history of its workloads in memory, so it is
-  /// paused or isolated where a node would be stopped.
+  /// What happens to the victim. A client machine keeps the history of its workloads in memory, so
+  /// it is paused or isolated where a node would be stopped. [ClientNemesis] kills single clients.
   enum Action {
     PAUSE,
     /// From the nodes only, so that clients can still read stale state.

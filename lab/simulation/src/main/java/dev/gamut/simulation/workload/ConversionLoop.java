@@ -1,12 +1,10 @@
 package dev.gamut.simulation.workload;
 
 import dev.gamut.base.RandomSource;
-import dev.gamut.jobs.TableWorkers;
-import dev.gamut.jobs.turn.Surroundings;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
-import dev.gamut.simulation.world.SimulatedProcess;
+import dev.gamut.simulation.workload.BackgroundWorkers.Interceptor;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -38,16 +36,8 @@ final class ConversionLoop extends Operator {
   /// Runs the jobs that copy tables and maintain global indexes, as each node of a server does.
   static void startJobs(LogicalProcess owner, String name) {
     owner.createLocks();
-    SimulatedProcess process = owner.seat.process();
-    new TableWorkers(
-            new Surroundings(
-                owner::submit,
-                process.loops().getFirst(),
-                process.clock(),
-                owner.entropy,
-                process.machine().name() + "-" + name,
-                LEASE_MILLIS,
-                TableConverter.ENTRY_BYTES))
+    String holder = owner.seat.process().machine().name() + "-" + name;
+    new BackgroundWorkers(owner.seat, owner.entropy, holder, LEASE_MILLIS, Interceptor.NONE)
         .start();
   }
 

@@ -7,6 +7,7 @@ import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /// Reads the tables of [TransactionUsers] from one snapshot, as a backup does. Unless the snapshot
 /// reports a gap in the bank, it has all the money, every write that was acknowledged before, and
@@ -36,8 +38,12 @@ final class CutReader extends LogicalProcess {
   /// The number of acknowledged transactions, each of which has added 1 to both [#TALLIES].
   private long committed;
 
+  /// If it is killed, its holds and views remain until they expire.
+  private final Supplier<ClientCore> backup;
+
   CutReader(Seat seat, RandomSource entropy) {
     super(seat, entropy);
+    backup = KillableClient.of(seat, "backup");
     for (int i = 0; i < MARKS; i++) {
       marks.put(Key.of("k" + 2 * i + "-mark"), 0L);
     }
@@ -97,23 +103,24 @@ final class CutReader extends LogicalProcess {
     // A short timeout allows one attempt only.
     long timeoutNanos = entropy.chance(0.7) ? 4 * SECOND : 10 * SECOND;
     long committedBefore = committed;
-    Reply opened = await(new BackupCall.OpenViews(tables, entropy.nextLong(), timeoutNanos));
+    ClientCore core = backup.get();
+    Reply opened = await(core, new BackupCall.OpenViews(tables, entropy.nextLong(), timeoutNanos));
     if (!load.isRunning() || !(opened instanceof Reply.Views(var catalog, var views, var gaps))) {
       return;
     }
     if (catalog.table(TransactionUsers.BANK) != null
         && gaps.stream().noneMatch(gap -> gap.table().name().equals(TransactionUsers.BANK))) {
-      check(views, committedBefore);
+      check(core, views, committedBefore);
     }
-    await(new BackupCall.CloseViews(views, Load.TIMEOUT_NANOS));
+    await(core, new BackupCall.CloseViews(views, Load.TIMEOUT_NANOS));
   }
 
-  private void check(List<Reply.PartitionView> views, long committedBefore) {
+  private void check(ClientCore core, List<Reply.PartitionView> views, long committedBefore) {
     // What comes later is not in the views.
     mark();
     List<Reply.Row> rows = new ArrayList<>();
     for (Reply.PartitionView view : views) {
-      if (!readAll(view, rows)) {
+      if (!readAll(core, view, rows)) {
         return;
       }
     }
@@ -124,12 +131,12 @@ final class CutReader extends LogicalProcess {
   }
 
   /// @return whether the view was there until its end: its node may have ended
-  private boolean readAll(Reply.PartitionView view, List<Reply.Row> rows) {
+  private boolean readAll(ClientCore core, Reply.PartitionView view, List<Reply.Row> rows) {
     Bytes from = Bytes.EMPTY;
     for (int attempts = 0; attempts < 5; ) {
       Call read =
           new BackupCall.ReadView(view, from, entropy.below(8) + 1, 4_000, Load.TIMEOUT_NANOS);
-      if (!(await(read) instanceof Reply.Page page)) {
+      if (!(await(core, read) instanceof Reply.Page page)) {
         attempts++;
         sleep(100 * MILLI);
         continue;

@@ -10,8 +10,6 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.WriteTerms;
-import dev.gamut.jobs.TableWorkers;
-import dev.gamut.jobs.turn.Surroundings;
 import dev.gamut.model.Condition;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
@@ -26,6 +24,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +74,7 @@ final class GlobalIndexUser extends LogicalProcess {
   private final SessionMarks session = new SessionMarks(SessionToken.EMPTY);
   private final TableSpec table;
   private final String name;
-  private TableWorkers workers;
+  private final BackgroundWorkers workers;
 
   /// The group of each document whose last write is known. Its twin is the next one.
   private final Map<String, Integer> groups = new HashMap<>();
@@ -90,31 +89,20 @@ final class GlobalIndexUser extends LogicalProcess {
     this.index = index;
     this.table = Load.another(TABLE, like).withChanges(Duration.ofHours(1));
     this.name = seat.process().machine().name();
-    this.workers = workers();
+    this.workers = new BackgroundWorkers(seat, entropy, name, LEASE_MILLIS, this::submitForWorker);
   }
 
-  private TableWorkers workers() {
-    return new TableWorkers(
-        new Surroundings(
-            this::submitForWorker,
-            seat.process().loops().getFirst(),
-            seat.process().clock(),
-            entropy,
-            name,
-            LEASE_MILLIS,
-            TableConverter.ENTRY_BYTES));
-  }
-
-  private void submitForWorker(Call call, Consumer<Reply> answer) {
+  private void submitForWorker(
+      Call call, Consumer<Reply> answer, BiConsumer<Call, Consumer<Reply>> client) {
     if (index.hasSmallPages
         && load.isRunning()
         && call instanceof TableBoundCall(var id, Call.Scan scan)
         && scan.table().equals(TABLE)) {
       Call small = new TableBoundCall(id, withSmallPage(scan));
       index.buildingUntilNanos = load.nowNanos() + 2 * PAGE_DELAY_NANOS_MAX;
-      later(entropy.between(1, PAGE_DELAY_NANOS_MAX), () -> submitPage(small, answer));
+      later(entropy.between(1, PAGE_DELAY_NANOS_MAX), () -> submitPage(small, answer, client));
     } else {
-      submit(call, answer);
+      client.accept(call, answer);
     }
   }
 
@@ -124,12 +112,11 @@ final class GlobalIndexUser extends LogicalProcess {
     return new Call.Scan(scan.table(), scan.range(), page, scan.terms());
   }
 
-  private void submitPage(Call scan, Consumer<Reply> answer) {
-    submit(scan, answer);
+  private void submitPage(
+      Call scan, Consumer<Reply> answer, BiConsumer<Call, Consumer<Reply>> client) {
+    client.accept(scan, answer);
     if (load.isRunning() && entropy.chance(0.25)) {
-      workers.close(() -> {});
-      workers = workers();
-      later(entropy.between(1, PAUSE_NANOS_MAX), workers::start);
+      workers.restartAfter(entropy.between(1, PAUSE_NANOS_MAX));
     }
   }
 
@@ -159,16 +146,14 @@ final class GlobalIndexUser extends LogicalProcess {
         script(() -> remake(now));
         write();
       } else if (entropy.chance(0.05)) {
-        workers.close(() -> {});
-        workers = workers();
-        TableWorkers next = workers;
-        sleepUpTo(2 * SECOND);
-        next.start();
+        long nanos = entropy.between(1, 2 * SECOND);
+        workers.restartAfter(nanos);
+        sleep(nanos);
       } else {
         write();
       }
     }
-    workers.close(() -> {});
+    workers.stop();
   }
 
   private void createIndex(IndexSpec wanted) {

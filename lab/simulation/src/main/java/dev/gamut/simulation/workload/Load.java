@@ -17,6 +17,7 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.invariant.KeyWrites;
+import dev.gamut.simulation.nemesis.ClientNemesis;
 import dev.gamut.simulation.nemesis.DirectedFaults;
 import dev.gamut.simulation.pairs.Feature;
 import dev.gamut.simulation.workload.LogicalProcess.Seat;
@@ -32,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Clients of the real library under a random load, and the history of what they saw.
@@ -52,6 +54,8 @@ public final class Load {
   final @Nullable EventualReads eventual;
 
   private final List<SimulatedMachine> machines = new ArrayList<>();
+  private final List<ClientNemesis.Victim> killableClients = new ArrayList<>();
+  private List<String> firstAddresses = List.of();
   private final List<String> keys = new ArrayList<>();
 
   /// The same keys as bytes, and their places in the table.
@@ -117,6 +121,7 @@ public final class Load {
   }
 
   public void start(List<String> addresses) {
+    firstAddresses = addresses;
     for (int i = 0; i < shape.clients(); i++) {
       SimulatedMachine machine = world.addClient("c" + (i + 1), 1);
       machines.add(machine);
@@ -127,10 +132,7 @@ public final class Load {
 
   private void boot(SimulatedProcess process, boolean creates, List<String> addresses) {
     Loop loop = process.loops().getFirst();
-    ClientConfig config =
-        ClientConfig.of(addresses)
-            .withAttemptTimeoutNanos(SECOND / 2)
-            .withClientLifetimeMillis(shape.clientLifetimeMillis(world));
+    ClientConfig config = config(addresses);
     Seat seat =
         new Seat(
             this,
@@ -142,6 +144,23 @@ public final class Load {
       RandomSource own = world.entropy("HTTP caller of " + process.machine().name());
       loop.post(() -> new HttpCaller(seat, addresses, own).begin());
     }
+  }
+
+  private ClientConfig config(List<String> addresses) {
+    return ClientConfig.of(addresses)
+        .withAttemptTimeoutNanos(SECOND / 2)
+        .withClientLifetimeMillis(shape.clientLifetimeMillis(world));
+  }
+
+  /// Includes the current members, because all of the first nodes may have been removed.
+  ClientConfig configForNewClient() {
+    return config(
+        Stream.concat(firstAddresses.stream(), memberAddresses().stream()).distinct().toList());
+  }
+
+  /// Returns the clients that can be killed. Workloads add to the list when they start.
+  public List<ClientNemesis.Victim> killableClients() {
+    return killableClients;
   }
 
   /// How a client reaches nodes.

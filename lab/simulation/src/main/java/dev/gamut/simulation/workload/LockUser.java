@@ -6,6 +6,7 @@ import dev.gamut.checker.history.History;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.client.core.call.LeaseKeeper;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
@@ -15,6 +16,7 @@ import dev.gamut.model.Value;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockAnswer;
+import java.util.function.Supplier;
 
 /// A logical process that takes locks, holds them for a while and releases them. Now and then it is
 /// paused while it holds one, or forgets it as if it had died. What it writes under a lock is
@@ -27,12 +29,14 @@ final class LockUser extends LogicalProcess {
 
   private final LockUsers users;
   private final int process;
+  private final Supplier<ClientCore> client;
   private boolean isLast;
 
   LockUser(Seat seat, RandomSource entropy, LockUsers users) {
     super(seat, entropy);
     this.users = users;
     this.process = users.newProcess();
+    this.client = KillableClient.of(seat, "lock user");
   }
 
   void begin(TableSpec like) {
@@ -55,7 +59,9 @@ final class LockUser extends LogicalProcess {
     Claim claim = new Claim(id, lock, "c", 1, entropy.between(500, 2_500));
     long wait = isLast ? LAST_WAIT_NANOS : entropy.between(1, 4_000) * MILLI;
     boolean waits = isLast || entropy.chance(0.9);
-    Reply reply = await(new LockCall.Acquire(claim, waits ? wait : 0, Load.TIMEOUT_NANOS));
+    // If this instance is killed, the claim is neither renewed nor released.
+    ClientCore core = client.get();
+    Reply reply = await(core, new LockCall.Acquire(claim, waits ? wait : 0, Load.TIMEOUT_NANOS));
     LockAnswer.State state =
         reply instanceof Reply.LockIs(LockAnswer answer, _) ? answer.state() : null;
     if (state == LockAnswer.State.GONE) {
@@ -68,19 +74,21 @@ final class LockUser extends LogicalProcess {
     Invariant.check(
         isHeld || !isLast, "nobody else wants %s, and it is not to be had: %s", lock, reply);
     if (isHeld && reply instanceof Reply.LockIs(LockAnswer answer, long askedNanos)) {
-      new Holding(claim, answer.token()).use(askedNanos);
+      new Holding(core, claim, answer.token()).use(askedNanos);
     } else if (state == null) {
-      await(new LockCall.Release(id, Load.TIMEOUT_NANOS));
+      await(core, new LockCall.Release(id, Load.TIMEOUT_NANOS));
     }
   }
 
   /// A lock that was got.
   private final class Holding implements LeaseKeeper.Listener, LockUsers.Holder {
+    private final ClientCore core;
     private final Claim claim;
     private final long token;
     private long untilNanos;
 
-    Holding(Claim claim, long token) {
+    Holding(ClientCore core, Claim claim, long token) {
+      this.core = core;
       this.claim = claim;
       this.token = token;
     }
@@ -88,11 +96,7 @@ final class LockUser extends LogicalProcess {
     void use(long askedNanos) {
       LeaseKeeper keeper =
           new LeaseKeeper(
-              seat.core()::submit,
-              seat.process().loops().getFirst(),
-              seat.process().clock(),
-              claim,
-              this);
+              core::submit, seat.process().loops().getFirst(), seat.process().clock(), claim, this);
       keeper.start(askedNanos);
       if (!isHolding()) {
         return;
@@ -116,7 +120,7 @@ final class LockUser extends LogicalProcess {
       keeper.stop();
       untilNanos = 0;
       if (!dies) {
-        await(new LockCall.Release(claim.id(), Load.TIMEOUT_NANOS));
+        await(core, new LockCall.Release(claim.id(), Load.TIMEOUT_NANOS));
       }
       if (isLast) {
         users.judge();
@@ -144,7 +148,7 @@ final class LockUser extends LogicalProcess {
       Condition fenced = new Condition.Fenced(claim.lock(), token, new Condition.Always());
       Key key = Key.of(claim.lock());
       Value value = Value.text("by " + token);
-      Reply reply = await(new Call.Put(GUARDED, key, value, fenced, Load.TIMEOUT_NANOS));
+      Reply reply = await(core, new Call.Put(GUARDED, key, value, fenced, Load.TIMEOUT_NANOS));
       switch (reply) {
         case Reply.Written(Outcome.Applied _, _) -> pending.ok(token, load.nowNanos());
         case Reply.Written _ -> pending.info(load.nowNanos());

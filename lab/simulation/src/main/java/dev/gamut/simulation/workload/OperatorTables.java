@@ -91,7 +91,7 @@ final class OperatorTables extends LogicalProcess {
 
   /// Completes the restore of an empty table.
   void publish(Table staged) {
-    StagedTable loader = new StagedTable(staged, TableConverter.ENTRY_BYTES, SECOND);
+    StagedTable loader = new StagedTable(staged, BackgroundWorkers.ENTRY_BYTES, SECOND);
     if (staged.partitions().stream()
         .flatMap(partition -> loader.open(partition).stream())
         .allMatch(open -> await(open) instanceof Reply.Part)) {

@@ -1,8 +1,7 @@
 package dev.gamut.simulation.workload;
 
 import dev.gamut.base.RandomSource;
-import dev.gamut.jobs.TableWorkers;
-import dev.gamut.jobs.turn.Surroundings;
+import dev.gamut.simulation.workload.BackgroundWorkers.Interceptor;
 
 /// Runs background workers on a further machine, as every server does. They take over a migration
 /// when the worker that holds its lock is paused or isolated for longer than the lease.
@@ -14,16 +13,8 @@ final class StandbyWorker extends LogicalProcess {
   }
 
   void begin() {
-    TableWorkers workers =
-        new TableWorkers(
-            new Surroundings(
-                this::submit,
-                seat.process().loops().getFirst(),
-                seat.process().clock(),
-                entropy,
-                seat.process().machine().name(),
-                LEASE_MILLIS,
-                TableConverter.ENTRY_BYTES));
+    String owner = seat.process().machine().name();
+    var workers = new BackgroundWorkers(seat, entropy, owner, LEASE_MILLIS, Interceptor.NONE);
     script(
         () -> {
           createLocks();

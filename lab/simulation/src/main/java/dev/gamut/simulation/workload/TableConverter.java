@@ -6,8 +6,6 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.CopyCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
-import dev.gamut.jobs.TableWorkers;
-import dev.gamut.jobs.turn.Surroundings;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Key;
@@ -19,6 +17,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CopyRequest;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -29,42 +28,33 @@ final class TableConverter extends Operator {
   private static final int PARTITIONS_MAX = 5;
   private static final long LEASE_MILLIS = 2_000;
 
-  /// The journals of simulated nodes take little at a time.
-  static final int ENTRY_BYTES = 2 << 10;
-
   /// Where range tables may divide: among the keys of the load, and beside them.
   private static final List<String> POINTS = List.of("a", "k1", "k3", "k5", "k7", "x");
 
-  private final TableWorkers workers;
+  private final BackgroundWorkers workers;
 
   private final TravellingTables travelling;
 
   TableConverter(Seat seat, TravellingTables travelling, RandomSource entropy) {
     super(seat, entropy, SECOND / 4, 3 * SECOND);
     this.travelling = travelling;
-    this.workers =
-        new TableWorkers(
-            new Surroundings(
-                this::submitForCopy,
-                seat.process().loops().getFirst(),
-                seat.process().clock(),
-                entropy,
-                seat.process().machine().name(),
-                LEASE_MILLIS,
-                ENTRY_BYTES));
+    String owner = seat.process().machine().name();
+    this.workers = new BackgroundWorkers(seat, entropy, owner, LEASE_MILLIS, this::submitForCopy);
   }
 
   /// Lets faults and other callers meet the steps of a copy.
-  private void submitForCopy(Call call, Consumer<Reply> answer) {
+  private void submitForCopy(
+      Call call, Consumer<Reply> answer, BiConsumer<Call, Consumer<Reply>> client) {
     if (call instanceof Call.Change(CatalogChange.ProceedCopy proceed, _)) {
       if (proceed.step() == CatalogChange.CopyStep.SWITCH) {
+        Runnable submit = () -> client.accept(call, answer);
         // Replicas of a copy that took long remember further back.
-        later(entropy.chance(0.2) ? 5 * SECOND / 2 : 0, () -> beginSwitch(call, answer));
+        later(entropy.chance(0.2) ? 5 * SECOND / 2 : 0, () -> beginSwitch(submit));
         return;
       }
       load.copyProceeds(proceed.step());
     }
-    submit(call, answer);
+    client.accept(call, answer);
     if (call instanceof TableBoundCall(_, CopyCall.AskOfCopy asked)
         && asked.request() instanceof CopyRequest.LockAll
         && asked.table().equals(TravellingTables.VALUES)) {
@@ -74,9 +64,9 @@ final class TableConverter extends Operator {
   }
 
   /// What a fault holds up from now on is under way when the table is locked.
-  private void beginSwitch(Call call, Consumer<Reply> answer) {
+  private void beginSwitch(Runnable submit) {
     load.copyProceeds(CatalogChange.CopyStep.SWITCH);
-    later(entropy.between(1, 200 * MILLI), () -> submit(call, answer));
+    later(entropy.between(1, 200 * MILLI), submit);
   }
 
   void start() {

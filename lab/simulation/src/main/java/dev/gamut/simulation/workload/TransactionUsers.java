@@ -13,6 +13,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
@@ -27,6 +28,7 @@ import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Transactions of all clients over two tables.
@@ -111,8 +113,12 @@ final class TransactionUsers {
 
   /// One client's part.
   final class User extends LogicalProcess {
+    /// Sends the commits, which are the only calls that leave a protocol unfinished.
+    private final Supplier<ClientCore> client;
+
     User(Seat seat, RandomSource entropy) {
       super(seat, entropy);
+      client = KillableClient.of(seat, "transaction user");
     }
 
     void begin() {
@@ -363,7 +369,7 @@ final class TransactionUsers {
     /// At once, or after a while in which others write what was read.
     private @Nullable Outcome commit(List<Call.Part> parts) {
       sleep(entropy.chance(0.3) ? entropy.between(1, THOUGHT_NANOS_MAX) : 0);
-      return outcome(await(new Call.Transact(parts, terms())));
+      return outcome(await(client.get(), new Call.Transact(parts, terms())));
     }
 
     private static WriteTerms terms() {

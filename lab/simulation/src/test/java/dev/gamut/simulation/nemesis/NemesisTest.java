@@ -53,7 +53,9 @@ class NemesisTest {
         kind.measure() == FaultKind.Measure.CONSEQUENCE ? FaultMix.everything(1) : only(kind);
     ToyCluster cluster = new ToyCluster(3, mix, 4, 2);
     Nemesis nemesis = nemesis(cluster);
+    nemesis.allowKills(List.of(new IdleClient()));
     nemesis.start();
+
     boolean fired =
         cluster.world.runUntil(
             () -> {
@@ -73,6 +75,16 @@ class NemesisTest {
             },
             600 * SECOND);
     assertTrue(fired, kind + ": " + cluster.world.faults());
+  }
+
+  private static final class IdleClient implements ClientNemesis.Victim {
+    @Override
+    public boolean isSending() {
+      return false;
+    }
+
+    @Override
+    public void kill() {}
   }
 
   private static boolean hasFired(ToyCluster cluster, FaultKind kind) {
