@@ -259,4 +259,8 @@ public final class AsyncTable {
     WriteTerms terms = terms(options);
     return bound(new Call.Delete(name, key, options.condition(), terms));
   }
+
+  Scheduler scheduler() {
+    return gamut.scheduler();
+  }
 }

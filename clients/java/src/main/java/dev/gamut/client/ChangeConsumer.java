@@ -2,6 +2,7 @@ package dev.gamut.client;
 
 import static dev.gamut.base.Invariant.requireGiven;
 
+import dev.gamut.base.Defect;
 import dev.gamut.base.Text;
 import dev.gamut.client.ConsumerPositions.Stage;
 import dev.gamut.model.ChangePosition;
@@ -9,15 +10,11 @@ import dev.gamut.model.lock.LockView;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -39,8 +36,6 @@ public final class ChangeConsumer {
   /// partition number.
   public static final String POSITIONS = "consumers";
 
-  private static final System.Logger LOG = System.getLogger(Gamut.class.getName());
-
   /// For so long a handler may go on when the consumer ends, before it is interrupted.
   private static final Duration GRACE = Duration.ofSeconds(5);
 
@@ -53,6 +48,7 @@ public final class ChangeConsumer {
   private static final Duration FAILURE_PAUSE_MAX = Duration.ofSeconds(30);
 
   private final Gamut gamut;
+  private final Scheduler scheduler;
   private final String name;
   private final ChangePosition from;
   private final Duration lease;
@@ -63,6 +59,7 @@ public final class ChangeConsumer {
 
   private ChangeConsumer(Gamut gamut, String name, ChangePosition from, Duration lease) {
     this.gamut = gamut;
+    this.scheduler = gamut.scheduler();
     this.name = name;
     this.from = from;
     this.lease = lease;
@@ -114,12 +111,12 @@ public final class ChangeConsumer {
         Stage stage = await(() -> positions.stage(from));
         if (!stage.table().isCut()) {
           // A range table has no partitions before its first items.
-          Thread.sleep(POLL);
+          scheduler.sleep(POLL.toNanos());
           continue;
         }
         try (Run run = new Run(table, stage, positions, handler)) {
           run.start();
-          run.ended.get();
+          scheduler.get(run.ended);
         }
       }
     } catch (ExecutionException e) {
@@ -146,15 +143,17 @@ public final class ChangeConsumer {
           throw e;
         }
         if (!isTold) {
-          LOG.log(
-              System.Logger.Level.WARNING,
-              "consumer {0} is waiting for the cluster: {1}",
-              name,
-              e.getMessage());
+          scheduler
+              .logger()
+              .log(
+                  System.Logger.Level.WARNING,
+                  "consumer {0} is waiting for the cluster: {1}",
+                  name,
+                  e.getMessage());
           isTold = true;
         }
       }
-      Thread.sleep(POLL);
+      scheduler.sleep(POLL.toNanos());
     }
   }
 
@@ -178,16 +177,13 @@ public final class ChangeConsumer {
     private final Stage stage;
     private final ConsumerPositions positions;
     private final Consumer<ChangeEvent> handler;
-    private final String owner = "consumer " + UUID.randomUUID();
-    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final String owner = "consumer " + scheduler.randomUuid();
+    private final ConsumerThreads threads = new ConsumerThreads(scheduler);
 
     /// Completes with what ends it all.
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     private final Set<Integer> held = ConcurrentHashMap.newKeySet();
-
-    /// Who waits, and has nothing to note when it ends.
-    private final Set<Thread> idle = ConcurrentHashMap.newKeySet();
 
     /// Those that another one is to have.
     private final Set<Integer> givenUp = ConcurrentHashMap.newKeySet();
@@ -196,10 +192,10 @@ public final class ChangeConsumer {
     private final Set<Integer> finished = ConcurrentHashMap.newKeySet();
 
     /// Of the partitions that are being handled.
-    private final Set<PartitionProgress> active = ConcurrentHashMap.newKeySet();
+    private final Set<PartitionProgress> active = new CopyOnWriteArraySet<>();
 
     private final RunningConsumers.Registration registration =
-        gamut.consumers.register(ended::completeExceptionally);
+        gamut.consumers.register(ended::completeExceptionally, !scheduler.isSimulated());
 
     /// Whether handlers have used up their time to finish.
     private volatile boolean isAborted;
@@ -214,16 +210,16 @@ public final class ChangeConsumer {
     void start() {
       for (int i = 0; i < stage.partitionCount(); i++) {
         int partition = i;
-        threads.execute(() -> untilEnd(() -> work(partition)));
+        threads.start(() -> untilEnd(() -> work(partition)));
       }
-      threads.execute(() -> untilEnd(this::balance));
-      threads.execute(() -> untilEnd(this::endIfOver));
+      threads.start(() -> untilEnd(this::balance));
+      threads.start(() -> untilEnd(this::endIfOver));
     }
 
     /// Ends once all programs together have read all of a table that was replaced.
     private void endIfOver() throws InterruptedException {
       for (long i = 0; i == 0 || (finished.isEmpty() && i < BALANCE_PAUSE.dividedBy(POLL)); i++) {
-        sleep(POLL);
+        threads.sleep(POLL);
       }
       if (positions.isOver(stage)) {
         boolean _ = ended.complete(null);
@@ -245,22 +241,13 @@ public final class ChangeConsumer {
         } catch (GamutException e) {
           if (e.mayPass() || e instanceof GamutException.FencedException) {
             // Fenced: another program has the partition since.
-            LockSupport.parkNanos(FAILURE_PAUSE_MIN.toNanos());
+            scheduler.awaitUninterruptibly(ended, FAILURE_PAUSE_MIN);
           } else {
             boolean _ = ended.completeExceptionally(e);
           }
         } catch (RuntimeException | Error e) {
           boolean _ = ended.completeExceptionally(e);
         }
-      }
-    }
-
-    private void sleep(Duration time) throws InterruptedException {
-      idle.add(Thread.currentThread());
-      try {
-        Thread.sleep(time);
-      } finally {
-        idle.remove(Thread.currentThread());
       }
     }
 
@@ -271,10 +258,10 @@ public final class ChangeConsumer {
     /// Waits until nobody else has the partition, and then has it until it is lost or given up.
     private void work(int partition) throws InterruptedException {
       if (finished.contains(partition)) {
-        sleep(BALANCE_PAUSE);
+        threads.sleep(BALANCE_PAUSE);
         return;
       }
-      try (HeldLock lock = acquire(partition)) {
+      try (HeldLock lock = threads.whileIdle(lock(partition)::acquire)) {
         held.add(partition);
         boolean _ = lock.run(_ -> follow(partition, lock));
       } finally {
@@ -282,16 +269,7 @@ public final class ChangeConsumer {
       }
       if (givenUp.remove(partition)) {
         // Whoever waits has it first.
-        sleep(BALANCE_PAUSE);
-      }
-    }
-
-    private HeldLock acquire(int partition) {
-      idle.add(Thread.currentThread());
-      try {
-        return lock(partition).acquire();
-      } finally {
-        idle.remove(Thread.currentThread());
+        threads.sleep(BALANCE_PAUSE);
       }
     }
 
@@ -316,7 +294,9 @@ public final class ChangeConsumer {
 
     private PartitionProgress progress(int partition, ChangePosition start, HeldLock lock) {
       return new PartitionProgress(
-          start, position -> lock.isHeld() && positions.save(stage, partition, position, lock));
+          scheduler,
+          start,
+          position -> lock.isHeld() && positions.save(stage, partition, position, lock));
     }
 
     private void follow(int partition, ChangePosition start, HeldLock lock) {
@@ -347,6 +327,9 @@ public final class ChangeConsumer {
           save(progress, lock);
         }
         if (change != null) {
+          if (Defect.CHECKPOINT_BEFORE_HANDLING.isPlanted()) {
+            progress.advanceTo(changes.position());
+          }
           boolean mayHandle = isMidEntry ? lock.isHeld() && !isAborted : isOurs(partition, lock);
           if (!mayHandle || !handle(change.under(lock), partition, progress)) {
             return;
@@ -386,13 +369,15 @@ public final class ChangeConsumer {
       try {
         boolean _ = progress.trySave();
       } catch (GamutException e) {
-        LOG.log(
-            System.Logger.Level.WARNING,
-            "consumer {0} could not save its position in table {1}, so its last changes will be"
-                + " delivered again: {2}",
-            name,
-            table.name(),
-            e.getMessage());
+        scheduler
+            .logger()
+            .log(
+                System.Logger.Level.WARNING,
+                "consumer {0} could not save its position in table {1}, so its last changes will be"
+                    + " delivered again: {2}",
+                name,
+                table.name(),
+                e.getMessage());
       } finally {
         if (wasInterrupted) {
           Thread.currentThread().interrupt();
@@ -415,17 +400,19 @@ public final class ChangeConsumer {
           }
           boolean isFinal = ChangeEvent.ConcurrentValuesException.isCauseOf(e);
           // Its value may be long, or nobody's business.
-          LOG.log(
-              System.Logger.Level.WARNING,
-              Text.format(
-                  "consumer %s failed to handle a change to key '%s' of table %s and %s",
-                  name,
-                  change.key(),
-                  table.name(),
-                  isFinal
-                      ? "skips it; the key is delivered again when its siblings are resolved"
-                      : "will retry it"),
-              e);
+          scheduler
+              .logger()
+              .log(
+                  System.Logger.Level.WARNING,
+                  Text.format(
+                      "consumer %s failed to handle a change to key '%s' of table %s and %s",
+                      name,
+                      change.key(),
+                      table.name(),
+                      isFinal
+                          ? "skips it; the key is delivered again when its siblings are resolved"
+                          : "will retry it"),
+                  e);
           if (isFinal) {
             return true;
           }
@@ -442,7 +429,7 @@ public final class ChangeConsumer {
     /// Returns early when the run ends.
     private void pause(Duration time) {
       try {
-        ended.get(time.toNanos(), TimeUnit.NANOSECONDS);
+        scheduler.get(ended, time.toNanos());
       } catch (ExecutionException | TimeoutException _) {
         // The caller checks whether the run has ended.
       } catch (InterruptedException e) {
@@ -457,7 +444,7 @@ public final class ChangeConsumer {
 
     /// Gives up a partition that somebody waits for who has fewer.
     private void balance() throws InterruptedException {
-      sleep(BALANCE_PAUSE);
+      threads.sleep(BALANCE_PAUSE);
       String prefix = lockName(table, 0).replaceAll("0$", "");
       Set<String> programs = new HashSet<>();
       for (LockView lock : gamut.locks()) {
@@ -477,25 +464,20 @@ public final class ChangeConsumer {
     @Override
     public void close() {
       boolean _ = ended.complete(null);
-      idle.forEach(Thread::interrupt);
-      CompletableFuture<Void> terminated =
-          CompletableFuture.runAsync(threads::close, Thread::startVirtualThread);
+      threads.stop();
       try (registration) {
         // The partitions' threads save their positions and release their locks.
-        awaitUninterruptibly(terminated, GRACE);
-        if (!terminated.isDone()) {
+        if (!threads.awaitTermination(GRACE)) {
           isAborted = true;
           // A handler may ignore the interrupt, and then its thread saves nothing.
           active.forEach(this::saveOnce);
-          threads.shutdownNow();
-          awaitUninterruptibly(terminated, GRACE_AFTER_INTERRUPT);
+          threads.interruptAll();
+          boolean _ = threads.awaitTermination(GRACE_AFTER_INTERRUPT);
         }
       }
-      terminated.join();
-    }
-
-    private static void awaitUninterruptibly(CompletableFuture<Void> event, Duration time) {
-      event.copy().completeOnTimeout(null, time.toNanos(), TimeUnit.NANOSECONDS).join();
+      while (!threads.awaitTermination(GRACE)) {
+        // A handler ignores the interrupt.
+      }
     }
   }
 }

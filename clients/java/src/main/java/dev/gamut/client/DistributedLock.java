@@ -8,8 +8,6 @@ import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockAnswer;
 import dev.gamut.model.lock.LockView;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -53,16 +51,7 @@ public final class DistributedLock {
   }
 
   static DistributedLock of(Gamut gamut, String name, int permits) {
-    return new DistributedLock(gamut, name, permits, LEASE, program());
-  }
-
-  private static String program() {
-    String process = "process " + ProcessHandle.current().pid();
-    try {
-      return process + " on " + InetAddress.getLocalHost().getHostName();
-    } catch (UnknownHostException e) {
-      return process;
-    }
+    return new DistributedLock(gamut, name, permits, LEASE, gamut.scheduler().processName());
   }
 
   private Claim claim(ClaimId id) {
@@ -139,13 +128,14 @@ public final class DistributedLock {
   /// Claims the lock, and again if the claim ended, or the lock was lost, before this thread had
   /// it.
   private Attempt attempt(long waitNanos) {
-    long began = System.nanoTime();
+    Scheduler scheduler = gamut.scheduler();
+    long began = scheduler.nanoTime();
     long timeout = Math.max(waitNanos, gamut.deadline().toNanos());
-    Pauses pauses = new Pauses(Scheduler.SYSTEM, 0);
+    Pauses pauses = new Pauses(scheduler, 0);
     while (true) {
       Attempt attempt;
       try {
-        attempt = ask(Math.max(0, waitNanos - (System.nanoTime() - began)));
+        attempt = ask(Math.max(0, waitNanos - (scheduler.nanoTime() - began)));
       } catch (GamutException e) {
         if (e.mayPass() && pauses.isTimeLeft(began, began + waitNanos)) {
           continue;
@@ -159,14 +149,14 @@ public final class DistributedLock {
       if (lock != null) {
         lock.close();
       }
-      if (System.nanoTime() - began >= timeout) {
+      if (scheduler.nanoTime() - began >= timeout) {
         return new Attempt(attempt.answer, null);
       }
     }
   }
 
   private Attempt ask(long waitNanos) {
-    UUID random = UUID.randomUUID();
+    UUID random = gamut.scheduler().randomUuid();
     Claim claim =
         claim(new ClaimId(random.getMostSignificantBits(), random.getLeastSignificantBits()));
     long timeout = gamut.deadline().toNanos();
@@ -184,12 +174,12 @@ public final class DistributedLock {
   }
 
   private Attempt await(CompletableFuture<Attempt> asked) {
-    if (gamut.world().loop().isCurrent()) {
+    if (gamut.world().loop().isCurrent() && !gamut.scheduler().isSimulated()) {
       throw new IllegalStateException(
           "cannot wait for a lock on the client's own thread; use another thread");
     }
     try {
-      return asked.get();
+      return gamut.scheduler().get(asked);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new GamutException.InterruptedCallException(

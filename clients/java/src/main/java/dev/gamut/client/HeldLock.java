@@ -2,6 +2,7 @@ package dev.gamut.client;
 
 import static dev.gamut.base.Invariant.requireGiven;
 
+import dev.gamut.base.Defect;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.LeaseKeeper;
@@ -10,7 +11,6 @@ import dev.gamut.model.lock.ClaimId;
 import dev.gamut.world.ClientWorld;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// another client can acquire the lock, unless the holder's process is paused. In that case, and
 /// after [Locks#release], only [#fencingToken] protects its writes.
 public final class HeldLock implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(Gamut.class.getName());
-
   /// For how long closing waits for the cluster; after that the lease ends by itself.
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
 
@@ -34,13 +32,13 @@ public final class HeldLock implements AutoCloseable {
   private final Listeners<String> listeners = new Listeners<>();
   private final Object turn = new Object();
 
-  /// By [System#nanoTime].
+  /// By [Scheduler#nanoTime].
   private volatile long untilNanos;
 
   /// Why it was lost; null while it was not. Guarded by `turn` where it changes.
   private volatile @Nullable String lost;
 
-  private boolean isClosed;
+  private volatile boolean isClosed;
 
   /// Who is interrupted when it is lost; guarded by `turn`.
   private @Nullable Thread worker;
@@ -61,7 +59,7 @@ public final class HeldLock implements AutoCloseable {
             new LeaseKeeper.Listener() {
               @Override
               public void lasts(long until) {
-                untilNanos = System.nanoTime() + until - world.clock().monotonicNanos();
+                untilNanos = gamut.scheduler().nanoTime() + until - world.clock().monotonicNanos();
               }
 
               @Override
@@ -92,7 +90,7 @@ public final class HeldLock implements AutoCloseable {
       }
       lost = why;
       if (worker != null) {
-        worker.interrupt();
+        gamut.scheduler().interrupt(worker);
       }
     }
     listeners.tell(why);
@@ -115,14 +113,16 @@ public final class HeldLock implements AutoCloseable {
     return claim.id();
   }
 
-  /// Returns whether the lease is still valid and the lock is not known to be lost.
+  /// Returns whether the lease is still valid and the lock is neither closed nor known to be lost.
   public boolean isHeld() {
-    return lost == null && System.nanoTime() - untilNanos < 0;
+    return remaining().isPositive();
   }
 
-  /// Returns how long the lease remains valid without another renewal, or zero if the lock is lost.
+  /// Returns how long the lease remains valid without another renewal, or zero if the lock is
+  /// closed or lost.
   public Duration remaining() {
-    long left = lost == null ? untilNanos - System.nanoTime() : 0;
+    boolean isReleased = isClosed && !Defect.HOLD_CLOSED_LOCK.isPlanted();
+    long left = lost == null && !isReleased ? untilNanos - gamut.scheduler().nanoTime() : 0;
     return Duration.ofNanos(Math.max(0, left));
   }
 
@@ -164,8 +164,13 @@ public final class HeldLock implements AutoCloseable {
       }
       // An interrupt is what the lost lock ends it with: where that met it says nothing.
       Exception failure = e instanceof GamutException.InterruptedCallException ? null : e;
-      LOG.log(
-          System.Logger.Level.INFO, "a task failed after losing lock '" + name() + "'", failure);
+      gamut
+          .scheduler()
+          .logger()
+          .log(
+              System.Logger.Level.INFO,
+              "a task failed after losing lock '" + name() + "'",
+              failure);
     } finally {
       synchronized (turn) {
         worker = null;
@@ -182,7 +187,7 @@ public final class HeldLock implements AutoCloseable {
   /// unreachable, the lock is released when its lease expires.
   @Override
   public void close() {
-    giveUp().completeOnTimeout(false, 2 * CLOSE_MAX.toNanos(), TimeUnit.NANOSECONDS).join();
+    gamut.scheduler().awaitUninterruptibly(giveUp(), CLOSE_MAX.multipliedBy(2));
   }
 
   /// Releases it without waiting.

@@ -9,6 +9,7 @@ import java.util.function.Predicate;
 final class PartitionProgress {
   private static final long SAVE_INTERVAL_NANOS = 500_000_000L;
 
+  private final Scheduler scheduler;
   private final Predicate<ChangePosition> store;
 
   /// Keeps an older position from overwriting a newer one.
@@ -16,11 +17,13 @@ final class PartitionProgress {
 
   private volatile ChangePosition handled;
   private volatile ChangePosition saved;
-  private volatile long savedNanos = System.nanoTime();
+  private volatile long savedNanos;
 
   /// @param store writes a position, and returns whether the write was applied
-  PartitionProgress(ChangePosition start, Predicate<ChangePosition> store) {
+  PartitionProgress(Scheduler scheduler, ChangePosition start, Predicate<ChangePosition> store) {
+    this.scheduler = scheduler;
     this.store = store;
+    savedNanos = scheduler.nanoTime();
     handled = start;
     saved = start;
   }
@@ -35,7 +38,7 @@ final class PartitionProgress {
   }
 
   boolean isSaveDue() {
-    return System.nanoTime() - savedNanos > SAVE_INTERVAL_NANOS;
+    return scheduler.nanoTime() - savedNanos > SAVE_INTERVAL_NANOS;
   }
 
   /// Saves the position if it has changed.
@@ -54,7 +57,7 @@ final class PartitionProgress {
         return false;
       }
       saved = position;
-      savedNanos = System.nanoTime();
+      savedNanos = scheduler.nanoTime();
       return true;
     } finally {
       saving.unlock();

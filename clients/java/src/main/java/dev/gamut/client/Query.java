@@ -7,7 +7,6 @@ import dev.gamut.base.Invariant;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.IndexRange;
-import dev.gamut.model.Limits;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -36,8 +35,6 @@ import org.jspecify.annotations.Nullable;
 /// Iteration blocks while a page is fetched and throws a [GamutException] if the page cannot be
 /// read.
 public final class Query<T> implements Iterable<T> {
-  private static final int PAGE_COUNT = 1_000;
-
   private final Table table;
   private final Wanted wanted;
   private final ReadOptions options;
@@ -128,6 +125,10 @@ public final class Query<T> implements Iterable<T> {
     return "query of " + table.name() + ", " + wanted;
   }
 
+  private Scheduler scheduler() {
+    return table.async().scheduler();
+  }
+
   private final class Items extends PagedItems<T> {
     private final IndexRange range;
     private long left = wanted.limit();
@@ -144,9 +145,9 @@ public final class Query<T> implements Iterable<T> {
       if (!isMore || left <= 0) {
         return null;
       }
-      int count = (int) Math.min(left, PAGE_COUNT);
+      int count = (int) Math.min(left, scheduler().pageCount());
       Reply.Queried page =
-          table.query(range, new PageRequest(count, Limits.PAGE_SIZE_MAX, resume), options);
+          table.query(range, new PageRequest(count, scheduler().pageBytes(), resume), options);
       left -= page.rows().size();
       resume = page.resume();
       isMore = resume != null;

@@ -18,11 +18,14 @@ final class RunningConsumers {
   /// Registers a consumer until the result is closed.
   ///
   /// @param stop makes the consumer stop with the given cause, without waiting for it
-  Registration register(Consumer<GamutException> stop) {
+  /// @param stopsOnShutdown false in the simulator, whose consumers must not delay the JVM's exit
+  Registration register(Consumer<GamutException> stop, boolean stopsOnShutdown) {
     Registration registration = new Registration(stop);
     running.add(registration);
     try {
-      Runtime.getRuntime().addShutdownHook(registration.hook);
+      if (stopsOnShutdown) {
+        Runtime.getRuntime().addShutdownHook(registration.hook);
+      }
     } catch (IllegalStateException _) {
       // The JVM is already shutting down, and the consumer was started regardless.
     }

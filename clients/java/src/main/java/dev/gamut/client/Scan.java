@@ -4,9 +4,9 @@ import static dev.gamut.base.Invariant.requireAllGiven;
 import static dev.gamut.base.Invariant.requireGiven;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.Reply;
-import dev.gamut.model.Limits;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Iterator;
@@ -37,8 +37,6 @@ import org.jspecify.annotations.Nullable;
 /// Iteration blocks while a page is fetched and throws a [GamutException] if the page cannot be
 /// read. A scan is immutable and thread-safe; its iterators are not.
 public final class Scan<T> implements Iterable<T> {
-  private static final int COUNT_MAX = 1_000;
-
   private final Table table;
   private final KeyRange range;
   private final ReadOptions options;
@@ -93,7 +91,7 @@ public final class Scan<T> implements Iterable<T> {
   ///
   /// @param countMax the maximum number of items, 1 to 10,000; a page is also limited to 1 MiB
   public Page<T> page(int countMax) {
-    return page(new PageRequest(countMax, Limits.PAGE_SIZE_MAX, null));
+    return page(new PageRequest(countMax, scheduler().pageBytes(), null));
   }
 
   /// Reads a subsequent page. An invalid token causes an [IllegalArgumentException] or a
@@ -103,7 +101,7 @@ public final class Scan<T> implements Iterable<T> {
   /// @param next the token from the previous page
   public Page<T> page(int countMax, String next) {
     Bytes resume = Bytes.wrap(Base64.getUrlDecoder().decode(requireGiven(next, "next")));
-    return page(new PageRequest(countMax, Limits.PAGE_SIZE_MAX, resume));
+    return page(new PageRequest(countMax, scheduler().pageBytes(), resume));
   }
 
   private Page<T> page(PageRequest request) {
@@ -128,8 +126,13 @@ public final class Scan<T> implements Iterable<T> {
     return "scan of " + table.name() + ", " + range;
   }
 
+  private Scheduler scheduler() {
+    return table.async().scheduler();
+  }
+
   private final class Items extends PagedItems<T> {
-    private @Nullable PageRequest next = new PageRequest(COUNT_MAX, Limits.PAGE_SIZE_MAX, null);
+    private @Nullable PageRequest next =
+        new PageRequest(scheduler().pageCount(), scheduler().pageBytes(), null);
 
     Items() {
       super(item);
@@ -143,6 +146,11 @@ public final class Scan<T> implements Iterable<T> {
       }
       dev.gamut.client.Page page = table.read(range.range(), request, options);
       next = page.resume().map(request::after).orElse(null);
+      if (next != null
+          && page.rows().size() == request.countMax()
+          && Defect.END_SCAN_AT_FULL_PAGE.isPlanted()) {
+        next = null;
+      }
       return page.rows();
     }
   }

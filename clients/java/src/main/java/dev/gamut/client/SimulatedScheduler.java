@@ -4,14 +4,41 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.world.ClientWorld;
 import dev.gamut.world.Loop;
 import dev.gamut.world.Steps;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.ResourceBundle;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /// Runs blocking calls in a simulated world, where callers are [Steps] that execute one at a time.
 /// A caller always resumes in a task of its own, never inside the code that completed its future.
-record SimulatedScheduler(ClientWorld world, Steps steps) implements Scheduler {
+final class SimulatedScheduler implements Scheduler {
+  /// How soon an unlimited wait notices that the application has called [Thread#interrupt].
+  private static final long INTERRUPT_POLL_NANOS = 250_000_000;
+
+  private final ClientWorld world;
+  private final Steps steps;
+
+  /// What ends the wait of each waiting thread. Only looked up.
+  private final Map<Thread, Runnable> waiting = new HashMap<>();
+
+  SimulatedScheduler(ClientWorld world, Steps steps) {
+    this.world = world;
+    this.steps = steps;
+  }
+
+  Steps steps() {
+    return steps;
+  }
+
+  @Override
+  public boolean isSimulated() {
+    return true;
+  }
+
   @Override
   public long nanoTime() {
     return world.clock().monotonicNanos();
@@ -23,19 +50,44 @@ record SimulatedScheduler(ClientWorld world, Steps steps) implements Scheduler {
   }
 
   @Override
-  public void sleep(long nanos) {
-    Boolean _ = steps.await(resume -> schedule(nanos, () -> resume.accept(true)));
+  public UUID randomUuid() {
+    return new UUID(world.entropy().nextLong(), world.entropy().nextLong());
+  }
+
+  @Override
+  public String processName() {
+    return "a simulated process";
+  }
+
+  @Override
+  public System.Logger logger() {
+    return new SilentLogger();
+  }
+
+  @Override
+  public void start(Runnable task) {
+    world.loop().post(() -> steps.start(() -> task, Runnable::run));
+  }
+
+  @Override
+  public void interrupt(Thread thread) {
+    thread.interrupt();
+    Runnable wake = waiting.get(thread);
+    if (wake != null) {
+      wake.run();
+    }
+  }
+
+  @Override
+  public void sleep(long nanos) throws InterruptedException {
+    awaitCompletion(new CompletableFuture<>(), nanos);
   }
 
   @Override
   public <T> T get(CompletableFuture<T> future, long timeoutNanos)
       throws InterruptedException, ExecutionException, TimeoutException {
-    CompletableFuture<Boolean> isDone = new CompletableFuture<>();
-    Loop.Timer timer = schedule(timeoutNanos, () -> isDone.complete(false));
-    var _ = future.whenComplete((_, _) -> isDone.complete(true));
-    awaitCompletion(isDone);
-    timer.cancel();
-    if (!isDone.join()) {
+    awaitCompletion(future, timeoutNanos);
+    if (!future.isDone()) {
       throw new TimeoutException();
     }
     return future.get();
@@ -43,29 +95,71 @@ record SimulatedScheduler(ClientWorld world, Steps steps) implements Scheduler {
 
   @Override
   public <T> T get(CompletableFuture<T> future) throws InterruptedException, ExecutionException {
-    awaitCompletion(future);
+    do {
+      awaitCompletion(future, INTERRUPT_POLL_NANOS);
+    } while (!future.isDone());
     return future.get();
   }
 
   /// Waits for the reply to a call, as [BlockingSubmission#await()] does.
   Reply reply(CompletableFuture<Reply> future) {
-    awaitCompletion(future);
     try {
-      return future.join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof GamutException failure ? failure : e;
+      awaitCompletion(future);
+      return future.get();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new GamutException.InterruptedCallException("interrupted while waiting for a response");
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof GamutException failure ? failure : new IllegalStateException(e);
     }
   }
 
-  private void awaitCompletion(CompletableFuture<?> future) {
-    Boolean _ =
-        steps.await(
-            resume -> {
-              var _ = future.whenComplete((_, _) -> world.loop().post(() -> resume.accept(true)));
-            });
+  private void awaitCompletion(CompletableFuture<?> future, long timeoutNanos)
+      throws InterruptedException {
+    CompletableFuture<Boolean> isOver = new CompletableFuture<>();
+    Loop.Timer timer =
+        world.loop().schedule(nanoTime() + timeoutNanos, () -> isOver.complete(true));
+    var _ = future.whenComplete((_, _) -> isOver.complete(true));
+    awaitCompletion(isOver);
+    timer.cancel();
   }
 
-  private Loop.Timer schedule(long nanos, Runnable task) {
-    return world.loop().schedule(nanoTime() + nanos, task);
+  /// As in the JDK, a completed future takes precedence over an interrupt.
+  private void awaitCompletion(CompletableFuture<?> future) throws InterruptedException {
+    Thread thread = Thread.currentThread();
+    if (!thread.isInterrupted()) {
+      Boolean _ =
+          steps.await(
+              resume -> {
+                Runnable wake = () -> world.loop().post(() -> resume.accept(true));
+                waiting.put(thread, wake);
+                var _ = future.whenComplete((_, _) -> wake.run());
+              });
+      waiting.remove(thread);
+    }
+    if (!future.isDone() && Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+  }
+
+  /// Injected faults would fill the output of a campaign with warnings.
+  private static final class SilentLogger implements System.Logger {
+    @Override
+    public String getName() {
+      return Gamut.class.getName();
+    }
+
+    @Override
+    public boolean isLoggable(Level level) {
+      return false;
+    }
+
+    @Override
+    public void log(
+        Level level, @Nullable ResourceBundle bundle, String message, @Nullable Throwable thrown) {}
+
+    @Override
+    public void log(
+        Level level, @Nullable ResourceBundle bundle, String format, Object @Nullable ... values) {}
   }
 }

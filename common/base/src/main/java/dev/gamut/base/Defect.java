@@ -408,6 +408,12 @@ public enum Defect {
   IGNORE_REJECTED_UPDATE,
   /// Conversions: a failed read after an applied conditional write fails the whole call.
   FAIL_AFTER_APPLIED_WRITE,
+  /// Java API: the iterator of a scan ends after the first full page.
+  END_SCAN_AT_FULL_PAGE,
+  /// Java API: a lock that was closed is reported as held until its lease ends.
+  HOLD_CLOSED_LOCK,
+  /// Java API: a consumer advances its position before the handler has processed the change.
+  CHECKPOINT_BEFORE_HANDLING,
   /// Conversions: a copied item loses its TTL.
   DROP_TTL_IN_COPY,
   /// Conversions: a table can be altered or indexed while it is being copied.

@@ -91,8 +91,13 @@ public final class BatonSteps implements Steps {
     void pause() {
       waiting.add(this);
       handBack();
+      boolean isInterrupted = false;
       while (!hasBaton) {
         LockSupport.park(this);
+        isInterrupted |= Thread.interrupted();
+      }
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
       }
       waiting.remove(this);
       if (isEnded) {

@@ -37,7 +37,7 @@ final class SideWorkloads {
   private final @Nullable LeaderlessCounters likes;
   private final @Nullable LeaderlessSets sets;
   private final @Nullable TravellingTables travelling;
-  private final @Nullable TypedCalls typed;
+  private final TypedCalls typed;
   private final @Nullable MixedItems mixed;
 
   /// @param table of the load
@@ -57,7 +57,7 @@ final class SideWorkloads {
             : null;
     boolean isMixed = shape.strategy().ordersWrites() && shape.has(world, Workload.MIXED_ITEMS);
     mixed = isMixed ? new MixedItems(world, shape) : null;
-    typed = shape.has(world, Workload.TYPED_CALLS) ? new TypedCalls(world, shape, records) : null;
+    typed = new TypedCalls(world, shape, records);
   }
 
   /// What is wrong with the counters, sets and changes of leaderless tables; null for nothing.
@@ -270,9 +270,7 @@ final class SideWorkloads {
     if (mixed != null) {
       mixed.start(seat, addresses);
     }
-    if (typed != null) {
-      typed.start(seat, addresses);
-    }
+    typed.start(seat, addresses);
     if (shape.hasSeats(world)) {
       SeatUser user = new SeatUser(seat, table, world.entropy("seats of " + client));
       user.begin();

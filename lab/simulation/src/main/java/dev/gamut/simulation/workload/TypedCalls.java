@@ -19,6 +19,8 @@ import dev.gamut.world.ClientWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /// Applications that use the blocking Java API, unmodified, in virtual time. Each client process
 /// has one [Gamut], which its [TypedUser]s share. In runs with conversions, their tables are
@@ -32,6 +34,9 @@ final class TypedCalls {
   private final RandomSource entropy;
   private final TokenLists carts = new TokenLists("cart");
   private final TokenLists ledgers = new TokenLists("ledger");
+  private final SortedSet<Integer> listings = new TreeSet<>();
+  private final TypedLocks.Model lock = new TypedLocks.Model();
+  private final TypedFeed feed = new TypedFeed();
 
   /// Whether documents have a merge function, which permits tables that keep siblings.
   private final boolean isMerging;
@@ -39,7 +44,7 @@ final class TypedCalls {
   /// Whether a write quorum may be less than a majority, so that updates can bypass Paxos.
   private final boolean hasSmallQuorums;
 
-  private final List<String> tables = new ArrayList<>(List.of(TypedUpdates.TABLE));
+  private final List<String> tables = new ArrayList<>();
   private int clients;
 
   TypedCalls(SimulatedWorld world, RunParameters shape, RunRecords records) {
@@ -51,6 +56,22 @@ final class TypedCalls {
     specs = new TableSpecs(shape, entropy);
     isMerging = entropy.chance(shape.sites() > 1 ? 0.85 : 0.6);
     hasSmallQuorums = isMerging && shape.damagedDisks() == 0 && entropy.chance(0.4);
+    if (shape.has(world, Workload.TYPED_CALLS)) {
+      addUpdatedTables();
+    }
+    if (shape.strategy().ordersWrites() && shape.has(world, Workload.TYPED_CONSUMERS)) {
+      tables.add(TypedFeed.TABLE);
+    }
+    if (shape.has(world, Workload.TYPED_SCANS)) {
+      tables.add(TypedScans.TABLE);
+    }
+    if (shape.strategy().ordersWrites() && shape.has(world, Workload.TYPED_LOCKS)) {
+      tables.add(TypedLocks.TABLE);
+    }
+  }
+
+  private void addUpdatedTables() {
+    tables.add(TypedUpdates.TABLE);
     boolean hasTransactions = shape.strategy().ordersWrites() && entropy.chance(0.6);
     if (hasTransactions) {
       tables.add(TypedTransactions.TABLE);
@@ -60,15 +81,16 @@ final class TypedCalls {
   }
 
   void start(Seat seat, List<String> addresses) {
+    if (tables.isEmpty()) {
+      return;
+    }
     Gamut gamut = connect(seat, addresses);
     int client = clients++;
     for (String table : tables) {
-      // Two writers of one client conflict even in runs with a single client.
-      int users = table.equals(TypedCounter.TABLE) || table.equals(TypedSet.TABLE) ? 1 : 2;
-      for (int i = 0; i < users; i++) {
+      for (int i = 0; i < userCount(table, client); i++) {
         String name = table + client + (char) ('a' + i);
         var context = new TypedUser.Setup(seat, gamut, this, name, world.entropy(name));
-        user(table, context, client).start(drawn(table, shape.strategy().hasQuorums()));
+        user(table, context, client, i).start(drawn(table, shape.strategy().hasQuorums()));
       }
     }
     if (client == 0 && shape.hasTravellingTables(world)) {
@@ -78,16 +100,37 @@ final class TypedCalls {
               world.entropy("typed conversions"),
               tables,
               table -> drawn(table.name(), table.strategy().ordersWrites() == entropy.chance(0.8)),
-              () -> carts.keys().forEach(key -> TypedUpdates.mergeSiblings(documents, key)))
+              () -> mergeSiblings(documents))
           .begin();
     }
   }
 
-  private TypedUser user(String table, TypedUser.Setup setup, int client) {
+  private void mergeSiblings(Documents<List<String>> documents) {
+    if (tables.contains(TypedUpdates.TABLE)) {
+      carts.keys().forEach(key -> TypedUpdates.mergeSiblings(documents, key));
+    }
+  }
+
+  /// Two users of one client compete even in runs with a single client.
+  private int userCount(String table, int client) {
+    int competitors = shape.clients() == 1 ? 2 : 1;
+    return switch (table) {
+      case TypedUpdates.TABLE, TypedTransactions.TABLE -> 2;
+      case TypedLocks.TABLE -> competitors;
+      case TypedFeed.TABLE -> client == 0 ? competitors + 1 : 1;
+      default -> 1;
+    };
+  }
+
+  private TypedUser user(String table, TypedUser.Setup setup, int client, int index) {
     return switch (table) {
       case TypedUpdates.TABLE -> new TypedUpdates(setup, carts, isMerging);
       case TypedTransactions.TABLE -> new TypedTransactions(setup, ledgers);
       case TypedCounter.TABLE -> new TypedCounter(setup, client);
+      case TypedScans.TABLE -> new TypedScans(setup, listings, shape.strategy().ordersWrites());
+      case TypedLocks.TABLE -> new TypedLocks(setup, lock);
+      case TypedFeed.TABLE ->
+          client == 0 && index == 0 ? feed.new Writer(setup) : feed.new Member(setup);
       default -> new TypedSet(setup, duplicates);
     };
   }
@@ -109,10 +152,22 @@ final class TypedCalls {
   }
 
   private TableSpec drawn(String table, boolean hasQuorums) {
-    if (table.equals(TypedTransactions.TABLE)) {
-      return specs.partitioned(specs.ordered(table), 3);
-    }
-    return specs.partitioned(hasQuorums ? withQuorums(table) : specs.orderedOrLocal(table), 2);
+    return switch (table) {
+      case TypedTransactions.TABLE -> specs.partitioned(specs.ordered(table), 3);
+      case TypedFeed.TABLE ->
+          specs.partitioned(specs.ordered(table).withChanges(Duration.ofDays(1)), 3);
+      case TypedLocks.TABLE -> specs.partitioned(specs.ordered(table), 1);
+      case TypedScans.TABLE -> specs.partitioned(scanned(table), 3);
+      default ->
+          specs.partitioned(hasQuorums ? withQuorums(table) : specs.orderedOrLocal(table), 2);
+    };
+  }
+
+  /// Returns a table on which [TypedScans] can read every acknowledged write.
+  private TableSpec scanned(String table) {
+    return shape.strategy().ordersWrites()
+        ? specs.ordered(table)
+        : specs.withQuorums(table, false).lastWriterWins();
   }
 
   private TableSpec withQuorums(String table) {

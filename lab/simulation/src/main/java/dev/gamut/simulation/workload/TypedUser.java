@@ -29,6 +29,9 @@ abstract class TypedUser extends LogicalProcess {
     name = setup.name();
   }
 
+  /// Runs once, after the table was created.
+  void prepare() {}
+
   abstract void takeTurn();
 
   /// Returns what is wrong with the table after the load has stopped, or null.
@@ -41,6 +44,7 @@ abstract class TypedUser extends LogicalProcess {
           while (!create(table)) {
             sleep(100 * MILLI);
           }
+          prepare();
           takeTurns(300 * MILLI, this::takeTurn);
         },
         () -> {

@@ -42,7 +42,16 @@ public enum Workload {
   TYPED_CALLS,
 
   /// Every kind of write, retry and slow reader meets on the same items.
-  MIXED_ITEMS;
+  MIXED_ITEMS,
+
+  /// Applications iterate over scans and index queries of the Java API.
+  TYPED_SCANS,
+
+  /// Applications use the locks and elections of the Java API.
+  TYPED_LOCKS,
+
+  /// Applications process a change feed with a consumer group of the Java API.
+  TYPED_CONSUMERS;
 
   private static final long SALT = 0x30b10adL;
   private static final int PAIR_ONE_IN = 10;
@@ -65,7 +74,7 @@ public enum Workload {
       }
     }
     // Conversions matter most to these, so they meet more often than other pairs.
-    for (Workload each : List.of(TYPED_CALLS, MIXED_ITEMS)) {
+    for (Workload each : List.of(TYPED_CALLS, MIXED_ITEMS, TYPED_CONSUMERS)) {
       if (drawn.contains(CONVERTED_TABLES) && entropy.chance(0.3)) {
         drawn.add(each);
       }
