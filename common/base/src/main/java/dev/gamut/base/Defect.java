@@ -69,6 +69,8 @@ public enum Defect {
   WRITE_INDEX_UNFENCED,
   /// Global indexes: a worker writes whatever table has the name of the one that it began with.
   WRITE_INDEX_BY_NAME,
+  /// Background workers: a lock has the longest lease, so only a release frees it in time.
+  KEEP_LOCK_OF_DEAD_WORKER,
   /// Global indexes: a page of documents is read where later changes are still missing.
   INDEX_OLD_PAGE,
   /// Change feeds: a reader from the start begins with what any replica has.

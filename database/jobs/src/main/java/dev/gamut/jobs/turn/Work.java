@@ -1,8 +1,10 @@
 package dev.gamut.jobs.turn;
 
+import dev.gamut.base.Defect;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.Reply;
+import dev.gamut.model.Limits;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockAnswer;
@@ -46,11 +48,15 @@ public final class Work {
     if (whenReleased != null) {
       return;
     }
+    long leaseMillis =
+        Defect.KEEP_LOCK_OF_DEAD_WORKER.isPlanted()
+            ? Limits.LEASE_MILLIS_MAX
+            : surroundings.leaseMillis();
     surroundings
         .client()
         .accept(
             new LockCall.Acquire(
-                new Claim(claim, lock, surroundings.owner(), 1, surroundings.leaseMillis()),
+                new Claim(claim, lock, surroundings.owner(), 1, leaseMillis),
                 WAIT_NANOS,
                 WAIT_NANOS + ANSWER_NANOS),
             this::answered);

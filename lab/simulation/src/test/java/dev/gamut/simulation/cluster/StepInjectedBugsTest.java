@@ -4,6 +4,7 @@ import static dev.gamut.simulation.cluster.BugScenario.detect;
 
 import dev.gamut.base.Defect;
 import dev.gamut.simulation.event.FaultKind;
+import dev.gamut.simulation.workload.Workload;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +22,9 @@ final class StepInjectedBugsTest {
         detect(Defect.READ_BEFORE_OWN_COMMIT, "reads are fresh")
             .load(4, 4, 150)
             .fault(FaultKind.STEP_REPEATED, 60)
-            .seconds(40));
+            .seconds(40),
+        detect(Defect.KEEP_LOCK_OF_DEAD_WORKER, "liveness: no query by a global index")
+            .with(Workload.GLOBAL_INDEX)
+            .fault(FaultKind.CLIENT_KILLED, 60));
   }
 }
