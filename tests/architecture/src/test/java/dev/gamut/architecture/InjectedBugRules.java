@@ -26,6 +26,7 @@ final class InjectedBugRules {
           "DemoCommand.java", "shows how the simulator finds a bug",
           "SimulateCommandTest.java", "needs a failing run to check how it is reported",
           "DropDuringMoveTest.java", "holds a drop back until a replica move has reached its stage",
+          "LossAfterDropTest.java", "holds a drop back until nodes have been declared lost",
           "ComparingCost.java", "measures how long anti-entropy takes to find lost writes");
 
   private static BugReferences references;
