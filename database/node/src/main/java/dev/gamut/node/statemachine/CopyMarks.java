@@ -150,12 +150,16 @@ public final class CopyMarks {
 
   public void save(Store.Batch batch) {
     if (isChanged) {
-      ByteWriter out = new ByteWriter(64 + progress.length()).u8(FORMAT);
-      out.varint(lockedFor).varint(unlocked).varint(openedFor).varint(openedAt);
-      figures.write(out.varint(token).varint(step).i64(hash));
-      batch.put(key(), out.bytes(progress).take());
+      batch.put(key(), encode());
       isChanged = false;
     }
+  }
+
+  Bytes encode() {
+    ByteWriter out = new ByteWriter(64 + progress.length()).u8(FORMAT);
+    out.varint(lockedFor).varint(unlocked).varint(openedFor).varint(openedAt);
+    figures.write(out.varint(token).varint(step).i64(hash));
+    return out.bytes(progress).take();
   }
 
   Store.Range range() {

@@ -206,13 +206,10 @@ public final class DeduplicationTable {
   }
 
   private @Nullable ClientOutcomes clientOrNull(long id) {
-    ClientOutcomes last = lastUsed;
-    if (last != null && last.id == id) {
-      return last;
+    if (lastUsed == null || lastUsed.id != id) {
+      lastUsed = clients.get(id);
     }
-    ClientOutcomes client = clients.get(id);
-    lastUsed = client;
-    return client;
+    return lastUsed;
   }
 
   private ClientOutcomes client(long id) {
@@ -427,6 +424,10 @@ public final class DeduplicationTable {
         lastUsed = null;
       }
     }
+  }
+
+  long grantedMillis() {
+    return grantedMillis;
   }
 
   public int clientCount() {

@@ -381,6 +381,11 @@ public final class SingleLeaderStateMachine implements StateMachine {
   }
 
   @Override
+  public Map<String, Bytes> inMemoryState() {
+    return table.inMemoryState();
+  }
+
+  @Override
   public List<Store.Range> snapshotRanges() {
     List<Store.Range> ranges = new ArrayList<>(table.snapshotRanges());
     records().forEach(each -> ranges.add(each.range()));

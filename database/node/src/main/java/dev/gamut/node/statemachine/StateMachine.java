@@ -1,10 +1,12 @@
 package dev.gamut.node.statemachine;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Result;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,12 @@ public interface StateMachine {
 
   /// Reads back what the machine keeps in memory, at the start and after a snapshot.
   void load(Runnable done);
+
+  /// Encodes, by name, the parts of the replicated state that [#load] restores. A simulation checks
+  /// that they are equal on all replicas at a log position, whether or not they have restarted.
+  default Map<String, Bytes> inMemoryState() {
+    return Map.of();
+  }
 
   /// What is derived from the items; null where there are none.
   default @Nullable LocalIndexes indexes() {

@@ -1,5 +1,7 @@
 package dev.gamut.node.statemachine;
 
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Dot;
@@ -10,6 +12,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.WriteName;
 import dev.gamut.node.apply.JudgedWrite;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.CopyRequest;
@@ -17,7 +20,9 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -227,6 +232,24 @@ public final class TableStateMachine implements StateMachine {
                             copying.load(
                                 store,
                                 () -> writer.indexes().load(store, () -> changes.load(done))))));
+  }
+
+  @Override
+  public Map<String, Bytes> inMemoryState() {
+    Map<String, Bytes> parts = new LinkedHashMap<>();
+    ByteWriter clients = new ByteWriter().varint(outcomes.grantedMillis());
+    WriteName _ = outcomes.writeFrom(WriteName.NONE, Integer.MAX_VALUE, _ -> true, clients);
+    parts.put("deduplication table", clients.take());
+    ByteWriter tokens = new ByteWriter();
+    fences.writeTo(tokens);
+    parts.put("fencing tokens", tokens.take());
+    ByteWriter open =
+        new ByteWriter().bool(transactions.isFormatKnown()).bool(transactions.isClosed());
+    transactions.prepared().forEach(each -> open.bytes(each.encode()));
+    transactions.decided().forEach(each -> open.bytes(each.encode()));
+    parts.put("transactions", open.take());
+    parts.put("conversion state", copying.marks().encode());
+    return parts;
   }
 
   @Override

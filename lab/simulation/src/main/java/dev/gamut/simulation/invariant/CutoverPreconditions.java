@@ -2,6 +2,7 @@ package dev.gamut.simulation.invariant;
 
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -22,6 +23,7 @@ import java.util.Set;
 /// - every partition or leaderless replica of the source is locked for this attempt, and has no
 ///   prepared transaction;
 /// - every partition or leaderless replica of the target was opened for this attempt;
+/// - the logs of the target have passed the time at which those of the source were locked;
 /// - the target has the same items as the source ([CutoverContents]).
 ///
 /// It also checks that a locked or replaced source applies no write, and that a target applies no
@@ -37,6 +39,9 @@ final class CutoverPreconditions {
   /// The last attempt for which each target partition with a replicated log was opened.
   private final Map<PartitionId, Long> opened = new HashMap<>();
 
+  /// The timestamp of the latest entry that opened each of those partitions.
+  private final Map<PartitionId, HybridTime> openedTimes = new HashMap<>();
+
   private final Map<PartitionId, CopyRequest.Copier> lastWorkers = new HashMap<>();
   private final Set<PartitionId> completedTargets = new HashSet<>();
 
@@ -44,8 +49,8 @@ final class CutoverPreconditions {
   private final Map<PartitionId, Frontier> finalWrites = new HashMap<>();
 
   /// The log entry at which a partition confirmed its lock for an attempt.
-  private record Mark(long attempt, long index) {
-    static final Mark NONE = new Mark(0, 0);
+  private record Mark(long attempt, long index, HybridTime time) {
+    static final Mark NONE = new Mark(0, 0, HybridTime.ZERO);
 
     Mark orLater(Mark next) {
       return next.attempt > attempt ? next : this;
@@ -67,12 +72,14 @@ final class CutoverPreconditions {
       return;
     }
     if (request instanceof CopyRequest.LockAll lock) {
-      locked.merge(partition, new Mark(lock.attempt(), step.entry().index()), Mark::orLater);
+      Mark mark = new Mark(lock.attempt(), step.entry().index(), step.entry().time());
+      locked.merge(partition, mark, Mark::orLater);
     } else if (request instanceof CopyRequest.UnlockAll(long attempt)
         && locked.getOrDefault(partition, Mark.NONE).attempt() <= attempt) {
       locked.remove(partition);
     } else if (request instanceof CopyRequest.Open(_, long attempt)) {
       opened.merge(partition, attempt, Math::max);
+      openedTimes.put(partition, step.entry().time());
     } else if (request instanceof CopyRequest.OfCopy) {
       Invariant.check(
           !completedTargets.contains(partition),
@@ -145,10 +152,24 @@ final class CutoverPreconditions {
       } else if (target.spec().strategy() != StrategyKind.LOCAL) {
         long openedFor = opened.getOrDefault(partition.id(), 0L);
         check(openedFor == attempt, source, partition, "is not open");
+        checkTime(source, partition);
       }
       completedTargets.add(partition.id());
     }
     contents.check(source, target, positions);
+  }
+
+  /// Otherwise a write to the target could get an earlier timestamp than the version it replaces.
+  private void checkTime(Table source, PartitionDescriptor target) {
+    HybridTime openedTime = openedTimes.getOrDefault(target.id(), HybridTime.ZERO);
+    for (PartitionDescriptor partition : source.partitions()) {
+      HybridTime lockedTime = locked.getOrDefault(partition.id(), Mark.NONE).time();
+      check(
+          openedTime.compareTo(lockedTime) > 0,
+          source,
+          target,
+          "has an earlier log time than " + partition.id());
+    }
   }
 
   private static void check(

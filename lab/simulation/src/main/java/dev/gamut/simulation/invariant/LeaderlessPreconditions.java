@@ -1,5 +1,6 @@
 package dev.gamut.simulation.invariant;
 
+import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
@@ -15,6 +16,7 @@ import java.util.Map;
 /// Checks the steps after which a leaderless partition relies on other copies of a write:
 ///
 /// - a tombstone or a hint is discarded only when every replica has seen the write;
+/// - an atomic read returns a write only when enough replicas have seen it;
 /// - a replica leaves only when the remaining replicas of its site have seen all of its writes;
 /// - a replica joins only when it has seen what the replicas of its site had when the move began.
 ///
@@ -78,6 +80,22 @@ final class LeaderlessPreconditions {
     for (NodeId replica : complete(partition, partition.replicas())) {
       checkSeen(replica, partition, writes, "discard", node);
     }
+  }
+
+  void returning(NodeId node, PartitionId partition, Dot write, int copies) {
+    long count =
+        highest.entrySet().stream()
+            .filter(each -> each.getKey().partition().equals(partition))
+            .filter(each -> each.getValue().seen().covers(write))
+            .count();
+    Invariant.check(
+        count >= copies,
+        "read precondition: %s returns the write %s of %s, which %d replicas have instead of %d",
+        node,
+        write,
+        partition,
+        count,
+        copies);
   }
 
   void leaving(NodeId node, PartitionDescriptor partition, Frontier seen) {

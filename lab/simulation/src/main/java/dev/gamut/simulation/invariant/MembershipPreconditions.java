@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the configuration changes of one Raft group (dissertation §4.1, §4.2.1), and that the
@@ -97,6 +98,35 @@ final class MembershipPreconditions {
       }
     }
     return false;
+  }
+
+  /// A write may be acknowledged only when enough voters of one configuration have stored it: of
+  /// the configuration that precedes its entry, or of a later one. The leader always counts.
+  void checkCopies(NodeId leader, long index, long term, int copies) {
+    Configuration oldest = lastApplied;
+    while (oldest != null && oldest.index() > index) {
+      oldest = oldest.previous();
+    }
+    long fromIndex = oldest == null ? 0 : oldest.index();
+    long most =
+        configurations.stream()
+            .filter(each -> each.index() >= fromIndex)
+            .mapToLong(
+                each ->
+                    Stream.concat(Stream.of(leader), each.voters().stream())
+                        .distinct()
+                        .filter(node -> hasReached(node, index, term))
+                        .count())
+            .max()
+            .orElse(copies);
+    Invariant.check(
+        most >= copies,
+        "acknowledgment precondition: %s acknowledges entry %d of %s on %d voters instead of %d",
+        leader,
+        index,
+        partition,
+        most,
+        copies);
   }
 
   /// The first leader of a group is elected by its initial voters.

@@ -1,6 +1,7 @@
 package dev.gamut.simulation.invariant;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
@@ -47,6 +48,7 @@ public final class Preconditions {
   private final LeasePreconditions leases;
   private final LeaderlessPreconditions leaderless;
   private final CutoverPreconditions cutovers;
+  private final InMemoryStates states = new InMemoryStates();
   private final DuplicateDeletes duplicates = new DuplicateDeletes();
 
   /// @param first the catalog before any change
@@ -84,6 +86,7 @@ public final class Preconditions {
 
   /// `node` is the first to apply an entry of a replicated log.
   void committed(NodeId node, PartitionId partition, LogEntry entry, Result result) {
+
     if (entry.payload().isEmpty()) {
       group(partition).applied(entry);
     } else if (partition.equals(PartitionId.CATALOG)) {
@@ -105,7 +108,9 @@ public final class Preconditions {
         expiry.tookEffect(step, write);
       }
     }
-    if (operation instanceof Operation.OfTransaction(TransactionRequest request)) {
+    if (operation instanceof Operation.Delete delete) {
+      expiry.committed(step, delete);
+    } else if (operation instanceof Operation.OfTransaction(TransactionRequest request)) {
       transactions.committed(step, request);
     } else if (operation instanceof Operation.OfCopy(CopyRequest request)) {
       cutovers.committed(step, request);
@@ -184,6 +189,24 @@ public final class Preconditions {
           flushed);
     }
 
+    /// A local table has no group, and reuses log positions if its only disk is replaced.
+    @Override
+    public void reached(PartitionId partition, long index, Map<String, Bytes> state) {
+      if (groups.containsKey(partition)) {
+        states.check(node, partition, index, state);
+      }
+    }
+
+    @Override
+    public void acknowledging(PartitionId partition, long index, long term, int copies) {
+      group(partition).checkCopies(node, index, term, copies);
+    }
+
+    @Override
+    public void returning(PartitionId partition, Dot write, int copies) {
+      leaderless.returning(node, partition, write, copies);
+    }
+
     @Override
     public void progressed(PartitionId partition, LeaderlessProgress progress) {
       leaderless.progressed(partition, node, progress, mayLose);
@@ -220,6 +243,13 @@ public final class Preconditions {
     @Override
     public void expiring(PartitionId partition, Bytes key, Version version) {
       expiry.expiring(partition, key, version.time());
+    }
+
+    @Override
+    public void omitting(PartitionId partition, Bytes key, Item expired, long logMillis) {
+      if (groups.containsKey(partition)) {
+        expiry.omitting(partition, key, expired, logMillis);
+      }
     }
 
     @Override

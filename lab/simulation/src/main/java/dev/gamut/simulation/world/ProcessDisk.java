@@ -17,6 +17,7 @@ final class ProcessDisk implements Disk {
   private long operations;
   private long bytes;
   private long syncs;
+  private SyncCoverage coverage = new SyncCoverage();
 
   ProcessDisk(SimulatedDisk machineDisk, Trace trace) {
     this.machineDisk = machineDisk;
@@ -34,6 +35,11 @@ final class ProcessDisk implements Disk {
 
   long syncs() {
     return syncs;
+  }
+
+  /// Attributes the following writes and syncs to one thread.
+  void useFrom(SyncCoverage thread) {
+    coverage = thread;
   }
 
   /// Lets only so many operations more reach the disk.
@@ -58,7 +64,7 @@ final class ProcessDisk implements Disk {
         "not a plain file name: %s",
         name);
     begin(0);
-    return new ProcessFile(disk.open(name));
+    return new ProcessFile(name, disk.open(name));
   }
 
   @Override
@@ -108,9 +114,11 @@ final class ProcessDisk implements Disk {
   }
 
   private final class ProcessFile implements File {
+    private final String name;
     private final File file;
 
-    ProcessFile(File file) {
+    ProcessFile(String name, File file) {
+      this.name = name;
       this.file = file;
     }
 
@@ -132,6 +140,7 @@ final class ProcessDisk implements Disk {
       trace.fold(Trace.combine(position, Trace.hash(source, offset, length)));
       file.write(position, source, offset, length);
       machineDisk.written(position, length);
+      coverage.written(name);
     }
 
     @Override
@@ -150,11 +159,18 @@ final class ProcessDisk implements Disk {
     public void sync() throws IOException {
       begin(0);
       syncs++;
-      file.sync();
+      coverage.syncing(name);
+      try {
+        file.sync();
+      } catch (IOException e) {
+        coverage.reset();
+        throw e;
+      }
     }
 
     @Override
     public void close() throws IOException {
+      coverage.closed(name);
       file.close();
     }
   }

@@ -31,6 +31,7 @@ final class SimulatedWorker implements Event, Worker {
   private final int number;
   private final SeededRandom draws;
   private final ArrayDeque<Submitted<?>> jobs = new ArrayDeque<>();
+  private final SyncCoverage coverage = new SyncCoverage();
   private boolean running;
   private long wakeAt = NEVER;
   private long freeAt;
@@ -107,8 +108,16 @@ final class SimulatedWorker implements Event, Worker {
     long syncs = disk == null ? 0 : disk.syncs();
     Result<T> result;
     running = true;
+    if (disk != null) {
+      disk.useFrom(coverage);
+    }
     try {
       result = submitted.run();
+      if (result.failure() == null && process.isAlive()) {
+        coverage.jobEnded();
+      } else {
+        coverage.reset();
+      }
     } catch (Error thrown) {
       world.thrownIn(process, thrown);
       return;

@@ -34,4 +34,15 @@ final class MembershipPreconditionsTest {
     group.durable(N2, 3, 4);
     assertDoesNotThrow(() -> group.checkCommitted(entry));
   }
+
+  @Test
+  void aLearnerDoesNotCountAsACopyOfAnAcknowledgedWrite() {
+    group.elected(List.of(N1, N2));
+    group.durable(N1, 5, 1);
+    group.durable(new NodeId(3), 5, 1);
+    assertThrows(Invariant.Violation.class, () -> group.checkCopies(N1, 5, 1, 2));
+
+    group.durable(N2, 5, 1);
+    assertDoesNotThrow(() -> group.checkCopies(N1, 5, 1, 2));
+  }
 }

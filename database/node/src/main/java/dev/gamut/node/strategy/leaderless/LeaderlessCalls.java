@@ -20,6 +20,7 @@ import dev.gamut.node.strategy.replica.Expiry;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
 import dev.gamut.wire.CatalogChange;
@@ -57,7 +58,8 @@ final class LeaderlessCalls {
   private long lastId;
 
   /// @param sum what a counter came to by it; null where that is not known, or it is none
-  private record Asked(NodeCall call, Level.Kind level, @Nullable String sum) {}
+  /// @param copies the number of replicas that must have what an atomic read returns; otherwise 0
+  private record Asked(NodeCall call, Level.Kind level, @Nullable String sum, int copies) {}
 
   /// @param common what every replica has seen, as far as is known
   /// @param firstTime carries out a call that nobody knows of although it was sent before, or of
@@ -220,7 +222,7 @@ final class LeaderlessCalls {
   private @Nullable LeaderlessEvent admitGet(NodeCall call, Operation.Get get) {
     LeaderlessCapabilities.Reading reading = terms.reading(call);
     return new LeaderlessEvent.Get(
-        note(call, reading.given()),
+        note(call, reading.given(), reading.durable()),
         get.encodedKey(),
         reading.quorum(),
         reading.durable(),
@@ -277,9 +279,13 @@ final class LeaderlessCalls {
   }
 
   private long note(NodeCall call, Level.Kind level) {
+    return note(call, level, 0);
+  }
+
+  private long note(NodeCall call, Level.Kind level, int copies) {
     long id = ++lastId;
     call.waitsFor(Wait.REPLICAS, host.monotonicNanos());
-    asked.put(id, new Asked(call, level, null));
+    asked.put(id, new Asked(call, level, null, copies));
     return id;
   }
 
@@ -325,6 +331,7 @@ final class LeaderlessCalls {
           when call.request().operation() instanceof Operation.Delete delete ->
           firstTime.accept(deleteSeen(call, delete, read.item()));
       case LeaderlessEffect.Read(_, Item item, List<NodeId> asking, List<NodeId> answered) -> {
+        reportRead(item, done.copies());
         Item shown = machine.rules().shown(item.at(expiry.now()));
         call.answer(
             shown.siblings().isEmpty() ? new Result.Missing() : new Result.Found(shown),
@@ -335,6 +342,19 @@ final class LeaderlessCalls {
               call, "%d of %d replicas responded in time, too few for the read", answered);
       case LeaderlessEffect.NotWrittenBack(_, List<NodeId> holding, long aheadMillis) ->
           quorumMissing(call, notWrittenBack(aheadMillis), holding);
+    }
+  }
+
+  private void reportRead(Item item, int copies) {
+    ReplicaObserver probe = host.probe();
+    if (probe == null || copies == 0) {
+      return;
+    }
+    for (Item.Sibling sibling : item.siblings()) {
+      // The frontier need not cover the dots that a conversion has copied from another table.
+      if (descriptor.isOrigin(sibling.dot().origin())) {
+        probe.steps().returning(descriptor.id(), sibling.dot(), copies);
+      }
     }
   }
 
@@ -352,7 +372,7 @@ final class LeaderlessCalls {
     if (machine.rules().counts()) {
       List<Item.Sibling> shown = machine.rules().shown(item).siblings();
       String sum = shown.isEmpty() ? "0" : shown.getFirst().value().asText();
-      asked.computeIfPresent(id, (_, of) -> new Asked(of.call(), of.level(), sum));
+      asked.computeIfPresent(id, (_, of) -> new Asked(of.call(), of.level(), sum, of.copies()));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.lock;
 
+import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.Text;
@@ -130,6 +131,13 @@ public final class LockStateMachine implements StateMachine {
           }
         },
         done);
+  }
+
+  @Override
+  public Map<String, Bytes> inMemoryState() {
+    ByteWriter claims = new ByteWriter();
+    locks.claims().forEach(claim -> claims.bytes(claim.encode()));
+    return Map.of("claims", claims.take());
   }
 
   @Override

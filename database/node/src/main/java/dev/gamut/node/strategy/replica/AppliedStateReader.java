@@ -154,10 +154,17 @@ public final class AppliedStateReader {
       call.answer(GONE, null);
       return;
     }
-    if (expired == null
-        || given.level() != Level.Kind.LINEARIZABLE
-        || expiry.isSettled(expired.item())) {
+    if (expired == null || given.level() != Level.Kind.LINEARIZABLE) {
       call.answer(result, receipt(call, given, result));
+      return;
+    }
+    Runnable respond =
+        () -> {
+          expiry.reportOmitted(expired.encodedKey(), expired.item());
+          call.answer(result, receipt(call, given, result));
+        };
+    if (expiry.isSettled(expired.item())) {
+      respond.run();
       return;
     }
     expiry.delete(
@@ -165,7 +172,7 @@ public final class AppliedStateReader {
         expired.item(),
         refused -> {
           if (refused == null) {
-            call.answer(result, receipt(call, given, result));
+            respond.run();
           } else {
             call.answer(refused, null);
           }

@@ -66,6 +66,14 @@ public final class Expiry {
     return partition == null || expired.deadlineMillis() <= logMillis.getAsLong();
   }
 
+  /// Tells a simulation that a linearizable read omits an item.
+  void reportOmitted(Bytes encodedKey, Item expired) {
+    ReplicaObserver probe = host.probe();
+    if (probe != null && partition != null) {
+      probe.steps().omitting(partition.id(), encodedKey, expired, logMillis.getAsLong());
+    }
+  }
+
   /// Deletes an item whose time is up, with an entry of the log that is later than that.
   ///
   /// @param done hears of nothing once that has happened, and otherwise why not

@@ -21,6 +21,7 @@ public final class OrderedItems {
   private final @Nullable ItemMaintenance maintenance;
   private final @Nullable ChangeRetention retention;
   private final @Nullable CopySteps copying;
+  private final Runnable reportState;
 
   /// @param appliers the applier of the time
   /// @param writes takes a write to the log
@@ -35,6 +36,7 @@ public final class OrderedItems {
     ChangeFeed changes = machine.changes();
     CopySteps copying = machine.copying();
     this.copying = copying;
+    this.reportState = () -> reportState(host, descriptor, machine, appliers.get());
     this.retention =
         changes == null
             ? null
@@ -69,6 +71,15 @@ public final class OrderedItems {
                     expiry,
                     () ->
                         isLeader.getAsBoolean() && (copying == null || !copying.isBeingFilled())));
+  }
+
+  /// Unless the applier is idle, the state machine may be ahead of the applied position.
+  private static void reportState(
+      ReplicaHost host, PartitionDescriptor descriptor, StateMachine machine, Applier applier) {
+    ReplicaObserver probe = host.probe();
+    if (probe != null && applier.isIdle() && !applier.isClosed()) {
+      probe.steps().reached(descriptor.id(), applier.position().index(), machine.inMemoryState());
+    }
   }
 
   private static ChangeRetention.Log throughLog(
@@ -135,6 +146,7 @@ public final class OrderedItems {
 
   /// More of the log is applied.
   public void applied() {
+    reportState.run();
     reader.applied();
   }
 

@@ -1,11 +1,14 @@
 package dev.gamut.node.strategy.replica;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
+import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.lock.ClaimId;
+import java.util.Map;
 
 /// Observes the irreversible steps of a node's replicas that appear in no replicated log, so that a
 /// simulation can check their preconditions. A server has none.
@@ -26,6 +29,19 @@ public interface StepObserver {
 
   /// The journal is about to discard the entries of a partition before `firstIndex`.
   void compacting(PartitionId partition, long firstIndex);
+
+  /// A replica with an ordered log has applied it up to `index`, and has this state in memory.
+  void reached(PartitionId partition, long index, Map<String, Bytes> state);
+
+  /// A single-leader replica is about to acknowledge the write in this log entry.
+  ///
+  /// @param copies the number of replicas that the table requires to have it
+  void acknowledging(PartitionId partition, long index, long term, int copies);
+
+  /// A leaderless replica is about to respond to an atomic read that has found this write.
+  ///
+  /// @param copies the number of replicas that the read requires to have it
+  void returning(PartitionId partition, Dot write, int copies);
 
   /// A leaderless replica has applied more of its log.
   void progressed(PartitionId partition, LeaderlessProgress progress);
@@ -51,6 +67,11 @@ public interface StepObserver {
 
   /// A replica has found this version of an item expired, and is about to request its deletion.
   void expiring(PartitionId partition, Bytes key, Version version);
+
+  /// A linearizable read is about to omit this item, because it has expired.
+  ///
+  /// @param logMillis the time of the last entry that the replica has applied
+  void omitting(PartitionId partition, Bytes key, Item expired, long logMillis);
 
   /// The leader of the lock table confirms a renewal.
   ///

@@ -230,6 +230,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
       PendingWrite write = undurable.remove();
       if (write.term == view.leadingTerm() && !write.isAnswered()) {
         acknowledgedIndex = write.index;
+        reportAcknowledgment(write);
         Version version = new Version(write.time, new Dot(descriptor().origin(), write.index));
         write.answerNow(new Result.Written(new Outcome.Applied(version)), receipt(write, version));
       }
@@ -266,10 +267,18 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   @Override
   public boolean holdsBack(PendingWrite write) {
     if (acknowledgement.canLose() || hasEnough(write)) {
+      reportAcknowledgment(write);
       return false;
     }
     heldBack.add(write);
     return true;
+  }
+
+  private void reportAcknowledgment(PendingWrite write) {
+    ReplicaObserver probe = host.probe();
+    if (probe != null && !acknowledgement.goesOn()) {
+      probe.steps().acknowledging(descriptor().id(), write.index, write.term, copies);
+    }
   }
 
   private boolean hasEnough(PendingWrite write) {
@@ -296,6 +305,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
     while (!heldBack.isEmpty() && hasEnough(heldBack.getFirst())) {
       PendingWrite write = heldBack.remove();
+      reportAcknowledgment(write);
       write.release(holding(write));
     }
   }
