@@ -124,8 +124,8 @@ public final class Gamut implements AutoCloseable, Locks {
   }
 
   /// Connects a client whose blocking methods are called from `steps` and wait in the virtual time
-  /// of `world`. Intended for Gamut's simulator. Locks, flags, consumers, [AsyncDocuments] and
-  /// [#close] use threads of their own and are not supported.
+  /// of `world`. Intended for Gamut's simulator. Flags, [AsyncDocuments] and [#close] use threads
+  /// of their own and are not supported.
   ///
   /// @throws IllegalStateException unless this JVM was started for testing
   public static Gamut simulated(ClientOptions options, ClientWorld world, Steps steps) {
