@@ -41,9 +41,19 @@ record DiskNemesis(SimulatedWorld world, SeededRandom draws, ActiveFaults lastin
   void fail(FaultKind kind, @Nullable SimulatedMachine node) {
     if (node != null) {
       world.faultCounters().strikes(kind);
-      node.disk().fails(kind, 1.0 / (1L << draws.below(8)));
+      node.disk().fails(kind, failureRate(kind));
       lastings.add(() -> node.disk().fails(kind, 0), 100 * MILLI, 10 * SECOND);
     }
+  }
+
+  /// Draws the fraction of calls that fail.
+  ///
+  /// A disk that loses every write leaves an intact older journal, which is a rollback. Only nodes
+  /// that have not restarted since can detect that, so it occurs only if rollbacks are requested.
+  double failureRate(FaultKind kind) {
+    double rate = 1.0 / (1L << draws.below(8));
+    boolean mayRollBack = world.mix().rate(FaultKind.DISK_ROLLED_BACK) > 0;
+    return kind == FaultKind.WRITE_LOST && !mayRollBack ? Math.min(rate, 0.5) : rate;
   }
 
   /// Flips a bit of what is stored, or some bits of what will be.
