@@ -60,12 +60,13 @@ public final class RequestFingerprints {
   /// Returns the fingerprints of exactly these steps.
   static List<Integer> ofTransaction(List<Step> steps) {
     TransactionRequest.Commit sent = new TransactionRequest.Commit(steps);
-    // Commands in format 1 use the steps as sent. The last fingerprint is the one that was stored
-    // if all keys were in one partition before a conversion.
+    // An earlier attempt spanned several partitions (the first two) or, before a conversion, only
+    // one (the last two). Each pair has the present command format first, then format 1.
     return Stream.of(
             sent.asAsked().checksum(),
             sent.checksum(),
-            of(new Operation.OfTransaction(sent.asAsked())))
+            of(new Operation.OfTransaction(sent.asAsked())),
+            of(new Operation.OfTransaction(new TransactionRequest.Decide(steps))))
         .distinct()
         .toList();
   }

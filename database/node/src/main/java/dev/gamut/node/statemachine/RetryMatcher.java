@@ -77,22 +77,17 @@ public final class RetryMatcher {
 
   /// Returns whether the outcome stored under a command's id belongs to a different request.
   boolean isReused(Command command) {
-    return isReused(command.id(), command.operation(), command.isPresent());
+    return isReused(command.id(), command.operation());
   }
 
   /// Returns whether the outcome stored under an id belongs to a different request.
   public boolean isReused(OperationId id, Operation operation) {
-    return isReused(id, operation, true);
-  }
-
-  private boolean isReused(OperationId id, Operation operation, boolean isPresentFormat) {
     int stored = outcomes.fingerprint(id);
     return stored != RequestFingerprints.NONE
         && stored != RequestFingerprints.ANY
         && !Defect.KNOW_REPETITION_BY_ID.isPlanted()
         && !(operation instanceof Operation.OfTransaction && isIncomparable(outcomes.stored(id)))
-        && forms(operation).stream()
-            .noneMatch(form -> candidates(form, isPresentFormat).contains(stored));
+        && forms(operation).stream().noneMatch(form -> candidates(form).contains(stored));
   }
 
   private List<Operation> forms(Operation operation) {
@@ -113,8 +108,9 @@ public final class RetryMatcher {
         || Defect.COMMIT_BY_INHERITED_OUTCOME.isPlanted();
   }
 
-  /// The fingerprints that an earlier attempt at an operation may have stored.
-  private List<Integer> candidates(Operation operation, boolean isPresentFormat) {
+  /// The fingerprints that an earlier attempt at an operation may have stored, in either command
+  /// format: each leader chooses the format by what it knows of the other nodes.
+  private List<Integer> candidates(Operation operation) {
     List<Integer> candidates = new ArrayList<>();
     if (operation instanceof Operation.OfTransaction(var request) && request.request() != 0) {
       // A step without fingerprints stores the checksum.
@@ -124,9 +120,7 @@ public final class RetryMatcher {
     }
     Operation translated = translate(operation);
     candidates.add(RequestFingerprints.of(translated));
-    if (isPresentFormat || identity != null) {
-      candidates.add(RequestFingerprints.of(RequestFingerprints.asAsked(translated)));
-    }
+    candidates.add(RequestFingerprints.of(RequestFingerprints.asAsked(translated)));
     if (identity != null) {
       candidates.addAll(ofEarlierTables(operation, translated));
     }

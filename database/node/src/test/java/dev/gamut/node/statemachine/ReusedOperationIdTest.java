@@ -191,6 +191,21 @@ final class ReusedOperationIdTest {
     assertEquals(first, apply(command));
   }
 
+  /// A restarted leader uses format 1 until it has applied an entry in the present format, or has
+  /// learned the releases of all other nodes.
+  @Test
+  void aRetryInAnEarlierFormatThanItsFirstAttemptIsRecognized() {
+    Operation change = new Operation.Update(place("n"), ALWAYS, Change.add(1), 1 << 20);
+    long sequence = 0;
+    for (Operation operation : List.of(change, alone(change), alone(FIRST))) {
+      OperationId id = new OperationId(9, ++sequence, 1, NEVER);
+      Command command = new Command(1, id, operation);
+      Result first = apply(command);
+      assertEquals(first, apply(command.forEarlierReleases()));
+      assertReused(apply(new Command(1, id, alone(others().getFirst())).forEarlierReleases()));
+    }
+  }
+
   @Test
   void recognizingARetryByItsIdAloneIsDetected() {
     assertDetected(
