@@ -43,6 +43,7 @@ final class Intruder extends LogicalProcess {
           List.of(new DocumentChange.Set("intruder", Bytes.utf8("1"))), Value.document("{}"), 0);
 
   private final TableSpec target;
+  private final NodeId nextNode;
   private final Bytes digest;
   private final List<ClientCore> ways;
   private boolean isKnown;
@@ -50,6 +51,7 @@ final class Intruder extends LogicalProcess {
   Intruder(Seat seat, TableSpec target, List<String> addresses, RandomSource entropy) {
     super(seat, entropy);
     this.target = target;
+    nextNode = new NodeId(addresses.size() + 1);
     ByteWriter drawn = new ByteWriter(User.DIGEST_SIZE);
     for (int i = 0; i < User.DIGEST_SIZE / 8; i++) {
       drawn.i64(entropy.nextLong());
@@ -94,6 +96,8 @@ final class Intruder extends LogicalProcess {
             isKnown ? SetUser.Part.TOKEN_AND_RIGHTS : SetUser.Part.NEW);
   }
 
+  /// Draws only catalog changes that no other process makes. After a lost response, a client reports
+  /// success if the catalog has the requested state, regardless of who changed it.
   private Call draw(Key key) {
     String table = target.name();
     Call.Put put = new Call.Put(table, key, Value.text("intruder"), new Condition.Always(), TERMS);
@@ -124,7 +128,7 @@ final class Intruder extends LogicalProcess {
                 case 5 ->
                     new CatalogChange.AlterTable(
                         table, TableAlteration.parse(Map.of("ttl", "100ms")));
-                case 6 -> new CatalogChange.RemoveMember(new NodeId(1));
+                case 6 -> new CatalogChange.AddMember(nextNode, NAME + ":1", "", "");
                 case 7 ->
                     new CatalogChange.ChangeRights(
                         NAME, new TreeMap<>(Map.of(table, Right.WRITE)), true);
