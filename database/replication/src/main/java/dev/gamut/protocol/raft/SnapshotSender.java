@@ -53,7 +53,7 @@ final class SnapshotSender {
     end(follower);
     boolean gone =
         state.nowNanos() - follower.contactNanos >= state.config.electionTimeoutMinNanos();
-    if (gone || state.nowNanos() < follower.snapshotRetryNanos) {
+    if (gone || state.nowNanos() < follower.snapshotRetryNanos || awaitsFirstChange(follower)) {
       follower.probeWhenHeard();
       return;
     }
@@ -63,6 +63,14 @@ final class SnapshotSender {
     Transfer transfer = new Transfer(lastId, state.nowNanos());
     follower.transfer = transfer;
     readNext(follower, transfer);
+  }
+
+  /// Returns whether the follower is added by the group's first configuration change, and that
+  /// change is not committed yet. A snapshot would carry no configuration, so the follower would
+  /// keep the one that its node assumed at startup, in which it may be a voter.
+  private boolean awaitsFirstChange(Progress follower) {
+    return state.members.told() == null
+        && !state.members.committed().members().isMember(follower.node);
   }
 
   /// The follower needs no more of it, or is gone, or we do not lead any more.

@@ -125,7 +125,10 @@ final class StoryCluster implements TestScript.Player, TestReplica.Surroundings 
   /// A node begins a replica that holds nothing, and goes by the committed members.
   private void join(TestReplica replica, ScriptCommand command) {
     replica.loseDisk();
-    replica.membership = invariants.committedMembers().members();
+    Membership committed = invariants.committedMembers().members();
+    // A node that joins the catalog's group assumes that every node of the cluster is a voter.
+    replica.membership =
+        command.has("as-voter") ? committed.with(replica.id, MemberRole.VOTER) : committed;
     replica.start(command.number("seed", 1));
   }
 

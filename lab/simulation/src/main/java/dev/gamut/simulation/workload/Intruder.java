@@ -96,8 +96,8 @@ final class Intruder extends LogicalProcess {
             isKnown ? SetUser.Part.TOKEN_AND_RIGHTS : SetUser.Part.NEW);
   }
 
-  /// Draws only catalog changes that no other process makes. After a lost response, a client reports
-  /// success if the catalog has the requested state, regardless of who changed it.
+  /// Draws only catalog changes that no other process makes. After a lost response, a client
+  /// reports success if the catalog has the requested state, regardless of who changed it.
   private Call draw(Key key) {
     String table = target.name();
     Call.Put put = new Call.Put(table, key, Value.text("intruder"), new Condition.Always(), TERMS);
