@@ -91,12 +91,8 @@ public final class Frontier {
   }
 
   private long @Nullable [] rangesOf(long origin) {
-    for (int i = 0; i < origins.length; i++) {
-      if (origins[i] == origin) {
-        return ranges[i];
-      }
-    }
-    return null;
+    int index = Arrays.binarySearch(origins, origin);
+    return index < 0 ? null : ranges[index];
   }
 
   /// The bases alone.
@@ -104,14 +100,14 @@ public final class Frontier {
     if (hasNoGap()) {
       return this;
     }
-    Frontier bases = EMPTY;
+    Builder bases = new Builder(origins.length);
     for (int i = 0; i < origins.length; i++) {
       if (ranges[i][0] == 1) {
         boolean whole = ranges[i].length == 2;
-        bases = bases.append(origins[i], whole ? ranges[i] : Arrays.copyOf(ranges[i], 2));
+        bases.add(origins[i], whole ? ranges[i] : Arrays.copyOf(ranges[i], 2));
       }
     }
-    return bases;
+    return bases.build();
   }
 
   /// The same of each origin in two ranges at most: its base, and its last dot.
@@ -119,15 +115,15 @@ public final class Frontier {
     if (hasNoGap()) {
       return this;
     }
-    Frontier ends = EMPTY;
+    Builder ends = new Builder(origins.length);
     for (int i = 0; i < origins.length; i++) {
       long[] of = ranges[i];
       long last = of[of.length - 1];
       long[] behindGap = {last, last};
       long[] behindBase = {1, of[1], last, last};
-      ends = ends.append(origins[i], of[0] > 1 ? behindGap : of.length == 2 ? of : behindBase);
+      ends.add(origins[i], of[0] > 1 ? behindGap : of.length == 2 ? of : behindBase);
     }
-    return ends;
+    return ends.build();
   }
 
   /// Whether nothing is missing here up to the last dot that another has of each origin.
@@ -150,13 +146,27 @@ public final class Frontier {
     return true;
   }
 
-  private Frontier append(long origin, long[] of) {
-    int count = origins.length;
-    long[] longer = Arrays.copyOf(origins, count + 1);
-    long[][] more = Arrays.copyOf(ranges, count + 1);
-    longer[count] = origin;
-    more[count] = of;
-    return new Frontier(longer, more);
+  /// Collects the ranges of origins, which must be added in ascending order.
+  private static final class Builder {
+    private final long[] origins;
+    private final long[][] ranges;
+    private int count;
+
+    Builder(int capacity) {
+      origins = new long[capacity];
+      ranges = new long[capacity][];
+    }
+
+    void add(long origin, long[] of) {
+      origins[count] = origin;
+      ranges[count++] = of;
+    }
+
+    Frontier build() {
+      return count == 0
+          ? EMPTY
+          : new Frontier(Arrays.copyOf(origins, count), Arrays.copyOf(ranges, count));
+    }
   }
 
   /// This and one dot more.
@@ -193,23 +203,23 @@ public final class Frontier {
     if (other.coversAll(this)) {
       return other;
     }
-    Frontier joined = EMPTY;
+    Builder joined = new Builder(origins.length + other.origins.length);
     int a = 0;
     int b = 0;
     while (a < origins.length || b < other.origins.length) {
       if (b == other.origins.length || (a < origins.length && origins[a] < other.origins[b])) {
-        joined = joined.append(origins[a], ranges[a]);
+        joined.add(origins[a], ranges[a]);
         a++;
       } else if (a == origins.length || other.origins[b] < origins[a]) {
-        joined = joined.append(other.origins[b], other.ranges[b]);
+        joined.add(other.origins[b], other.ranges[b]);
         b++;
       } else {
-        joined = joined.append(origins[a], DotRanges.joined(ranges[a], other.ranges[b]));
+        joined.add(origins[a], DotRanges.joined(ranges[a], other.ranges[b]));
         a++;
         b++;
       }
     }
-    return joined;
+    return joined.build();
   }
 
   /// The dots that are here and not there.
@@ -217,15 +227,15 @@ public final class Frontier {
     if (other.coversAll(this)) {
       return EMPTY;
     }
-    Frontier rest = EMPTY;
+    Builder rest = new Builder(origins.length);
     for (int i = 0; i < origins.length; i++) {
       long[] there = other.rangesOf(origins[i]);
       long[] left = there == null ? ranges[i] : DotRanges.minus(ranges[i], there);
       if (left.length > 0) {
-        rest = rest.append(origins[i], left);
+        rest.add(origins[i], left);
       }
     }
-    return rest;
+    return rest.build();
   }
 
   /// The dots of both sets that are in both.

@@ -27,6 +27,28 @@ public final class Text {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
+  /// Converts the ASCII letters of a string to lower case. Use this to match keywords in external
+  /// input: [String#toLowerCase] takes quadratic time on some other letters, such as U+0130.
+  public static String asciiLowerCase(String text) {
+    return shift(text, 'A', 'a');
+  }
+
+  /// Converts the ASCII letters of a string to upper case. See [#asciiLowerCase].
+  public static String asciiUpperCase(String text) {
+    return shift(text, 'a', 'A');
+  }
+
+  private static String shift(String text, char fromA, char toA) {
+    char[] chars = text.toCharArray();
+    for (int i = 0; i < chars.length; i++) {
+      int letter = chars[i] - fromA;
+      if (letter >= 0 && letter <= 'z' - 'a') {
+        chars[i] = (char) (toA + letter);
+      }
+    }
+    return new String(chars);
+  }
+
   /// Text for a terminal and on one line: control characters are escaped as in JSON.
   public static String visible(String text) {
     if (text.chars().noneMatch(c -> isControl((char) c))) {

@@ -7,7 +7,6 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 
 /// The point at which a single-leader table acknowledges a write, which determines what a failover
 /// can lose. Immutable.
@@ -56,7 +55,7 @@ public record Acknowledgement(Mode mode, int syncReplicas, boolean goesOn) {
     ///
     /// @throws IllegalArgumentException if the mode is unknown; the message lists the valid ones
     public static Mode parse(String text) {
-      String said = text.strip().toLowerCase(Locale.ROOT);
+      String said = Text.asciiLowerCase(text.strip());
       List<String> known = Arrays.stream(values()).map(Mode::label).toList();
       int index = known.indexOf(said);
       Invariant.require(

@@ -7,7 +7,6 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /// The ways in which a table degrades while its nodes are overloaded. A table degrades only as its
 /// owner has declared here. Immutable.
@@ -67,7 +66,7 @@ public record Degradation(boolean readsAreEventual, boolean scansAreOff, String 
     boolean isWithoutScans = false;
     String flag = "";
     for (String part : text.split(",", -1)) {
-      String said = part.replaceAll("\\s", "").toLowerCase(Locale.ROOT);
+      String said = Text.asciiLowerCase(part.replaceAll("\\s", ""));
       switch (said) {
         case "level=eventual" -> isEventual = true;
         case "scans=off" -> isWithoutScans = true;

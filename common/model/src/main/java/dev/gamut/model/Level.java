@@ -4,6 +4,7 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.Text;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -169,7 +170,7 @@ public record Level(List<Rung> rungs) {
   }
 
   private static Level named(String name) {
-    String word = name.toLowerCase(Locale.ROOT);
+    String word = Text.asciiLowerCase(name);
     if (word.startsWith(BOUNDED_BY)) {
       return bounded(duration(word.substring(BOUNDED_BY.length()).strip()));
     }
@@ -193,7 +194,7 @@ public record Level(List<Rung> rungs) {
   }
 
   private static Duration duration(String text) {
-    Matcher time = TIME.matcher(text.toLowerCase(Locale.ROOT));
+    Matcher time = TIME.matcher(Text.asciiLowerCase(text));
     if (!time.matches() || Long.parseLong(time.group(1)) == 0) {
       throw new IllegalArgumentException(
           "'"

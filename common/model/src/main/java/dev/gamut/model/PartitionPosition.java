@@ -68,7 +68,8 @@ public record PartitionPosition(long index, int records, long origin, Frontier s
     long records = kind == BY_LOG ? 0 : in.varint();
     Frontier seen = kind == OF_REPLICA ? Frontier.read(in) : Frontier.EMPTY;
     in.finish();
-    if (index < 0 || records < 0 || records > RECORDS_MAX || origin < 0) {
+    boolean isOriginValid = kind != OF_REPLICA || origin > 0;
+    if (index < 0 || records < 0 || records > RECORDS_MAX || !isOriginValid) {
       throw new MalformedException("invalid log position");
     }
     return new PartitionPosition(index, (int) records, origin, seen);

@@ -1,6 +1,6 @@
 package dev.gamut.model;
 
-import java.util.Locale;
+import dev.gamut.base.Text;
 import org.jspecify.annotations.Nullable;
 
 /// The priority of a request for admission control. Under overload, the lowest priorities are
@@ -17,7 +17,7 @@ public enum Priority {
 
   /// Returns the priority named `interactive`, `batch` or `background`, or null for any other name.
   public static @Nullable Priority named(String text) {
-    return switch (text.toLowerCase(Locale.ROOT)) {
+    return switch (Text.asciiLowerCase(text)) {
       case "interactive" -> INTERACTIVE;
       case "batch" -> BATCH;
       case "background" -> BACKGROUND;

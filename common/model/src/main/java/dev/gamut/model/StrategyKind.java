@@ -2,7 +2,6 @@ package dev.gamut.model;
 
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
-import java.util.Locale;
 
 /// The replication strategy of a table, with the properties that clients and tools depend on. The
 /// implementations are in `dev.gamut.node.strategy`.
@@ -66,7 +65,7 @@ public enum StrategyKind {
 
   /// The strategy of that [#label].
   static StrategyKind labelled(String label) {
-    return valueOf(label.toUpperCase(Locale.ROOT).replace('-', '_'));
+    return valueOf(Text.asciiUpperCase(label).replace('-', '_'));
   }
 
   public static StrategyKind of(int code) throws MalformedException {

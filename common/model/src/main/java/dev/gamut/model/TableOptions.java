@@ -10,7 +10,6 @@ import dev.gamut.model.TableOption.ValueType;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -288,7 +287,7 @@ public final class TableOptions {
   }
 
   private static String constant(String label) {
-    return label.toUpperCase(Locale.ROOT).replace('-', '_');
+    return Text.asciiUpperCase(label).replace('-', '_');
   }
 
   private static @Nullable Integer given(int count) {

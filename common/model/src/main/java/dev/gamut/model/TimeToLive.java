@@ -4,7 +4,6 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.Text;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,7 +20,7 @@ public final class TimeToLive {
   /// @return the duration, or [Duration#ZERO] for `never`
   /// @throws IllegalArgumentException if the string is not a duration from 1 ms to 10 years
   public static Duration parse(String text) {
-    String word = text.strip().toLowerCase(Locale.ROOT);
+    String word = Text.asciiLowerCase(text.strip());
     if (word.equals("never") || word.equals("0")) {
       return Duration.ZERO;
     }

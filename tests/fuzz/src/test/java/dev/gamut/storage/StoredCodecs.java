@@ -1,8 +1,11 @@
 package dev.gamut.storage;
 
+import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Crc32c;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
 import dev.gamut.base.RandomSource;
 import dev.gamut.fuzz.Codec;
 import dev.gamut.model.Catalog;
@@ -28,10 +31,20 @@ public final class StoredCodecs {
             bytes -> Catalog.decode(bytes).encode()),
         new Codec<>('i', ModelSamples::item, Item::encode, Item::decode),
         new Codec<>('r', StoredCodecs::change, ChangeRecord::encode, ChangeRecord::decode),
-        new Codec<>('s', SnapshotChunkTest::sample, SnapshotChunk::encode, SnapshotChunk::decode),
+        new Codec<>('s', SnapshotChunkTest::sample, StoredCodecs::content, StoredCodecs::chunk),
         new Codec<>('n', StoredCodecs::need, SessionNeed::encode, SessionNeed::decode),
         new Codec<>(
             'p', StoredCodecs::position, PartitionPosition::encode, PartitionPosition::read));
+  }
+
+  /// Returns the encoding of a chunk without its checksum, which mutations would invalidate.
+  private static Bytes content(SnapshotChunk chunk) {
+    Bytes encoded = chunk.encode();
+    return encoded.slice(Integer.BYTES, encoded.length());
+  }
+
+  private static SnapshotChunk chunk(Bytes content) throws MalformedException {
+    return SnapshotChunk.decode(new ByteWriter().i32(Crc32c.of(content)).raw(content).take());
   }
 
   private static ChangeRecord change(RandomSource random) {

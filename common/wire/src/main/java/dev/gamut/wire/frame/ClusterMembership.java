@@ -126,7 +126,11 @@ public record ClusterMembership(
 
   static ClusterMembership read(ByteReader in) throws MalformedException {
     Standing standing = in.constant("standing of a node's members", Standing.values());
-    return new ClusterMembership(readNodes(in), readNodes(in), standing);
+    List<NodeId> voters = readNodes(in);
+    if (voters.isEmpty()) {
+      throw new MalformedException("membership has no voters");
+    }
+    return new ClusterMembership(voters, readNodes(in), standing);
   }
 
   private static List<NodeId> readNodes(ByteReader in) throws MalformedException {

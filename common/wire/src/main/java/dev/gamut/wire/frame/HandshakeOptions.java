@@ -52,6 +52,9 @@ record HandshakeOptions(long clockNanos, ClusterMembership membership, String to
       if (code == CLOCK) {
         clockNanos = option.i64();
       } else if (code == MEMBERSHIP) {
+        if (bytes.length() > MEMBERSHIP_SIZE_MAX) {
+          throw new MalformedException("membership too long: " + bytes.length());
+        }
         membership = ClusterMembership.read(option);
       } else if (code == TOKEN) {
         token = bytes.toUtf8();

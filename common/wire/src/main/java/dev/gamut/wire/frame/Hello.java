@@ -161,8 +161,9 @@ public record Hello(
 
   static String readSoftware(ByteReader in) throws MalformedException {
     String software = in.text();
-    if (software.length() > SOFTWARE_SIZE_MAX) {
-      throw new MalformedException("software name too long: " + software.length());
+    int size = Bytes.utf8(software).length();
+    if (size > SOFTWARE_SIZE_MAX) {
+      throw new MalformedException("software name too long: " + size);
     }
     return software;
   }

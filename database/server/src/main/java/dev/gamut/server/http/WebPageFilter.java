@@ -8,6 +8,7 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.SimpleDecoratingHttpService;
 import com.linecorp.armeria.server.cors.CorsService;
+import dev.gamut.base.Text;
 import dev.gamut.model.Refusal;
 import dev.gamut.server.config.AllowedOrigins;
 import dev.gamut.server.config.NodeConfig;
@@ -107,7 +108,7 @@ final class WebPageFilter {
   /// @param machine its name, which the server takes for the host when none is named
   /// @param isLink whether a user follows a link to the console
   @Nullable String refusal(RequestHeaders headers, String machine, boolean isLink) {
-    String authority = String.valueOf(headers.authority()).toLowerCase(Locale.ROOT);
+    String authority = Text.asciiLowerCase(String.valueOf(headers.authority()));
     String host = authority.replaceFirst(":[0-9]*$", "").replaceFirst("\\.$", "");
     if (isLoopback && !isOwn(host) && !host.equalsIgnoreCase(machine)) {
       return "this node listens on loopback, and the request is for the host '" + host + "'";

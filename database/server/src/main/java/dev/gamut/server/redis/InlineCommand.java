@@ -17,10 +17,10 @@ final class InlineCommand {
   /// @param line a character for each byte
   static List<Bytes> words(String line) throws MalformedException {
     List<Bytes> words = new ArrayList<>();
+    ByteWriter word = new ByteWriter(line.length());
     int at = 0;
     while (at < line.length()) {
       char first = line.charAt(at);
-      ByteWriter word = new ByteWriter();
       if (Character.isWhitespace(first)) {
         at++;
         continue;
@@ -32,7 +32,9 @@ final class InlineCommand {
           word.u8(line.charAt(at));
         }
       }
-      words.add(word.take());
+      // An exact copy, because the memory budget counts only the length of a word.
+      words.add(word.toBytes());
+      word.clear();
     }
     return words;
   }

@@ -13,6 +13,7 @@ import dev.gamut.server.redis.command.Resp;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -44,9 +45,13 @@ public final class RespTarget implements FuzzTarget {
     for (int sizeMax : new int[] {3, 200}) {
       assertEquals(whole, decode(Inputs.split(input, sizeMax)), "split stream");
     }
-    for (RespReader.Received command : whole.commands()) {
+    // A round trip allocates more than parsing does, so repeated commands are checked once.
+    for (RespReader.Received command : new LinkedHashSet<>(whole.commands())) {
       if (command.refusal() == null) {
         assertFalse(command.words().isEmpty(), "a command has no name");
+        for (Bytes word : command.words()) {
+          assertEquals(word.length(), word.array().length, "memory retained by a word");
+        }
         Decoded again = decode(List.of(encode(command.words())));
         assertEquals(command.words(), again.commands().getFirst().words(), "round trip");
       }
