@@ -9,6 +9,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.TransactionRequest;
 
 /// A command in a partition's log, which its machine carries out.
 ///
@@ -78,8 +79,14 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
   }
 
   /// The same in a form that earlier releases know.
+  ///
+  /// [TransactionRequest.Close] has no such form: it is as new as format 6. In format 1, a replica
+  /// of release 0.4.0 could also lose its effect in a restart.
   public Command forEarlierReleases() {
-    return isPresent() ? new Command(epoch, id, operation, earlierFormat(operation)) : this;
+    boolean isClose = operation instanceof Operation.OfTransaction(TransactionRequest.Close _);
+    return isPresent() && !isClose
+        ? new Command(epoch, id, operation, earlierFormat(operation))
+        : this;
   }
 
   /// Whether an expected document is compared as JSON, and not by its bytes.

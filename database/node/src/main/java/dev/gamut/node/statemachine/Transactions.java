@@ -154,7 +154,8 @@ public final class Transactions {
         : TransactionId.of(command.id(), 0);
   }
 
-  /// Whether the log has a command in the present format, so that every node knows it.
+  /// Whether the log has a command that only releases with the present format can read, so that
+  /// every node knows that format.
   public boolean isFormatKnown() {
     return isFormatKnown;
   }
@@ -193,6 +194,9 @@ public final class Transactions {
     }
     switch (request) {
       case TransactionRequest.Close _ -> {
+        // The record implies both, whatever the format of this command. Otherwise noteFormat would
+        // later overwrite it, and a restart would reopen the partition.
+        isFormatKnown = true;
         isClosed = true;
         batch.put(StoreKeys.state(descriptor, KNOWN), new ByteWriter(1).u8(CLOSED).take());
         done.result(new Result.Missing());

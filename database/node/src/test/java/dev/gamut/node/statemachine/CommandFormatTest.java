@@ -8,6 +8,8 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.TransactionRequest;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
@@ -26,5 +28,12 @@ final class CommandFormatTest {
     assertEquals(Command.FORMAT_IDENTITY, command.format());
     assertEquals(FORMAT_7, command.encode().toHex());
     assertEquals(command, Command.decode(Bytes.wrap(HexFormat.of().parseHex(FORMAT_7))));
+  }
+
+  @Test
+  void aPartitionIsNeverClosedInAnEarlierFormat() {
+    Operation close = new Operation.OfTransaction(new TransactionRequest.Close());
+    Command command = new Command(2, OperationId.NONE, close);
+    assertEquals(Command.FORMAT_PRESENT, command.forEarlierReleases().format());
   }
 }

@@ -450,4 +450,19 @@ final class TransactionsTest {
     assertEquals(new Result.Missing(), apply(OperationId.NONE, keep));
     assertTrue(machine.changes().isKept());
   }
+
+  /// Release 0.4.0 logs the request in format 1 until the leader has heard from every node.
+  @Test
+  void aPartitionThatWasClosedInTheEarlierFormatStaysClosedAfterARestart() {
+    Operation close = new Operation.OfTransaction(new TransactionRequest.Close());
+    Bytes earlier = new Command(1, OperationId.NONE, close, 1).encode();
+    machine.apply(new LogEntry(++index, 1, HybridTime.ofMillis(index), earlier), batch, _ -> {});
+    apply(OperationId.NONE, new TransactionRequest.Forget(List.of()));
+    var before = machine.inMemoryState();
+
+    restart();
+
+    assertTrue(machine.transactions().isClosed());
+    assertEquals(before, machine.inMemoryState());
+  }
 }
