@@ -2,6 +2,7 @@ package dev.gamut.simulation.workload;
 
 import dev.gamut.base.RandomSource;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Limits;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.wire.CatalogChange;
@@ -20,7 +21,7 @@ final class TableResizer extends Operator {
 
   @Override
   void act(Catalog catalog) {
-    int most = catalog.replicaNodes().size();
+    int most = Math.min(catalog.replicaNodes().size(), Limits.REPLICA_COUNT_MAX);
     List<Table> tables =
         catalog.tables().values().stream()
             .filter(table -> table.spec().strategy().canBeResized())
