@@ -378,7 +378,9 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     String global = GlobalIndex.tableName(name, index);
     if (table != null
         && catalog.indexTables(table).stream().anyMatch(each -> each.name().equals(global))) {
-      return made(catalog.without(version, global));
+      return hasFixedIndexes(catalog, table)
+          ? busy(catalog, table)
+          : made(catalog.without(version, global));
     }
     return table != null && table.index(index) == null
         ? NOTHING
@@ -389,5 +391,14 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
             found ->
                 found.with(
                     found.indexes().stream().filter(each -> !each.name().equals(index)).toList()));
+  }
+
+  /// Returns whether a table is the target of a restore or a conversion. A conversion that release
+  /// 0.4.0 started is exempt: nodes of that release apply the drop, and all catalogs must agree.
+  private static boolean hasFixedIndexes(Catalog catalog, Table table) {
+    TableId original = TableCopy.original(table.spec());
+    Table source = original == null ? null : catalog.table(original);
+    return TableRestore.isStaged(table.spec())
+        || (source != null && Cutover.of(source.spec()) != null);
   }
 }

@@ -21,10 +21,12 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
+import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.SetUser;
 import dev.gamut.wire.Result;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -39,8 +41,13 @@ final class AlterationTest {
 
   /// Why it is refused; null when it is done.
   private Result.@Nullable Reason apply(CatalogChange operation) {
+    return apply(operation, Command.LAST_FORMAT);
+  }
+
+  private Result.@Nullable Reason apply(CatalogChange operation, int format) {
     index++;
-    LogEntry entry = new LogEntry(index, 1, HybridTime.ofMillis(1_000 + index), Bytes.EMPTY);
+    Bytes payload = Bytes.wrap(new byte[] {(byte) format});
+    LogEntry entry = new LogEntry(index, 1, HybridTime.ofMillis(1_000 + index), payload);
     Alteration change = Alteration.of(catalog, entry, operation);
     Result.Refused refused = change.refused();
     if (refused != null) {
@@ -119,6 +126,31 @@ final class AlterationTest {
         new CatalogChange.CreateIndex("likes", new IndexSpec("by_n", List.of("n")));
     assertEquals(Result.Reason.BAD_REQUEST, apply(index));
     assertEquals(List.of(), requireNonNull(catalog.table("likes")).indexes());
+  }
+
+  @Test
+  void theIndexesOfAConversionTargetCannotBeDropped() {
+    String copy = convertIndexedTable(Command.FORMAT_IDENTITY);
+    assertEquals(Result.Reason.BAD_REQUEST, apply(new CatalogChange.DropIndex(copy, "local")));
+    assertEquals(Result.Reason.BAD_REQUEST, apply(new CatalogChange.DropIndex(copy, "global")));
+    assertEquals(Result.Reason.BAD_REQUEST, apply(new CatalogChange.DropTable(copy + ".global")));
+  }
+
+  /// Nodes of release 0.4.0 may apply the same entries.
+  @Test
+  void aConversionOfAnEarlierReleaseKeepsItsRulesForDroppingAnIndex() {
+    String copy = convertIndexedTable(1);
+    assertNull(apply(new CatalogChange.DropIndex(copy, "global")));
+  }
+
+  /// Starts a conversion with a command of the given format, and returns the name of its target.
+  private String convertIndexedTable(int format) {
+    TableSpec spec = TableSpec.consensus("t").withChanges(Duration.ofDays(1)).forNodes(1);
+    assertNull(apply(new CatalogChange.CreateTable(spec.withPartitions(1))));
+    assertNull(apply(new CatalogChange.CreateIndex("t", IndexSpec.local("local", "x"))));
+    assertNull(apply(new CatalogChange.CreateIndex("t", IndexSpec.global("global", "x"))));
+    assertNull(apply(new CatalogChange.CopyTable(spec.withPartitions(2)), format));
+    return requireNonNull(catalog.copyOf(requireNonNull(catalog.table("t")))).name();
   }
 
   @Test

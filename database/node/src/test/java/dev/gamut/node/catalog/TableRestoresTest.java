@@ -121,6 +121,14 @@ final class TableRestoresTest {
   }
 
   @Test
+  void aGlobalIndexOfAStagedTableCannotBeDropped() {
+    TableId staged = stage(spec("a"));
+    assertNull(apply(new RestoreStep.AddIndex(staged, IndexSpec.global("x", "x"))));
+    String name = requireNonNull(catalog.table(staged)).name();
+    assertEquals(Reason.BAD_REQUEST, apply(new CatalogChange.DropIndex(name, "x")));
+  }
+
+  @Test
   void twoBackupsAreNeverLoadedIntoOneTable() {
     TableId first = stage(spec("a"));
     assertEquals(first, stage(spec("a")));
