@@ -5,6 +5,8 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Flag;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +70,10 @@ final class FlagNews {
     /// When its machine went on after a pause, as users of locks have them.
     private long awakeNanos;
 
+    /// When its machine was last seen partitioned. A partition that [LockScript] starts can outlast
+    /// the load.
+    private long partitionedNanos;
+
     Watcher(Seat seat) {
       super(seat, seat.entropy());
     }
@@ -94,20 +100,28 @@ final class FlagNews {
           && last.members().stream().noneMatch(member -> now.member(member.id()) != null);
     }
 
+    private boolean isPartitioned() {
+      SimulatedMachine here = seat.process().machine();
+      SimulatedWorld world = here.world();
+      return world.machines().stream().anyMatch(other -> world.network().cutNanos(here, other) > 0);
+    }
+
     private void look() {
       long now = load.nowNanos();
       awakeNanos = now - lookedNanos > 2 * LOOK_NANOS ? now : awakeNanos;
       lookedNanos = now;
+      partitionedNanos = isPartitioned() ? now : partitionedNanos;
       boolean isDue = lastValue > 0 && now - Math.max(lastNanos, awakeNanos) >= SECOND;
-      if (isDue) {
-        Invariant.check(
-            known == lastValue || isStranded(),
-            "a second after flag %d was set, a client has %d",
-            lastValue,
-            known);
-      } else {
-        later(LOOK_NANOS, this::look);
+      if (isDue && (known == lastValue || isStranded())) {
+        return;
       }
+      boolean mayBeReconnecting = now - partitionedNanos < NOTICED_NANOS + SECOND;
+      Invariant.check(
+          !isDue || mayBeReconnecting,
+          "a second after flag %d was set, a client has %d",
+          lastValue,
+          known);
+      later(LOOK_NANOS, this::look);
     }
   }
 }
