@@ -64,6 +64,12 @@ final class KeyRound {
 
   int refusals;
 
+  /// When the latest prepare phase started.
+  long preparedAtNanos;
+
+  /// How long the latest successful prepare phase took.
+  long roundTripNanos;
+
   /// Whether the round counts for nothing because others promise and accept now.
   boolean isVoid;
 

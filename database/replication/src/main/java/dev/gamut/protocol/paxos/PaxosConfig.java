@@ -7,7 +7,7 @@ import dev.gamut.base.Invariant;
 /// @param resendNanos when a round that has no quorum is sent again
 /// @param backoffNanosMin a proposer that was refused waits a random time of up to this, doubled
 ///   with each refusal
-/// @param backoffNanosMax and never more than this
+/// @param backoffNanosMax the limit of that doubling, unless a few round trips take longer
 public record PaxosConfig(long resendNanos, long backoffNanosMin, long backoffNanosMax) {
   private static final long MILLISECOND = 1_000_000;
 

@@ -30,6 +30,10 @@ public final class Proposer {
   /// Keys whose last ballot is remembered, so that the next operation needs one round trip.
   private static final int KEYS_MAX = 10_000;
 
+  /// The backoff can grow to this many round trips. A competing proposer needs up to three without
+  /// interruption: to prepare, to finish a proposal that is in doubt, and to decide its own.
+  private static final int BACKOFF_ROUND_TRIPS = 4;
+
   private final NodeId self;
   private Acceptors acceptors;
   private final long proposer;
@@ -140,6 +144,7 @@ public final class Proposer {
     Ballot ballot = key.highest.next(proposer, Math.max(floor, now.wallMillis()));
     newRound(key, ballot, ballot);
     key.phase = KeyRound.Phase.PREPARE;
+    key.preparedAtNanos = now.monotonicNanos();
     send(key);
   }
 
@@ -194,6 +199,7 @@ public final class Proposer {
     if (!acceptors.isQuorum(key.promises.keySet())) {
       return;
     }
+    key.roundTripNanos = now.monotonicNanos() - key.preparedAtNanos;
     PaxosMessage.Promise doubtful = key.doubtful();
     if (doubtful == null) {
       effects.add(key.choose(key.views()));
@@ -310,7 +316,8 @@ public final class Proposer {
   private void pause(KeyRound key) {
     key.held = null;
     key.phase = KeyRound.Phase.PAUSE;
-    long most = Math.min(config.backoffNanosMax(), config.backoffNanosMin() << key.refusals);
+    long limit = Math.max(config.backoffNanosMax(), BACKOFF_ROUND_TRIPS * key.roundTripNanos);
+    long most = Math.min(limit, config.backoffNanosMin() << key.refusals);
     key.refusals = Math.min(key.refusals + 1, 16);
     due(key, now.monotonicNanos() + entropy.below(most));
   }

@@ -23,6 +23,7 @@ final class ProposerTest {
   private static final Bytes KEY = Bytes.utf8("k");
   private static final Bytes OLD = Bytes.utf8("old");
   private static final Bytes NEW = Bytes.utf8("new");
+  private static final long MILLI = 1_000_000;
   private static final long PAUSE = 1_000_000_000;
 
   private final Proposer proposer =
@@ -179,6 +180,43 @@ final class ProposerTest {
     answer(B, new PaxosMessage.Refused(next.id(), next.ballot(), Ballot.NONE));
     nowNanos += PAUSE;
     assertTrue(prepare(step(new PaxosEvent.TimerFired())).ballot().compareTo(next.ballot()) > 0);
+  }
+
+  @Test
+  void theBackoffGrowsUntilADistantCompetitorHasTimeToFinish() {
+    long roundTripNanos = 160 * MILLI;
+    long longestNanos = longestBackoffNanos(roundTripNanos);
+    assertTrue(longestNanos > 3 * roundTripNanos, longestNanos + " ns");
+    assertTrue(longestNanos <= 4 * roundTripNanos, longestNanos + " ns");
+  }
+
+  @Test
+  void theBackoffStaysWithinItsConfiguredLimitIfAcceptorsAreNear() {
+    assertTrue(longestBackoffNanos(MILLI) <= PaxosConfig.defaults().backoffNanosMax());
+  }
+
+  /// Preempts the proposer after each of many prepare phases, and returns its longest backoff.
+  private long longestBackoffNanos(long roundTripNanos) {
+    List<PaxosEffect> effects = step(new PaxosEvent.Begin(1, KEY));
+    long longestNanos = 0;
+    for (int round = 0; round < 50; round++) {
+      PaxosMessage.Prepare request = prepare(effects);
+      Ballot ballot = request.ballot();
+      AcceptorState promised = state(ballot, Ballot.NONE, Ballot.NONE);
+      nowNanos += roundTripNanos;
+      for (NodeId node : List.of(SELF, B)) {
+        answer(node, new PaxosMessage.Promise(request.id(), ballot, promised, 0, Bytes.EMPTY));
+      }
+      step(new PaxosEvent.ProposeNothing(1, OLD));
+      answer(SELF, new PaxosMessage.Refused(request.id(), ballot, ballot.next(7, 0)));
+      long refusedAtNanos = nowNanos;
+      do {
+        nowNanos += MILLI;
+        effects = step(new PaxosEvent.TimerFired());
+      } while (sent(effects, SELF).isEmpty());
+      longestNanos = Math.max(longestNanos, nowNanos - refusedAtNanos);
+    }
+    return longestNanos;
   }
 
   @Test
