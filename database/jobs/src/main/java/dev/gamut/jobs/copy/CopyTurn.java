@@ -69,6 +69,10 @@ final class CopyTurn implements Backfill.Target {
   private final LeftOverValues leftOver;
   private final ItemConversion conversion;
   private BuildProgress progress = BuildProgress.begin(0, 0, ChangePosition.NOW);
+
+  /// The stored position, from which the next worker would resume.
+  private ChangePosition checkpoint = ChangePosition.NOW;
+
   private long notedNanos;
   private long retryNanos = RETRY_NANOS;
   private long notBeforeNanos;
@@ -142,6 +146,8 @@ final class CopyTurn implements Backfill.Target {
     }
     try {
       BuildProgress found = BuildProgress.of(noted);
+      progress = found;
+      checkpoint = found.position();
       if (found.permille() == WHOLE_PERMILLE) {
         reader.readFrom(found.position());
         finished(found);
@@ -190,7 +196,25 @@ final class CopyTurn implements Backfill.Target {
   public void follow(List<TableChange> changes, Runnable then) {
     Map<Key, @Nullable Item> items = new LinkedHashMap<>();
     changes.forEach(change -> items.put(change.key(), change.after()));
-    adopt(items, then);
+    rewindCheckpoint(changes, () -> adopt(items, then));
+  }
+
+  /// Must complete before the target gets anything from a replica that is behind the checkpoint.
+  private void rewindCheckpoint(List<TableChange> changes, Runnable then) {
+    ChangePosition rewound = checkpoint;
+    for (TableChange change : changes) {
+      rewound = Checkpoints.rewind(rewound, change.partition(), change.next());
+    }
+    // The next page of items comes from the same replica, even if it had no changes.
+    for (Map.Entry<PartitionId, Bytes> read : reader.position().partitions().entrySet()) {
+      rewound = Checkpoints.rewind(rewound, read.getKey(), read.getValue());
+    }
+    if (rewound.equals(checkpoint)) {
+      then.run();
+    } else {
+      progress = progress.at(rewound, progress.knownMillis());
+      noteNow(then);
+    }
   }
 
   /// @param shown what keys of the table hold now; null for nothing
@@ -219,6 +243,7 @@ final class CopyTurn implements Backfill.Target {
 
   private void noteNow(Runnable then) {
     notedNanos = turn.surroundings().nowNanos();
+    checkpoint = progress.position();
     int permille = progress.permille();
     long seconds = Math.max(0, turn.surroundings().nowMillis() - progress.build()) / 1_000;
     long left = permille == 0 ? 0 : seconds * (WHOLE_PERMILLE - permille) / permille;

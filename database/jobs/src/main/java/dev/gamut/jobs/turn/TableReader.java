@@ -54,6 +54,11 @@ public final class TableReader {
     return table;
   }
 
+  /// Returns the position after the changes that were handed out.
+  public ChangePosition position() {
+    return position;
+  }
+
   /// Goes on with the changes behind a position.
   public void readFrom(ChangePosition from) {
     changes.close();

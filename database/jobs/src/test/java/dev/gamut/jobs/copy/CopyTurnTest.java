@@ -1,0 +1,115 @@
+package dev.gamut.jobs.copy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.base.RandomSource;
+import dev.gamut.base.Version;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.TableBoundCall;
+import dev.gamut.client.core.TableChange;
+import dev.gamut.jobs.turn.BuildProgress;
+import dev.gamut.jobs.turn.Surroundings;
+import dev.gamut.jobs.turn.Turns;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.ChangePosition;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.PartitionPosition;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableId;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
+import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.Result;
+import dev.gamut.world.StepLoop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/// A worker has a checkpoint on the replica with origin 23, and then reads the one with origin 24.
+final class CopyTurnTest {
+  private static final PartitionId SOURCE = new PartitionId(1);
+  private static final ChangePosition CHECKPOINT =
+      ChangePosition.of(new TableId(1)).with(SOURCE, position(23, seen(243, 356)));
+
+  private final List<CopyRequest> requests = new ArrayList<>();
+
+  private static Frontier seen(long first, long second) {
+    return Frontier.ofRange(23, 1, first).join(Frontier.ofRange(24, 1, second));
+  }
+
+  private static Bytes position(long origin, Frontier seen) {
+    return new PartitionPosition(659, 0, origin, seen).encode();
+  }
+
+  private static Table table(int number, TableSpec spec) {
+    TableId id = new TableId(number);
+    List<NodeId> nodes = List.of(new NodeId(1));
+    var partition =
+        new PartitionDescriptor(new PartitionId(number), id, 1, 1, Bytes.EMPTY, null, nodes);
+    return new Table(id, spec.withPartitions(1).withReplicas(1), List.of(partition));
+  }
+
+  private void respond(Call call, Consumer<Reply> done) {
+    if (call instanceof TableBoundCall(_, CopyCall.AskOfCopy asked)) {
+      requests.add(asked.request());
+      done.accept(new Reply.Part(new Result.CopyState(Bytes.EMPTY, Version.NONE)));
+    }
+  }
+
+  private void followReplicaThatHas(Frontier seen) {
+    StepLoop loop = new StepLoop();
+    Surroundings surroundings =
+        new Surroundings(
+            this::respond, loop, loop, RandomSource.seeded(1), "test", 3_600_000, 1 << 10);
+    CopyWorker worker =
+        new CopyWorker(
+            surroundings,
+            Catalog.first(new UUID(1, 1), List.of()),
+            table(1, TableSpec.consensus("source")),
+            table(2, TableSpec.consensus("target")));
+    CopyTurn turn = new CopyTurn(worker, Turns.granted(surroundings));
+    turn.begun(BuildProgress.begin(1, 1, CHECKPOINT), requests::clear);
+    Item item = Item.of(Version.NONE, Value.text("value"));
+    Bytes next = position(24, seen);
+    TableChange change =
+        new TableChange(
+            Key.of("k"), HybridTime.ZERO, null, item, Version.NONE, CHECKPOINT, SOURCE, next);
+    turn.follow(List.of(change), () -> {});
+  }
+
+  @Test
+  void rewindsTheCheckpointBeforeItAppliesAnOlderChange() throws MalformedException {
+    followReplicaThatHas(seen(193, 438));
+
+    var note = assertInstanceOf(CopyRequest.NoteProgress.class, requests.getFirst());
+    ChangePosition saved = BuildProgress.of(note.progress()).position();
+    var resumed = PartitionPosition.read(saved.partitions().getOrDefault(SOURCE, Bytes.EMPTY));
+    assertEquals(seen(193, 356), resumed.seen());
+    assertTrue(resumed.isOfReplica());
+    assertFalse(List.of(23L, 24L).contains(resumed.origin()), "a replica would resume by index");
+    assertInstanceOf(CopyRequest.Adopt.class, requests.getLast());
+  }
+
+  @Test
+  void keepsTheCheckpointIfTheReplicaHasAllItsWrites() {
+    followReplicaThatHas(seen(243, 438));
+
+    assertEquals(1, requests.size());
+    assertInstanceOf(CopyRequest.Adopt.class, requests.getFirst());
+  }
+}
