@@ -16,23 +16,31 @@ final class Checkpoints {
 
   private Checkpoints() {}
 
-  /// Returns a checkpoint that includes no write that is missing at the position `read`.
+  /// Returns a checkpoint that includes no write that may be missing at the position `read`.
+  ///
+  /// Comparing frontiers is not enough. A position omits the writes beyond a gap, although its
+  /// index is past them, so that index is valid only while the same replica is read onward.
   static ChangePosition rewind(ChangePosition checkpoint, PartitionId partition, Bytes read) {
-    Frontier saved = seen(checkpoint.partitions().getOrDefault(partition, Bytes.EMPTY));
-    Frontier missing = saved.isEmpty() ? saved : saved.minus(seen(read));
-    if (missing.isEmpty()) {
+    PartitionPosition saved = decode(checkpoint.partitions().getOrDefault(partition, Bytes.EMPTY));
+    PartitionPosition now = decode(read);
+    boolean continues =
+        now.origin() == saved.origin()
+            && !saved.isBehind(now)
+            && now.seen().coversAll(saved.seen());
+    if (!saved.isOfReplica() || continues) {
       return checkpoint;
     }
-    PartitionPosition common = new PartitionPosition(0, 0, NO_REPLICA, saved.minus(missing));
-    return checkpoint.with(partition, common.encode(), null);
+    Frontier common = saved.seen().meet(now.seen());
+    return checkpoint.with(
+        partition, new PartitionPosition(0, 0, NO_REPLICA, common).encode(), null);
   }
 
-  private static Frontier seen(Bytes position) {
+  private static PartitionPosition decode(Bytes position) {
     try {
-      return PartitionPosition.read(position).seen();
+      return PartitionPosition.read(position);
     } catch (MalformedException _) {
       // The partition has not reported a position yet.
-      return Frontier.EMPTY;
+      return new PartitionPosition(0, 0, 0, Frontier.EMPTY);
     }
   }
 }

@@ -40,11 +40,11 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/// A worker has a checkpoint on the replica with origin 23, and then reads the one with origin 24.
+/// A worker has a checkpoint on the replica with origin 23, and then receives a change.
 final class CopyTurnTest {
   private static final PartitionId SOURCE = new PartitionId(1);
   private static final ChangePosition CHECKPOINT =
-      ChangePosition.of(new TableId(1)).with(SOURCE, position(23, seen(243, 356)));
+      ChangePosition.of(new TableId(1)).with(SOURCE, position(23, 659, seen(243, 356)));
 
   private final List<CopyRequest> requests = new ArrayList<>();
 
@@ -52,8 +52,8 @@ final class CopyTurnTest {
     return Frontier.ofRange(23, 1, first).join(Frontier.ofRange(24, 1, second));
   }
 
-  private static Bytes position(long origin, Frontier seen) {
-    return new PartitionPosition(659, 0, origin, seen).encode();
+  private static Bytes position(long origin, long index, Frontier seen) {
+    return new PartitionPosition(index, 0, origin, seen).encode();
   }
 
   private static Table table(int number, TableSpec spec) {
@@ -71,7 +71,7 @@ final class CopyTurnTest {
     }
   }
 
-  private void followReplicaThatHas(Frontier seen) {
+  private void followChangeAt(Bytes next) {
     StepLoop loop = new StepLoop();
     Surroundings surroundings =
         new Surroundings(
@@ -85,29 +85,47 @@ final class CopyTurnTest {
     CopyTurn turn = new CopyTurn(worker, Turns.granted(surroundings));
     turn.begun(BuildProgress.begin(1, 1, CHECKPOINT), requests::clear);
     Item item = Item.of(Version.NONE, Value.text("value"));
-    Bytes next = position(24, seen);
     TableChange change =
         new TableChange(
             Key.of("k"), HybridTime.ZERO, null, item, Version.NONE, CHECKPOINT, SOURCE, next);
     turn.follow(List.of(change), () -> {});
   }
 
-  @Test
-  void rewindsTheCheckpointBeforeItAppliesAnOlderChange() throws MalformedException {
-    followReplicaThatHas(seen(193, 438));
-
+  private void assertRewoundTo(Frontier seen) throws MalformedException {
     var note = assertInstanceOf(CopyRequest.NoteProgress.class, requests.getFirst());
     ChangePosition saved = BuildProgress.of(note.progress()).position();
     var resumed = PartitionPosition.read(saved.partitions().getOrDefault(SOURCE, Bytes.EMPTY));
-    assertEquals(seen(193, 356), resumed.seen());
+    assertEquals(seen, resumed.seen());
     assertTrue(resumed.isOfReplica());
     assertFalse(List.of(23L, 24L).contains(resumed.origin()), "a replica would resume by index");
     assertInstanceOf(CopyRequest.Adopt.class, requests.getLast());
   }
 
   @Test
-  void keepsTheCheckpointIfTheReplicaHasAllItsWrites() {
-    followReplicaThatHas(seen(243, 438));
+  void rewindsTheCheckpointBeforeItAppliesAnOlderChange() throws MalformedException {
+    followChangeAt(position(24, 700, seen(193, 438)));
+
+    assertRewoundTo(seen(193, 356));
+  }
+
+  /// Replica 23 may have delivered writes beyond a gap, which the checkpoint's frontier omits.
+  @Test
+  void dropsTheIndexOfTheCheckpointAfterAnyFailover() throws MalformedException {
+    followChangeAt(position(24, 700, seen(243, 438)));
+
+    assertRewoundTo(seen(243, 356));
+  }
+
+  @Test
+  void dropsTheIndexOfTheCheckpointIfItsReplicaRepeatsChanges() throws MalformedException {
+    followChangeAt(position(23, 658, seen(243, 356)));
+
+    assertRewoundTo(seen(243, 356));
+  }
+
+  @Test
+  void keepsTheCheckpointWhileItsReplicaAdvances() {
+    followChangeAt(position(23, 660, seen(244, 356)));
 
     assertEquals(1, requests.size());
     assertInstanceOf(CopyRequest.Adopt.class, requests.getFirst());

@@ -31,7 +31,9 @@ import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.world.Loop;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated cluster without faults, a client, and a worker that carries out conversions.
@@ -41,8 +43,11 @@ final class ConvertingCluster {
 
   final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
   final SimulatedCluster cluster;
-  private final ProgramClient client;
-  private final ProgramClient copier;
+  final ProgramClient client;
+  final ProgramClient copier;
+
+  /// Can replace the reply to a call of the worker, after the call has been executed.
+  BiFunction<Call, Reply, Reply> workerReplies = (_, reply) -> reply;
 
   ConvertingCluster(int nodes) {
     RunParameters shape =
@@ -71,8 +76,18 @@ final class ConvertingCluster {
     Loop loop = process.loops().getFirst();
     Surroundings surroundings =
         new Surroundings(
-            copier::submit, loop, process.clock(), process.entropy(), "copier", 10_000, 2 << 10);
+            this::submitForWorker,
+            loop,
+            process.clock(),
+            process.entropy(),
+            "copier",
+            10_000,
+            2 << 10);
     loop.post(() -> new TableWorkers(surroundings).start());
+  }
+
+  private void submitForWorker(Call call, Consumer<Reply> done) {
+    copier.submit(call, reply -> done.accept(workerReplies.apply(call, reply)));
   }
 
   /// Sets the latency between any two machines.
