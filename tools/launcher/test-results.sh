@@ -76,11 +76,13 @@ check_results() { # RESULTS
     }' "$home/tests/allowed-skips.txt" "$1"
 }
 
+# The text form first names the tests that failed, so that the end of a long log identifies them.
 totals() { # text|json RESULTS…
   totals_form=$1
   shift
   awk -v form="$totals_form" '
     { run++; count[$1]++ }
+    form == "text" && ($1 == "failure" || $1 == "error") && !named[$2]++ { print "Failed: " $2 }
     END {
       printf form == "json" ? "\"run\":%d,\"failures\":%d,\"errors\":%d,\"skipped\":%d" \
         : "Tests run: %d, Failures: %d, Errors: %d, Skipped: %d\n", \

@@ -131,9 +131,25 @@ final class TestRunnerTest {
 
   @Test
   void ciRunsThePartWhoseTurnItIsAndWhatFitsInTheRemainingTime() throws Exception {
-    Result selected = run(List.of(".ci/select"));
-    assertTrue(selected.output().contains("first,second,fourth\n"), selected.output());
-    assertTrue(selected.output().contains("third is left to the full tier"), selected.output());
+    assertEquals("first\n", run(List.of(".ci/select")).output());
+    Result selected = run(List.of(".ci/select", "1200"));
+    assertTrue(selected.output().contains("second,third\n"), selected.output());
+    assertTrue(selected.output().contains("fourth is left to the full tier"), selected.output());
+  }
+
+  @Test
+  void ciRunsFewerPartsOnASlowMachine() throws Exception {
+    // Eight minutes remain, at two thirds of the estimated speed.
+    Result selected = run(List.of(".ci/select", "1800"));
+    assertTrue(selected.output().contains("fourth\n"), selected.output());
+    assertTrue(selected.output().contains("second is left to the full tier"), selected.output());
+  }
+
+  @Test
+  void theSummaryNamesTheTestsThatFailed() throws Exception {
+    report("<testcase name=\"reads\" time=\"0\">\n    <failure/>\n  </testcase>");
+    write("tests/parts.txt", "reports never 1 -\n    read_reports >\"$out/test.results\"; false\n");
+    assertReports(1, "Failed: DiskTest#reads\nTests run: 1, Failures: 1");
   }
 
   private void assertReports(int code, String text) throws Exception {
