@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a [LoadPlan]: a [MixedLoop] of one kind of operation.
@@ -28,6 +29,11 @@ public final class ClosedLoop {
   }
 
   public static LoadResult run(LoadPlan plan, Operation operation) throws InterruptedException {
+    return run(plan, operation, System::nanoTime);
+  }
+
+  static LoadResult run(LoadPlan plan, Operation operation, LongSupplier clock)
+      throws InterruptedException {
     AtomicReference<@Nullable String> first = new AtomicReference<>();
     MixReport report =
         MixedLoop.run(
@@ -43,7 +49,8 @@ public final class ClosedLoop {
                           }
                           return error.isEmpty() ? "" : "failed";
                         }),
-            _ -> {});
+            _ -> {},
+            clock);
     MixReport.Row all = report.rows().getLast();
     List<Double> micros = all.micros();
     return new LoadResult(

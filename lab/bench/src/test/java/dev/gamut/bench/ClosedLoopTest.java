@@ -11,15 +11,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 final class ClosedLoopTest {
   private static final LoadPlan PLAN = new LoadPlan(8, 100, 64, Duration.ofMillis(100), 7);
 
+  /// Uses a clock that advances when it is read, so that the machine's speed does not matter.
+  private static LoadResult run(LoadPlan plan, ClosedLoop.Operation operation)
+      throws InterruptedException {
+    AtomicLong nanos = new AtomicLong();
+    return ClosedLoop.run(plan, operation, () -> nanos.addAndGet(5_000));
+  }
+
   @Test
   void answersThatAreThereAtOnceDoNotDeepenTheStack() throws InterruptedException {
     LoadPlan longer = PLAN.lasting(Duration.ofSeconds(1));
-    LoadResult result = ClosedLoop.run(longer, (_, _) -> CompletableFuture.completedFuture(true));
+    LoadResult result = run(longer, (_, _) -> CompletableFuture.completedFuture(true));
     assertTrue(result.operations() > 1000, "only " + result.operations());
     assertEquals(0, result.failures());
   }
@@ -32,7 +40,7 @@ final class ClosedLoopTest {
     }
     try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
       LoadResult result =
-          ClosedLoop.run(
+          run(
               PLAN,
               (client, key) -> {
                 boolean alone = underWay[client].incrementAndGet() == 1;
@@ -52,12 +60,11 @@ final class ClosedLoopTest {
 
   @Test
   void wrongAnswersAndFailuresAreCountedAndNotMeasured() throws InterruptedException {
-    LoadResult wrong = ClosedLoop.run(PLAN, (_, _) -> CompletableFuture.completedFuture(false));
+    LoadResult wrong = run(PLAN, (_, _) -> CompletableFuture.completedFuture(false));
     assertEquals(0, wrong.operations());
     assertEquals(Optional.of("a wrong answer"), wrong.firstFailure());
     LoadResult failed =
-        ClosedLoop.run(
-            PLAN, (_, _) -> CompletableFuture.failedFuture(new IllegalStateException("gone")));
+        run(PLAN, (_, _) -> CompletableFuture.failedFuture(new IllegalStateException("gone")));
     assertEquals(0, failed.operations());
     assertEquals(Optional.of("java.lang.IllegalStateException: gone"), failed.firstFailure());
   }
@@ -66,7 +73,7 @@ final class ClosedLoopTest {
   void theFirstFailureIsTheOneThatCameFirst() throws InterruptedException {
     AtomicInteger left = new AtomicInteger(999_999_999);
     LoadResult result =
-        ClosedLoop.run(
+        run(
             PLAN,
             (_, _) ->
                 CompletableFuture.failedFuture(

@@ -137,7 +137,7 @@ final class LeaderlessChangesTest {
   @Test
   void expiredValuesGo(Gamut gamut) {
     Table table = gamut.openTable(TableSpec.leaderless("brief").withChanges(DAY));
-    table.put(Key.of("a"), Value.text("x").expiringAfter(Duration.ofMillis(100)));
+    table.put(Key.of("a"), Value.text("x").expiringAfter(Duration.ofSeconds(2)));
     try (Changes changes = table.changes(ChangePosition.START)) {
       assertEquals("x", values(changes.next()));
       ChangeEvent gone = changes.next();

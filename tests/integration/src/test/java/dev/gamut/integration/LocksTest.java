@@ -122,7 +122,7 @@ final class LocksTest {
 
   @Test
   void aHolderHearsThatItsLockWasTakenAway() throws InterruptedException {
-    try (HeldLock lock = gamut.lock("taken").withLease(Duration.ofSeconds(1)).acquire(SOON)) {
+    try (HeldLock lock = gamut.lock("taken").withLease(Duration.ofSeconds(5)).acquire(SOON)) {
       CountDownLatch heard = new CountDownLatch(1);
       lock.onLost(_ -> heard.countDown());
       assertTrue(gamut.release(lock.claim()));

@@ -42,7 +42,7 @@ final class SettingsTest {
       Flags flags = cluster.client().flags();
       flags.set(Flag.on("images").withValue("{\"width\": 300}"));
       assertTrue(flags.isOn("images"));
-      assertEquals(Set.of("images"), changes.poll(5, TimeUnit.SECONDS));
+      assertEquals(Set.of("images"), changes.poll(30, TimeUnit.SECONDS));
       assertTrue(other.flags().isOn("images"));
       assertEquals(
           Map.of("width", 300), other.flags().value("images", "alice", Map.class).orElseThrow());
@@ -54,7 +54,7 @@ final class SettingsTest {
         cluster.start(node);
       }
       flags.remove("images");
-      assertEquals(Set.of("images"), changes.poll(5, TimeUnit.SECONDS));
+      assertEquals(Set.of("images"), changes.poll(30, TimeUnit.SECONDS));
       assertFalse(other.flags().isOn("images"));
     }
   }

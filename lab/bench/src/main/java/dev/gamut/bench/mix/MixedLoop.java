@@ -22,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
@@ -41,7 +42,8 @@ public final class MixedLoop {
   private final List<Interval> timeline = new ArrayList<>();
   private long errorsBefore;
   private final CountDownLatch ended;
-  private final long begun = System.nanoTime();
+  private final LongSupplier clock;
+  private final long begun;
   private final long deadline;
 
   /// Whether clients begin nothing new though there is time left.
@@ -63,19 +65,29 @@ public final class MixedLoop {
     CompletableFuture<String> begin(int client, Mix.Kind kind, int key);
   }
 
-  private MixedLoop(MixPlan plan, Target target) {
+  private MixedLoop(MixPlan plan, Target target, LongSupplier clock) {
+    this.clock = clock;
     this.plan = plan;
     this.target = target;
     ended = new CountDownLatch(plan.clients());
-    deadline = begun + plan.duration().toNanos();
     for (Mix.Kind kind : plan.mix().shares().keySet()) {
       series.put(kind, new Series());
     }
+    // Allocating the histograms is not part of the measured time.
+    begun = clock.getAsLong();
+    deadline = begun + plan.duration().toNanos();
   }
 
   public static MixReport run(MixPlan plan, Target target, Consumer<String> progress)
       throws InterruptedException {
-    return new MixedLoop(plan, target).run(progress);
+    return run(plan, target, progress, System::nanoTime);
+  }
+
+  /// Runs a plan against a monotonic, thread-safe clock that counts nanoseconds.
+  public static MixReport run(
+      MixPlan plan, Target target, Consumer<String> progress, LongSupplier clock)
+      throws InterruptedException {
+    return new MixedLoop(plan, target, clock).run(progress);
   }
 
   private MixReport run(Consumer<String> progress) throws InterruptedException {
@@ -94,22 +106,22 @@ public final class MixedLoop {
     }
     long seconds = 0;
     long last = begun;
-    while (System.nanoTime() - deadline < 0) {
+    while (clock.getAsLong() - deadline < 0) {
       long next = Math.min(begun + TimeUnit.SECONDS.toNanos(++seconds), deadline);
-      boolean over = ended.await(next - System.nanoTime(), TimeUnit.NANOSECONDS);
-      long now = System.nanoTime();
+      boolean over = ended.await(next - clock.getAsLong(), TimeUnit.NANOSECONDS);
+      long now = clock.getAsLong();
       progress.accept(Text.format("%4d s", seconds) + interval(last, now));
       last = now;
       if (over) {
         break;
       }
     }
-    double lasted = (System.nanoTime() - begun) / 1e9;
+    double lasted = (clock.getAsLong() - begun) / 1e9;
     boolean drained = ended.await(DRAIN_SECONDS, TimeUnit.SECONDS);
     if (!drained) {
       count("no answer at all", ended.getCount());
     }
-    interval(last, System.nanoTime());
+    interval(last, clock.getAsLong());
     return report(lasted);
   }
 
@@ -172,7 +184,7 @@ public final class MixedLoop {
     /// A loop for answers that are there at once, so that they do not deepen the stack.
     void run() {
       while (true) {
-        long start = System.nanoTime();
+        long start = clock.getAsLong();
         if (start - deadline >= 0 || isInterrupted) {
           ended.countDown();
           return;
@@ -199,7 +211,7 @@ public final class MixedLoop {
     }
 
     private void record(Series times, long start, String error) {
-      long now = System.nanoTime();
+      long now = clock.getAsLong();
       if (!error.isEmpty()) {
         count(error, 1);
       } else if (now - deadline < 0) {

@@ -10,6 +10,7 @@ import dev.gamut.bench.mix.MixedLoop.MixReport.Interval;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,11 +20,16 @@ final class MixedLoopTest {
     return new MixPlan(8, Mix.parse(mix), 100, Duration.ofMillis(50), 7);
   }
 
+  /// Uses a clock that advances when it is read, so that the machine's speed does not matter.
+  private static MixReport run(MixPlan plan, MixedLoop.Target target) throws InterruptedException {
+    AtomicLong nanos = new AtomicLong();
+    return MixedLoop.run(plan, target, _ -> {}, () -> nanos.addAndGet(5_000));
+  }
+
   @Test
   void everyKindOfTheMixIsMeasuredByItself() throws InterruptedException {
     MixReport report =
-        MixedLoop.run(
-            plan("put=10,get=90"), (_, _, _) -> CompletableFuture.completedFuture(""), _ -> {});
+        run(plan("put=10,get=90"), (_, _, _) -> CompletableFuture.completedFuture(""));
     assertEquals(0, report.failures());
     assertEquals(count(report, "all"), count(report, "put") + count(report, "get"));
     assertTrue(count(report, "put") > 0 && count(report, "put") < count(report, "get"));
@@ -35,12 +41,11 @@ final class MixedLoopTest {
     AtomicInteger begun = new AtomicInteger();
     MixPlan plan = new MixPlan(2, Mix.parse("put=1,get=1"), 100, Duration.ofMillis(1_100), 7);
     MixReport report =
-        MixedLoop.run(
+        run(
             plan,
             (_, _, _) ->
                 CompletableFuture.completedFuture(
-                    begun.getAndIncrement() % 1_000 == 0 ? "unavailable" : ""),
-            _ -> {});
+                    begun.getAndIncrement() % 1_000 == 0 ? "unavailable" : ""));
     long operations = report.timeline().stream().mapToLong(Interval::count).sum();
     long errors = report.timeline().stream().mapToLong(Interval::errors).sum();
     assertEquals(count(report, "all"), operations);
@@ -64,13 +69,12 @@ final class MixedLoopTest {
   @Test
   void errorsAreCountedByTheirKindAndNotTimed() throws InterruptedException {
     MixReport report =
-        MixedLoop.run(
+        run(
             plan("put=50,delete=50"),
             (_, kind, _) ->
                 kind == Mix.Kind.PUT
                     ? CompletableFuture.completedFuture("unavailable")
-                    : CompletableFuture.failedFuture(new IllegalStateException("no")),
-            _ -> {});
+                    : CompletableFuture.failedFuture(new IllegalStateException("no")));
     assertEquals(0, report.rows().getLast().count());
     assertEquals(
         java.util.Set.of("broke: IllegalStateException", "unavailable"), report.errors().keySet());

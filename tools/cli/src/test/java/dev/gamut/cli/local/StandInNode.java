@@ -15,7 +15,7 @@ import java.nio.file.Path;
 final class StandInNode {
   private StandInNode() {}
 
-  public static void main(String[] arguments) throws IOException {
+  public static void main(String[] arguments) throws IOException, InterruptedException {
     NodeConfig config = NodeConfigFile.read(Path.of(arguments[1]));
     if (Files.exists(config.dataDirectory().resolve("broken"))) {
       System.out.println("the data is broken");
@@ -26,7 +26,7 @@ final class StandInNode {
     if (Files.exists(waitsFor)) {
       Path other = Path.of(Files.readString(waitsFor));
       while (!Files.exists(other)) {
-        Thread.onSpinWait();
+        Thread.sleep(10);
       }
     }
     MemberAddress self = config.self();
@@ -37,7 +37,8 @@ final class StandInNode {
           exchange.sendResponseHeaders(200, -1);
           exchange.close();
         });
-    server.start();
+    // Tests read this line as soon as the health check succeeds.
     System.out.println(config.nodeId() + " serves");
+    server.start();
   }
 }

@@ -75,13 +75,16 @@ final class LockCommandTest {
   }
 
   @Test
-  void theProgramEndsWhenItsLockIsTakenAway() throws Exception {
+  void theProgramEndsWhenItsLockIsTakenAway(@TempDir Path folder) throws Exception {
+    Path started = folder.resolve("started");
+    String program = "touch " + started + "; exec sleep 100";
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       CompletableFuture<Run> running =
           CompletableFuture.supplyAsync(
-              () -> node.run("lock", "taken", "--lease", "1s", "--", "sleep", "100"), threads);
-      while (node.client().lock("taken").view().isEmpty()) {
-        Thread.onSpinWait();
+              () -> node.run("lock", "taken", "--lease", "5s", "--", "sh", "-c", program), threads);
+      // The lock is granted before the program starts.
+      while (!Files.exists(started) && !running.isDone()) {
+        Thread.sleep(10);
       }
       Run release = node.run("locks", "release", "taken");
       assertTrue(release.out().startsWith("released 'taken', held by process "), release.out());
