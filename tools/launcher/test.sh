@@ -82,7 +82,7 @@ selected_tests() { # MAVEN_ARGUMENT…
   case " $* " in
     '  ') eval "$(part_command quick)" ;;
     *' -Dtest='* | *' -Dgroups='*) maven_tests "$@" ;;
-    *) maven_tests -DexcludedGroups=slow,alone,benchmark "$@" ;;
+    *) maven_tests -DexcludedGroups=slow,alone,benchmark,bug-search -Dcases.sample=true "$@" ;;
   esac
 }
 

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The catalog's formats, with the golden bytes of each: never rewritten.
+@Tag("randomized")
 final class CatalogCodecTest {
   /// A catalog is compared by its bytes, which hold all of it.
   @Test

@@ -12,9 +12,11 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.testing.CodecCheck;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Held against a set of dots that knows nothing of ranges.
+@Tag("randomized")
 final class FrontierTest {
   private static final int SEQUENCE_MAX = 24;
   private static final int ORIGIN_MAX = 4;

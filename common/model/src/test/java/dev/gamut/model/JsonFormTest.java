@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Replicas decide by this, and must do so alike in every release: a line may be added here, and
@@ -81,6 +82,7 @@ final class JsonFormTest {
 
   /// A million bytes of one kind: nothing here may take long or much, since every replica does it.
   @Test
+  @Tag("slow")
   void largeDocumentsAreCompared() {
     for (String part : new String[] {"0,", "[],", "{\"a\":1},", "\"\\u0061\",", "1.5e-7,"}) {
       String parts = part.repeat((1 << 20) / part.length() - 2);

@@ -14,9 +14,11 @@ import dev.gamut.testing.CodecCheck;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Every codec of the model, and the bytes of each format as they were first written down.
+@Tag("randomized")
 final class ModelCodecTest {
   private static final Version VERSION =
       new Version(new HybridTime(0x0102030405060708L), new Dot(9, 300));

@@ -34,9 +34,11 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Every message between clients and nodes, and golden bytes of some.
+@Tag("randomized")
 final class WireCodecTest {
   @Test
   void operations() {

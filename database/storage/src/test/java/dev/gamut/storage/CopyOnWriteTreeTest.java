@@ -9,6 +9,7 @@ import dev.gamut.base.Text;
 import dev.gamut.storage.Store.Entry;
 import dev.gamut.storage.Store.Page;
 import dev.gamut.storage.Store.Range;
+import dev.gamut.testing.Cases;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class CopyOnWriteTreeTest {
@@ -38,8 +40,9 @@ final class CopyOnWriteTreeTest {
   }
 
   @Test
+  @Tag("randomized")
   void aDeepTreeAndItsSnapshotsAgreeWithAModel() {
-    for (long seed = 0; seed < 30; seed++) {
+    for (long seed = 0; seed < Cases.count(30); seed++) {
       RandomSource entropy = RandomSource.seeded(seed);
       CopyOnWriteTree tree = new CopyOnWriteTree();
       TreeMap<Bytes, Bytes> model = new TreeMap<>();

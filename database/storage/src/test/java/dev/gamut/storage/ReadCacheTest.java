@@ -8,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.storage.Store.Batch;
+import dev.gamut.testing.Cases;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class ReadCacheTest {
@@ -45,9 +47,10 @@ final class ReadCacheTest {
   }
 
   @Test
+  @Tag("randomized")
   void whatIsKnownIsWhatTheStoreHolds() {
     int hits = 0;
-    for (int seed = 0; seed < 300; seed++) {
+    for (int seed = 0; seed < Cases.count(300); seed++) {
       RandomSource entropy = RandomSource.seeded(seed);
       int bytesMax = 1 << (8 + entropy.below(10));
       int keys = 1 + entropy.below(400);
@@ -69,7 +72,7 @@ final class ReadCacheTest {
         }
       }
     }
-    assertTrue(hits > 300_000, hits + " hits of a million reads");
+    assertTrue(hits > Cases.count(300_000), hits + " hits");
   }
 
   @Test

@@ -17,8 +17,10 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("randomized")
 final class SnapshotChunkTest {
   private static final SnapshotChunk CHUNK =
       new SnapshotChunk(

@@ -10,11 +10,13 @@ import dev.gamut.storage.Store.Batch;
 import dev.gamut.storage.Store.Entry;
 import dev.gamut.storage.Store.Page;
 import dev.gamut.storage.Store.Range;
+import dev.gamut.testing.Cases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random operations on a store and on a `TreeMap`, which must always agree. `-Dseed=N` repeats a
@@ -37,9 +39,10 @@ public abstract class StoreModelContract extends StoreHarness {
   protected abstract int seedCount();
 
   @Test
+  @Tag("randomized")
   void theStoreAgreesWithAModel() throws Exception {
     Long asked = Long.getLong("seed");
-    int rounds = asked == null ? seedCount() : 1;
+    int rounds = asked == null ? Cases.count(seedCount()) : 1;
     for (int round = 0; round < rounds; round++) {
       seed = asked == null ? round : asked;
       entropy = RandomSource.seeded(seed);

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.storage.Store.Batch;
+import dev.gamut.testing.Cases;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class WriteBufferTest {
@@ -27,8 +29,9 @@ final class WriteBufferTest {
   }
 
   @Test
+  @Tag("randomized")
   void holdsTheLastChangeOfEachKeyWhateverCameBefore() {
-    for (int seed = 0; seed < 50; seed++) {
+    for (int seed = 0; seed < Cases.count(50); seed++) {
       RandomSource entropy = RandomSource.seeded(seed);
       int keys = 1 + entropy.below(3_000);
       WriteBuffer table = new WriteBuffer();

@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -141,6 +142,7 @@ final class GamutProviderTest {
   }
 
   @Test
+  @Tag("slow")
   void withoutAClusterItIsSaidAndDefaultsHold() throws IOException {
     // The socket reserves a port on which nothing listens.
     try (Socket closed = new Socket();

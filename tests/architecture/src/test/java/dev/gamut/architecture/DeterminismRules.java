@@ -15,16 +15,12 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import dev.gamut.base.TestMode;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// What must run the same on a server and in the simulator reaches the world through its interfaces
 /// only. One clock read past them, and a seed no longer replays.
 final class DeterminismRules {
-  private static final JavaClasses GAMUT =
-      new ClassFileImporter()
-          .withImportOption(new ImportOption.DoNotIncludeTests())
-          .importPackages("dev.gamut");
-
   private static final String[] DETERMINISTIC = {
     "dev.gamut.base..",
     "dev.gamut.model..",
@@ -41,6 +37,11 @@ final class DeterminismRules {
     "dev.gamut.jobs.index",
     "dev.gamut.jobs.turn"
   };
+
+  private static final JavaClasses GAMUT =
+      new ClassFileImporter()
+          .withImportOption(new ImportOption.DoNotIncludeTests())
+          .importPackages(Stream.of(DETERMINISTIC).map(name -> name.replace("..", "")).toList());
 
   /// An exception is what an interface fails with, and an interface without methods does nothing.
   private static final DescribedPredicate<JavaClass> HARMLESS =

@@ -14,6 +14,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// A module is a floor, and imports point down only (docs/internals/architecture.md). Maven refuses
 /// a module that is not declared, but not one that comes along with another; these rules do.
 final class ImportRules {
-  private static final JavaClasses GAMUT = new ClassFileImporter().importPackages("dev.gamut");
+  private static JavaClasses gamut;
 
   /// A protocol's settings say nothing of how it works, and pass through all floors above it.
   private static final DescribedPredicate<JavaClass> PROTOCOL_SETTINGS =
@@ -33,6 +34,12 @@ final class ImportRules {
     public String toString() {
       return module + " sees only " + below;
     }
+  }
+
+  /// The import is slow, so it must not run when another class calls [#floors].
+  @BeforeAll
+  static void importClasses() {
+    gamut = new ClassFileImporter().importPackages("dev.gamut");
   }
 
   private static Floor floor(String module, String below) {
@@ -83,12 +90,12 @@ final class ImportRules {
             not(resideInAPackage("dev.gamut.."))
                 .or(PROTOCOL_SETTINGS)
                 .or(resideInAnyPackage(allowed.toArray(String[]::new))))
-        .check(GAMUT);
+        .check(gamut);
   }
 
   @Test
   void protocolsDoNotSeeEachOther() {
-    slices().matching("dev.gamut.protocol.(*)..").should().notDependOnEachOther().check(GAMUT);
+    slices().matching("dev.gamut.protocol.(*)..").should().notDependOnEachOther().check(gamut);
   }
 
   @Test
@@ -97,7 +104,7 @@ final class ImportRules {
         .matching("dev.gamut.(**)")
         .should()
         .beFreeOfCycles()
-        .check(GAMUT.that(resideInAPackage("dev.gamut.node..")));
+        .check(gamut.that(resideInAPackage("dev.gamut.node..")));
   }
 
   @Test
@@ -107,7 +114,7 @@ final class ImportRules {
         .resideOutsideOfPackages("dev.gamut.protocol..", "dev.gamut.node.strategy..")
         .should()
         .dependOnClassesThat(resideInAPackage("dev.gamut.protocol..").and(not(PROTOCOL_SETTINGS)))
-        .check(GAMUT);
+        .check(gamut);
   }
 
   @Test
@@ -116,6 +123,6 @@ final class ImportRules {
         .should()
         .haveNameMatching(
             ".*\\.(Abstract[A-Z]\\w*|\\w*(Manager|Helper|Helpers|Util|Utils|Impl))(\\$.*)?")
-        .check(GAMUT);
+        .check(gamut);
   }
 }

@@ -87,6 +87,15 @@ final class TestTierRules {
     return false;
   }
 
+  /// Without the tag, no part would run the full number of cases.
+  @Test
+  void everySampledTestIsTaggedRandomized() {
+    List<String> tagged = matching(Pattern.compile("^ *@Tag\\(\"randomized\"\\)"));
+    List<String> sampled = matching(Pattern.compile("Cases\\.count\\(|new CodecCheck[<]"));
+    assertFalse(sampled.isEmpty());
+    assertEquals(sampled, tagged);
+  }
+
   @Test
   void everyClassThatCanSkipIsListed() throws IOException {
     List<String> listed =

@@ -14,11 +14,13 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Replaces each field of the JSON seeds with values at the limits of their types. Mutations of
 /// single bytes rarely produce such a value without breaking the syntax around it.
+@Tag("slow")
 final class JsonEdgeValuesTest {
   /// A scalar, with the name of its field unless it is in an array.
   private static final Pattern SCALAR =

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ final class EmbeddedTest {
   }
 
   @Test
+  @Tag("slow")
   void moreThanTheJournalHoldsCanBeWritten() {
     try (EmbeddedCluster cluster = Gamut.embedded()) {
       Table table = cluster.client().createTable(carts(1));
@@ -73,6 +75,7 @@ final class EmbeddedTest {
   }
 
   @Test
+  @Tag("slow")
   void aFolderKeepsTheData(@TempDir Path folder) {
     EmbeddedConfig config = EmbeddedConfig.onDisk(folder.resolve("cluster")).withNodes(3);
     List<String> addresses;

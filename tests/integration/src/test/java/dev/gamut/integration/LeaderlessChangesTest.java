@@ -26,6 +26,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -135,6 +136,7 @@ final class LeaderlessChangesTest {
   }
 
   @Test
+  @Tag("slow")
   void expiredValuesGo(Gamut gamut) {
     Table table = gamut.openTable(TableSpec.leaderless("brief").withChanges(DAY));
     table.put(Key.of("a"), Value.text("x").expiringAfter(Duration.ofSeconds(2)));

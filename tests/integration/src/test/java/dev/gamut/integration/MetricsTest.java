@@ -29,6 +29,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,6 +73,7 @@ final class MetricsTest {
   }
 
   @Test
+  @Tag("slow")
   void countersMoveWithWhatIsDone() throws IOException, InterruptedException {
     EmbeddedConfig config = EmbeddedConfig.onDisk(folder).withNodes(3).withHttp();
     try (EmbeddedCluster cluster = Gamut.embedded(config)) {

@@ -25,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -91,6 +92,7 @@ final class OpenTableTest {
   }
 
   @Test
+  @Tag("slow")
   void aProgramThatStartsWhileTheCatalogHasNoLeaderWaitsForOne() throws Exception {
     try (EmbeddedCluster cluster = Gamut.embedded(EmbeddedConfig.inMemory().withNodes(3));
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -19,6 +19,7 @@ import dev.gamut.testkit.GamutCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -106,6 +107,7 @@ final class SingleLeaderTest {
   }
 
   @Test
+  @Tag("slow")
   void whileAReplicaIsMissingSyncGoesOnOnlyIfTheTableSaysSo(Gamut gamut, EmbeddedCluster cluster) {
     Table strict = open(gamut, "strict", Acknowledgement.SYNC);
     Table going = open(gamut, "going", Acknowledgement.SYNC.orGoOn());

@@ -21,8 +21,8 @@ import java.util.function.Function;
 /// @param samples makes values from a seed, with every kind and every optional part among them
 public record CodecCheck<T>(
     Function<RandomSource, T> samples, BiConsumer<T, ByteWriter> writer, Reader<T> reader) {
-  private static final int SAMPLES = 300;
-  private static final int STRANGERS = 20_000;
+  private static final int SAMPLES = Cases.count(300);
+  private static final int STRANGERS = Cases.count(20_000);
   private static final int STRANGER_SIZE_MAX = 80;
 
   /// One way to read a value.

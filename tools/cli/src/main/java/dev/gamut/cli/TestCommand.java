@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Run Gamut's own test suite.",
       "",
-      "By default, runs the first tier: unit tests, architecture rules, injected bugs, 20"
-          + " simulator seeds and a local cluster. It takes under 10 minutes on two cores. A"
+      "By default, runs the first tier: unit tests, architecture rules, short"
+          + " simulations and a local cluster. It takes under 10 minutes on two cores. A"
           + " skipped test fails the run unless tests/allowed-skips.txt gives a reason. Other"
           + " arguments are passed to Maven."
     },

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.RandomSource;
+import dev.gamut.testing.Cases;
 import dev.gamut.world.Disk;
 import dev.gamut.world.DiskContract;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,8 +78,9 @@ final class FileDiskTest extends DiskContract {
   }
 
   @Test
+  @Tag("randomized")
   void writesOfWholeBlocksAndOfPartsOfThemMayBeMixed() throws IOException {
-    for (int seed = 0; seed < 20; seed++) {
+    for (int seed = 0; seed < Cases.count(20); seed++) {
       RandomSource entropy = RandomSource.seeded(seed);
       byte[] expected = new byte[512 << 10];
       try (Disk.File file = disk.open("mixed-" + seed)) {

@@ -10,8 +10,10 @@ import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.Value;
 import dev.gamut.testing.CodecCheck;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("randomized")
 final class JudgedStepTest {
   private static final Bytes KEY = Bytes.utf8("k");
 

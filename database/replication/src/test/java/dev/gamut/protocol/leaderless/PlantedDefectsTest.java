@@ -5,6 +5,7 @@ import static dev.gamut.testing.InjectedBug.assertDetected;
 import dev.gamut.base.Defect;
 import dev.gamut.model.ConflictPolicy;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -45,6 +46,7 @@ class PlantedDefectsTest {
     "REPLACE_EQUAL_ADDS, no delete had seen it",
     "ANSWER_BEFORE_WRITE_BACK, inversion: .* was read before"
   })
+  @Tag("bug-search")
   void schedulesFind(Defect defect, String check) {
     assertDetected(defect, check, SCHEDULES_MAX, seed -> run(seed, policies(defect)));
   }

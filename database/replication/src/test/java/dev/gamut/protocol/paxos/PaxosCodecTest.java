@@ -7,8 +7,10 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.testing.CodecCheck;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("randomized")
 final class PaxosCodecTest {
   private static Ballot ballot(RandomSource entropy) {
     return new Ballot(entropy.below(300), entropy.nextLong() >>> entropy.below(64));

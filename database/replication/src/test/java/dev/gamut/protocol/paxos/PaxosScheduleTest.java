@@ -4,14 +4,17 @@ import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
+import dev.gamut.testing.Cases;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Many random schedules; `-Dseed=N` runs the one that failed.
+@Tag("randomized")
 final class PaxosScheduleTest {
   private static final Long ONLY = Long.getLong("seed");
-  private static final int SEEDS = 3_000;
+  private static final int SEEDS = Cases.count(3_000);
   private static final int DEFECT_SEEDS = 10_000;
   private static final int STEPS = 500;
 
@@ -79,6 +82,7 @@ final class PaxosScheduleTest {
   }
 
   @Test
+  @Tag("bug-search")
   void countingOneQuorumInAMoveIsDetected() {
     assertDetected(
         Defect.COUNT_QUORUM_ONCE_IN_MOVE, "two orders", DEFECT_SEEDS, seed -> run(seed, 2));
@@ -93,6 +97,7 @@ final class PaxosScheduleTest {
     "DROP_PROMISE_WITHOUT_FLOOR, two orders",
     "COLLECT_STATE_UNSETTLED, an operation hangs"
   })
+  @Tag("bug-search")
   void injectedBugsAreDetected(Defect bug, String check) {
     assertDetected(bug, check, DEFECT_SEEDS, PaxosScheduleTest::run);
   }

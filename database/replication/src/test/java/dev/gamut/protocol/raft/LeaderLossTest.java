@@ -11,15 +11,18 @@ import dev.gamut.protocol.raft.message.Membership;
 import dev.gamut.protocol.raft.message.RaftConfig;
 import dev.gamut.protocol.raft.message.RaftEvent;
 import dev.gamut.protocol.raft.message.RaftEvent.Proposal;
+import dev.gamut.testing.Cases;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// How long nobody can write when a leader dies, with the default configuration: the bar is 3 s at
 /// the 99th percentile and 5 s at most.
+@Tag("randomized")
 class LeaderLossTest {
-  private static final int RUNS = 1000;
+  private static final int RUNS = Cases.count(1000);
   private static final RaftWorld.Conditions GOOD = new RaftWorld.Conditions(0, 0, 0, 2, 3);
   private static final RaftWorld.Conditions BAD = new RaftWorld.Conditions(0.1, 0.05, 0, 50, 20);
 

@@ -4,6 +4,7 @@ import static dev.gamut.testing.InjectedBug.assertDetected;
 
 import dev.gamut.base.Defect;
 import dev.gamut.testing.TestScript;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,6 +22,7 @@ class PlantedDefectsTest {
     "CHANGE_MEMBERS_BEFORE_OWN_COMMIT, changes members before it has committed",
     "VOTE_ON_JOINING, no recovery: .* applied 0 of"
   })
+  @Tag("bug-search")
   void schedulesFind(Defect defect, String check) {
     assertDetected(defect, check, SCHEDULES_MAX, seed -> new RaftSchedule(seed).run());
   }

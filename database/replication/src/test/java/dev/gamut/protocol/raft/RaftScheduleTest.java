@@ -3,11 +3,14 @@ package dev.gamut.protocol.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.testing.Cases;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random schedules: `-Dseed=N` replays one, `-Draft.schedules=N` runs that many.
+@Tag("randomized")
 class RaftScheduleTest {
-  private static final int SCHEDULES = Integer.getInteger("raft.schedules", 400);
+  private static final int SCHEDULES = Integer.getInteger("raft.schedules", Cases.count(400));
 
   @Test
   void noScheduleOfFaultsBreaksAPropertyAndAllRecover() {

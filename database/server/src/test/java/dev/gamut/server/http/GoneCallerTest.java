@@ -22,11 +22,13 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Callers over HTTP who close their connection before they have an answer.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class GoneCallerTest {
   private static final String ITEMS = "/v1/tables/carts/items/";
 

@@ -18,12 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node process with a low file descriptor limit, and more clients than that on every port.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class ConnectionLimitsTest {
   private static final int FILE_LIMIT = 512;
   private static final InetAddress HOST = InetAddress.getLoopbackAddress();

@@ -30,6 +30,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -400,6 +401,7 @@ final class RedisGatewayTest {
   }
 
   @Test
+  @Tag("slow")
   void manyReadsOfALargeValueAreAnswered() throws IOException {
     client.ask("eval \"redis.call('set', KEYS[1], ('x'):rep(1000000))\" 1 page:large");
     client.sendRaw("get page:large\r\n".repeat(100));

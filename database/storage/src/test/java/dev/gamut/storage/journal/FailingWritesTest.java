@@ -9,14 +9,16 @@ import dev.gamut.storage.disk.DiskFaults;
 import dev.gamut.storage.disk.MemoryDisk;
 import dev.gamut.storage.journal.JournalListener.SegmentPin;
 import dev.gamut.storage.journal.segment.JournalConfig;
+import dev.gamut.testing.Cases;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A disk on which most writes fail for a while, under a journal of which nobody lets go of
 /// anything. What is appended, with the marks between, fits into a quarter of it.
 final class FailingWritesTest {
-  private static final int SEEDS = 200;
+  private static final int SEEDS = Cases.count(200);
   private static final int ENTRIES = 40;
   private static final int SEGMENT = 4096;
   private static final JournalConfig CONFIG =
@@ -27,6 +29,7 @@ final class FailingWritesTest {
   private int acknowledged;
 
   @Test
+  @Tag("randomized")
   void leavesRoomForWhatSucceedsLater() throws IOException {
     for (long seed = 0; seed < SEEDS; seed++) {
       acknowledged = 0;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.Defect;
 import dev.gamut.base.RandomSource;
 import dev.gamut.storage.disk.MemoryDisk;
+import dev.gamut.testing.Cases;
 import dev.gamut.world.Disk;
 import java.io.IOException;
 import java.util.EnumSet;
@@ -15,12 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One thing on the disk goes bad while the journal is down, everything in it being durable and
 /// covered by a mark: whatever it is, every group is either as it was or known to be damaged.
+@Tag("randomized")
 class JournalDamageTest {
-  private static final long SEEDS = Long.getLong("journal.seeds", 40);
+  private static final long SEEDS = Long.getLong("journal.seeds", Cases.count(40));
   private static final int TRIALS = 60;
   private static final int SECTOR = 512;
 

@@ -15,14 +15,17 @@ import dev.gamut.checker.linearizability.model.Specifications;
 import dev.gamut.checker.linearizability.problem.KeyResult;
 import dev.gamut.checker.linearizability.problem.KeyResult.Verdict;
 import dev.gamut.checker.linearizability.problem.Problem;
+import dev.gamut.testing.Cases;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The checker against [BruteForce] on thousands of small random histories. Every seed is fixed, so
 /// a failure names the history that shows it.
+@Tag("randomized")
 final class DifferentialTest {
   private int good;
   private int bad;
@@ -58,7 +61,7 @@ final class DifferentialTest {
   @Test
   void versionOrderWitnessesAgree() {
     RandomSource random = RandomSource.seeded(26);
-    int histories = 6000;
+    int histories = Cases.count(6000);
     for (int i = 0; i < histories; i++) {
       int values = random.below(4);
       History history =
@@ -129,7 +132,8 @@ final class DifferentialTest {
     run(model, values -> new RealCell(functions, values), histories, seed);
   }
 
-  private void run(Model model, IntFunction<RealObject> object, int histories, long seed) {
+  private void run(Model model, IntFunction<RealObject> object, int fullCount, long seed) {
+    int histories = Cases.count(fullCount);
     RandomSource random = RandomSource.seeded(seed);
     for (int i = 0; i < histories; i++) {
       int values = random.below(4);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.checker.anomaly.Anomaly;
 import dev.gamut.checker.history.History;
+import dev.gamut.testing.Cases;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,11 +15,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The rules that small random histories break, against those of [PlainRules].
+@Tag("randomized")
 final class LockDifferentialTest {
-  private static final int HISTORIES = 10_000;
+  private static final int HISTORIES = Cases.count(10_000);
   private static final List<String> FUNCTIONS =
       List.of("acquire", "acquire", "release", "lost", "write", "write");
 

@@ -5,18 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.checker.anomaly.Judgement;
 import dev.gamut.checker.history.History;
+import dev.gamut.testing.Cases;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Verdicts of small random histories against those of [BruteForce].
+@Tag("randomized")
 final class LevelDifferentialTest {
-  private static final int HISTORIES = 10_000;
+  private static final int HISTORIES = Cases.count(10_000);
 
   @ParameterizedTest
   @EnumSource

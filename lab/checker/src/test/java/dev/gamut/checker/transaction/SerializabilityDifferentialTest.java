@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.checker.anomaly.Judgement;
 import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.Operation;
+import dev.gamut.testing.Cases;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -14,11 +15,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Verdicts of small random transactions against trying every order of them.
+@Tag("randomized")
 final class SerializabilityDifferentialTest {
-  private static final int HISTORIES = 5_000;
+  private static final int HISTORIES = Cases.count(5_000);
 
   private final Random random = new Random(Long.getLong("seed", 3));
 

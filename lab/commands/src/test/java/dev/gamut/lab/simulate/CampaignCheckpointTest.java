@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ final class CampaignCheckpointTest {
   }
 
   @Test
+  @Tag("slow")
   void aFailureBeforeTheInterruptionFailsTheResumedCampaign(@TempDir Path directory)
       throws IOException {
     Path file = directory.resolve("campaign");

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.Text;
 import dev.gamut.simulation.failure.RecordedCampaign;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs 20 seeds derived from the commit hash, spread over every strategy, and records those that
 /// fail. `-DcommitSeeds=N` runs more.
+@Tag("bug-search")
 final class CommitSeedsTest {
   private static final int SEEDS = Integer.getInteger("commitSeeds", 20);
 

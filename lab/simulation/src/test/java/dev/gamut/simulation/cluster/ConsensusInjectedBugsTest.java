@@ -31,9 +31,11 @@ import dev.gamut.base.Defect;
 import dev.gamut.model.Acknowledgement;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// The simulator detects bugs in storage, consensus tables and the client.
+@Tag("bug-search")
 final class ConsensusInjectedBugsTest {
   private static final String NOT_LINEARIZABLE = "linearizability: key";
 

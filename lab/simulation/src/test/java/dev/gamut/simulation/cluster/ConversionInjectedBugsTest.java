@@ -13,9 +13,11 @@ import dev.gamut.model.TableSpec;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// The simulator detects bugs in table conversions.
+@Tag("bug-search")
 final class ConversionInjectedBugsTest {
   private static final TableSpec JOURNEYS =
       consensus("journeys", 1).withChanges(Duration.ofDays(1));

@@ -20,10 +20,12 @@ import dev.gamut.wire.CatalogChange;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Workloads that depend on the strategy of the main table must continue after its conversion.
+@Tag("slow")
 final class ConvertedTableWorkloadsTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int SECONDS = 10;

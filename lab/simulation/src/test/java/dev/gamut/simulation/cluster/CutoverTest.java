@@ -28,6 +28,7 @@ import dev.gamut.wire.CatalogChange.CopyStep;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// When a copy takes over from its table, and what remains of that table afterwards.
@@ -105,6 +106,7 @@ final class CutoverTest {
   }
 
   @Test
+  @Tag("slow")
   void aConsensusTableIsNotLockedWithABacklogOfLargeValues() {
     assertBacklogIsCopiedBeforeTheLock(CONSENSUS.withPartitions(1));
   }

@@ -9,9 +9,11 @@ import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.workload.RunParameters;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Replicas of leaderless tables whose disks lose a lot, while processes end all the time.
+@Tag("slow")
 final class DamagedHomesTest {
   private static final List<FaultKind> OFTEN =
       List.of(

@@ -18,9 +18,11 @@ import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Quorums;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// The simulator detects bugs in leaderless and multi-leader tables.
+@Tag("bug-search")
 final class LeaderlessInjectedBugsTest {
   private static final String STALE_READ = "regular register|no resurrection";
   private static final String NOT_REBUILT = "liveness: the rebuild of .* did not complete";

@@ -22,6 +22,7 @@ import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node's disk is copied, a leaderless table is made that the copy does not know, and the node
@@ -40,6 +41,7 @@ final class OlderCopyTest {
   }
 
   @Test
+  @Tag("bug-search")
   void trustingTheOlderCopyIsDetected() {
     assertDetected(
         Defect.TRUST_OLDER_COPY,

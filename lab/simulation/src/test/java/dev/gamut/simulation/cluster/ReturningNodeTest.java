@@ -23,6 +23,7 @@ import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node stands still for a while. Its work goes to the other replicas, and comes back.
@@ -105,6 +106,7 @@ final class ReturningNodeTest {
   }
 
   @Test
+  @Tag("bug-search")
   void aBreakerThatStaysOpenIsDetected() {
     assertDetected(
         Defect.KEEP_BREAKER_OPEN,

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Two sites, 80 ms apart there and back, that do not reach each other for ten minutes.
+@Tag("slow")
 final class SitePartitionRunTest {
   private static final long MILLI = 1_000_000;
 

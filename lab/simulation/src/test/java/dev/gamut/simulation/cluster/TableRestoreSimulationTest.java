@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.gamut.base.Defect;
 import dev.gamut.model.TableSpec;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +46,7 @@ final class TableRestoreSimulationTest {
     "SERVE_BY_PREVIOUS_NAME, is not in a table that had the name",
     "COMMIT_BY_PREVIOUS_NAME, is not in a table that had the name"
   })
+  @Tag("bug-search")
   void injectedBugsAreDetected(Defect bug, String check) {
     assertDetected(
         bug,

@@ -19,9 +19,11 @@ import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Quorums;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// The simulator detects bugs in transactions and backups.
+@Tag("bug-search")
 final class TransactionInjectedBugsTest {
   private static final Quorums SLOPPY = new Quorums(1, 1, true, ConflictPolicy.SIBLINGS);
 

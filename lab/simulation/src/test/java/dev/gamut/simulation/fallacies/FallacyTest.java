@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,6 +20,7 @@ final class FallacyTest {
 
   @ParameterizedTest
   @EnumSource(Fallacy.class)
+  @Tag("slow")
   void whatIsPromisedHoldsAndTheOtherRunIsWorse(Fallacy fallacy) {
     List<Figure> figures = fallacy.measure(1);
     assertTrue(figures.stream().allMatch(Figure::holds), figures.toString());

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -115,6 +116,7 @@ class NemesisTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
+  @Tag("slow")
   void afterHealingNothingIsWrongAnyMore(long seed) {
     ToyCluster cluster = new ToyCluster(seed, FaultMix.everything(1), 5, 2);
     Nemesis nemesis = nemesis(cluster);

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.Defect;
 import dev.gamut.base.RandomSource;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class StalenessTest {
@@ -33,6 +34,7 @@ final class StalenessTest {
   }
 
   @Test
+  @Tag("slow")
   void aSimulatedProfileIsWithinTwoPointsOfTheModel() {
     Latencies latencies = LatencyProfile.LNKD_DISK.latencies();
     PartialQuorum quorum = new PartialQuorum(1, 1);

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DeterminismTest {
@@ -52,6 +53,7 @@ class DeterminismTest {
   /// Two JVMs that differ in whatever a JVM may differ in: compilers, collector, identity hash
   /// codes, the salt of immutable sets.
   @Test
+  @Tag("slow")
   void anotherJvmGivesTheSameTrace() throws Exception {
     List<String> here = List.of(summary(1), summary(2));
     assertEquals(here, forked("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));

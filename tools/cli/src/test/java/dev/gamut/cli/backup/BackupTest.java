@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -142,6 +143,7 @@ final class BackupTest {
   }
 
   @Test
+  @Tag("slow")
   void anyFlippedBitIsFound() throws IOException {
     run("backup", backups);
     for (Path file : files()) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.RandomSource;
 import dev.gamut.cli.CommandException;
+import dev.gamut.testing.Cases;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -14,13 +15,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs backups and `prune --keep 1` concurrently, one storage operation at a time. The backups
 /// need the very pieces that the prunes delete, and every pause outlasts a lease.
+@Tag("randomized")
 final class InterleavingTest {
   private static final Retention.Policy KEEP_ONE = new Retention.Policy(1, Set.of(), Set.of());
-  private static final int SEEDS = Integer.getInteger("seeds", 600);
+  private static final int SEEDS = Integer.getInteger("seeds", Cases.count(600));
 
   @Test
   void aPruneDoesNotCountOnABackupThatCanStillBeWithdrawn() throws Exception {

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ final class ChangeFeedCommandsTest {
 
   /// The output is larger than a pipe, so the signal arrives in the middle of a transaction.
   @Test
+  @Tag("slow")
   void watchReportsAPositionThatMatchesItsOutputOnSigterm(@TempDir Path folder) throws Exception {
     Table table = table("watched");
     int count = 200;

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,6 +103,7 @@ final class LocalClusterTest {
   }
 
   @Test
+  @Tag("slow")
   void nodesAreRestartedOneAfterTheOther() throws IOException, InterruptedException {
     LocalCluster cluster = create();
     startAll(cluster);
@@ -191,6 +193,7 @@ final class LocalClusterTest {
   }
 
   @Test
+  @Tag("slow")
   void theNodeThatEndedIsNamedWhileAnotherStillWorks() throws IOException {
     LocalCluster cluster = create();
     LocalNode n3 = cluster.node("n3");
@@ -244,6 +247,7 @@ final class LocalClusterTest {
   }
 
   @Test
+  @Tag("slow")
   void anotherMemoryHoldsFromANodesNextStartOn() throws IOException, InterruptedException {
     LocalCluster cluster = create();
     cluster.startAll(List.of(cluster.node("n1")), _ -> {});

@@ -13,6 +13,7 @@ import dev.gamut.cli.sql.JsonValue.JsonString;
 import dev.gamut.cli.sql.JsonValue.Member;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
+import dev.gamut.testing.Cases;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -22,12 +23,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `from t` returns generated documents unchanged in every file format. Without a cluster, this
 /// covers many more schemas than `RoundTripPropertiesTest`. `-Dseed=N` replays one seed, and
 /// `-Dseeds=N` runs the first N.
+@Tag("randomized")
 final class GeneratedDocumentsTest {
   private final List<Value> documents = new ArrayList<>();
 
@@ -56,7 +59,9 @@ final class GeneratedDocumentsTest {
   void everyFormatHasTheStoredValues() throws Exception {
     Long only = Long.getLong("seed");
     LongStream seeds =
-        only == null ? LongStream.rangeClosed(1, Long.getLong("seeds", 30)) : LongStream.of(only);
+        only == null
+            ? LongStream.rangeClosed(1, Long.getLong("seeds", Cases.count(30)))
+            : LongStream.of(only);
     try (Queries queries = new Queries(source, _ -> {}, Long.MAX_VALUE)) {
       for (long seed : seeds.toArray()) {
         Random random = new Random(new Random(seed).nextLong());

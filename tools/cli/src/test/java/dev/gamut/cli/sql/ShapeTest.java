@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The number of paths that a shape tracks does not grow with the number of field names.
@@ -44,6 +45,7 @@ final class ShapeTest {
   }
 
   @Test
+  @Tag("slow")
   void longChainsOfUniqueNamesAreMerged() {
     String type =
         add(

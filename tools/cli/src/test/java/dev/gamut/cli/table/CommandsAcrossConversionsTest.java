@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -85,6 +86,7 @@ final class CommandsAcrossConversionsTest {
   }
 
   @Test
+  @Tag("slow")
   void anExportHasEachItemOnceAcrossChangesOfStrategyAndKeyOrder() {
     fill(open(TableSpec.leaderless("exported").lastWriterWins()));
     Runnable twice =

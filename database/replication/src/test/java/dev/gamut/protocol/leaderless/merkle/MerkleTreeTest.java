@@ -16,11 +16,13 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Value;
+import dev.gamut.testing.Cases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The hashes that are kept up are those that one makes of all that is held.
@@ -96,8 +98,9 @@ final class MerkleTreeTest {
   /// Pages are answered late, and show what was held when they were asked for, or when they are
   /// answered, and writes go on; several times, one build after the other.
   @Test
+  @Tag("randomized")
   void whatIsBuiltWhileWritesGoOnIsWhatIsHeld() {
-    for (long seed = 1; seed <= 300; seed++) {
+    for (long seed = 1; seed <= Cases.count(300); seed++) {
       items.clear();
       tree = newTree();
       run(RandomSource.seeded(seed));

@@ -24,8 +24,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("randomized")
 final class LeaderlessCodecTest {
   private static long number(RandomSource entropy) {
     return entropy.nextLong() >>> entropy.below(64);

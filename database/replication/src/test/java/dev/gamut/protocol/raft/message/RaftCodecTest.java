@@ -16,6 +16,7 @@ import dev.gamut.protocol.raft.log.Entry;
 import dev.gamut.protocol.raft.log.Joined;
 import dev.gamut.protocol.raft.log.SnapshotPoint;
 import dev.gamut.protocol.raft.message.RaftMessage.Electorate;
+import dev.gamut.testing.Cases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RaftCodecTest {
@@ -109,17 +111,18 @@ class RaftCodecTest {
   }
 
   @Test
+  @Tag("randomized")
   void anyBytesAreReadOrRefused() {
     RandomSource entropy = RandomSource.seeded(1);
     int refused = 0;
-    for (int i = 0; i < 200_000; i++) {
+    for (int i = 0; i < Cases.count(200_000); i++) {
       byte[] bytes = write(ALL.get(entropy.below(ALL.size()))).toByteArray();
       for (int flips = entropy.below(4); flips >= 0; flips--) {
         bytes[entropy.below(bytes.length)] ^= (byte) (1 << entropy.below(8));
       }
       refused += isRefused(Bytes.wrap(bytes)) ? 1 : 0;
     }
-    assertTrue(refused > 10_000, "only " + refused);
+    assertTrue(refused > Cases.count(10_000), "only " + refused);
   }
 
   /// Nothing but the exception for foreign bytes may come out.
