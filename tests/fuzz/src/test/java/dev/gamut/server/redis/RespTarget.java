@@ -39,6 +39,13 @@ public final class RespTarget implements FuzzTarget {
         "\r\n *-1 *1048576 $-1 $1048576 $1048577 $536870912 9223372036854775807 \\x");
   }
 
+  /// The fuzzer's hooks allocate about 700 bytes for each line that they see compared. A line can
+  /// be a single byte, and the stream is decoded three times.
+  @Override
+  public long allocationMax(int inputLength) {
+    return FuzzTarget.super.allocationMax(2 * inputLength);
+  }
+
   @Override
   public boolean check(Bytes input) {
     Decoded whole = decode(List.of(input));

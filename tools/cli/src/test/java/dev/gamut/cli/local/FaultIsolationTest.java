@@ -49,7 +49,9 @@ final class FaultIsolationTest {
 
   private static final int LEADERLESS_CALLERS = 12;
   private static final int LEADERLESS = -1;
-  private static final int FLOODING_CALLS = 1_000;
+  private static final int FLOODING_CALLS = 10_000;
+  private static final long FLOOD_MILLIS = 15_000;
+  private static final long WARM_UP_MILLIS = 30_000;
 
   private final ScratchCluster scratch;
   private final TcpClient client;
@@ -92,7 +94,7 @@ final class FaultIsolationTest {
   @Tag("benchmark")
   void aFrozenNodeHoldsUpNothingElse() throws Exception {
     Frozen frozen = freeze();
-    judgeOthers("of requests that do not need the frozen node", frozen.samples(), frozen.rounds());
+    judgeOthers(frozen.samples(), frozen.rounds());
   }
 
   private Frozen freeze() throws Exception {
@@ -152,55 +154,63 @@ final class FaultIsolationTest {
         .orElse(0);
   }
 
+  /// With one queue for all tables, every request would wait as long as those of the flood.
   @Test
   @Tag("benchmark")
   void aFloodedTableLeavesOthersTheirShare() throws Exception {
     create(TableSpec.leaderless("events").lastWriterWins());
     create(TableSpec.leaderless("settings").lastWriterWins());
-    List<Round> rounds = new ArrayList<>();
     try (TcpClient second = scratch.connect()) {
       SteadyLoad load = new SteadyLoad(second);
       startLeaderless(load, "settings");
-      for (int i = 0; i < ROUNDS; i++) {
-        long begun = System.nanoTime();
-        load.goOn(ROUND_MILLIS);
-        long flooded = System.nanoTime();
-        Flood flood = new Flood(client, "events", FLOODING_CALLS);
-        load.goOn(ROUND_MILLIS);
-        rounds.add(new Round(begun, flooded, System.nanoTime(), Set.of()));
-        flood.end();
-      }
+      Flood flood = new Flood(client, "events", FLOODING_CALLS);
+      load.goOn(WARM_UP_MILLIS);
+      long completedBefore = flood.completed();
+      long begun = System.nanoTime();
+      load.goOn(FLOOD_MILLIS);
+      long ended = System.nanoTime();
+      // Little's law.
+      double floodMillis =
+          FLOODING_CALLS * (ended - begun) / 1e6 / (flood.completed() - completedBefore);
+      flood.end();
       load.end();
-      judgeOthers("of requests to a table beside a flooded one", load.samples(), rounds);
+      double otherMillis = percentile(0.9, load.samples(), begun, ended);
+      String found =
+          Text.format(
+              "latency of the flood: mean %.0f ms; of the other table: p90 %.0f ms, p99 %.0f ms",
+              floodMillis, otherMillis, percentile(0.99, load.samples(), begun, ended));
+      System.out.println(found);
+      assertTrue(Double.isFinite(floodMillis) && otherMillis <= floodMillis / 2, found);
     }
   }
 
-  private static void judgeOthers(String what, List<Sample> samples, List<Round> rounds) {
+  private static void judgeOthers(List<Sample> samples, List<Round> rounds) {
     List<Double> before = new ArrayList<>();
     List<Double> during = new ArrayList<>();
     for (Round round : rounds) {
       List<Sample> others =
           samples.stream().filter(sample -> !round.led().contains(sample.caller())).toList();
-      before.add(p99(others, round.begunNanos(), round.troubledNanos()));
-      during.add(p99(others, round.troubledNanos(), round.endedNanos()));
+      before.add(percentile(0.99, others, round.begunNanos(), round.troubledNanos()));
+      during.add(percentile(0.99, others, round.troubledNanos(), round.endedNanos()));
     }
     String found =
         Text.format(
-            "p99 %s, ms: before %.1f of %s, during %.1f of %s",
-            what, median(before), before, median(during), during);
+            "p99 without the frozen node, ms: before %.1f of %s, during %.1f of %s",
+            median(before), before, median(during), during);
     System.out.println(found);
     assertTrue(Double.isFinite(median(during)), found);
     assertTrue(median(during) <= Math.max(GOOD_MILLIS, GROWTH_MAX * median(before)), found);
   }
 
-  private static double p99(List<Sample> samples, long fromNanos, long toNanos) {
+  private static double percentile(
+      double share, List<Sample> samples, long fromNanos, long toNanos) {
     List<Double> millis =
         samples.stream()
             .filter(sample -> sample.isWithin(fromNanos, toNanos))
             .map(Sample::millis)
             .sorted()
             .toList();
-    return millis.get((int) Math.ceil(0.99 * millis.size()) - 1);
+    return millis.get((int) Math.ceil(share * millis.size()) - 1);
   }
 
   private static double median(List<Double> values) {

@@ -8,6 +8,7 @@ import dev.gamut.model.Value;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Writes to one table, so many at a time that its nodes are never done with them.
 final class Flood {
@@ -19,6 +20,7 @@ final class Flood {
   private final int atOnce;
   private final Semaphore room;
   private final AtomicBoolean ended = new AtomicBoolean();
+  private final AtomicLong completed = new AtomicLong();
   private final Thread thread = Thread.ofPlatform().unstarted(this::write);
 
   Flood(TcpClient client, String table, int atOnce) {
@@ -35,8 +37,17 @@ final class Flood {
       Call put =
           new Call.Put(
               table, Key.of("event " + i % 10_000), VALUE, new Condition.Always(), TIMEOUT_NANOS);
-      var _ = client.submit(put).whenComplete((_, _) -> room.release());
+      var _ = client.submit(put).whenComplete((_, _) -> complete());
     }
+  }
+
+  private void complete() {
+    completed.incrementAndGet();
+    room.release();
+  }
+
+  long completed() {
+    return completed.get();
   }
 
   /// Every write has ended when this returns.

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three processes as `gamut up` starts them, each on a small disk that fills up under load: first
 /// one node's, which leads some partitions and follows in the others, then all of them.
 @ExtendWith(PreparedNodes.class)
-@Tag("slow")
+@Tag("alone")
 final class FullDiskTest {
   private static final int DISK_MEBIBYTES = 1280;
   private static final String TABLE = "registers";

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// for a finer look at the outages; then with `-Dgamut.kill.pauseMillis=25`, so that the history
 /// does not become too long.
 @ExtendWith(PreparedNodes.class)
-@Tag("slow")
+@Tag("alone")
 final class RealProcessesTest {
   private static final String TABLE = "registers";
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);

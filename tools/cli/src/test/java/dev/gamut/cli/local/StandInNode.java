@@ -26,7 +26,7 @@ final class StandInNode {
     if (Files.exists(waitsFor)) {
       Path other = Path.of(Files.readString(waitsFor));
       while (!Files.exists(other)) {
-        Thread.sleep(10);
+        Thread.onSpinWait();
       }
     }
     MemberAddress self = config.self();

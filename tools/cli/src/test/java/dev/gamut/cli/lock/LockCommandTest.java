@@ -84,7 +84,7 @@ final class LockCommandTest {
               () -> node.run("lock", "taken", "--lease", "5s", "--", "sh", "-c", program), threads);
       // The lock is granted before the program starts.
       while (!Files.exists(started) && !running.isDone()) {
-        Thread.sleep(10);
+        Thread.onSpinWait();
       }
       Run release = node.run("locks", "release", "taken");
       assertTrue(release.out().startsWith("released 'taken', held by process "), release.out());
