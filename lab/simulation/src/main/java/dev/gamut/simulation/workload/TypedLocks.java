@@ -2,7 +2,6 @@ package dev.gamut.simulation.workload;
 
 import dev.gamut.base.Invariant;
 import dev.gamut.client.DistributedLock;
-import dev.gamut.client.Election;
 import dev.gamut.client.HeldLock;
 import dev.gamut.client.WriteOptions;
 import java.time.Duration;

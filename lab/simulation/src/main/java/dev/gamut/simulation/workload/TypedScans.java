@@ -1,8 +1,6 @@
 package dev.gamut.simulation.workload;
 
 import dev.gamut.base.Invariant;
-import dev.gamut.client.GamutException;
-import dev.gamut.client.Query;
 import dev.gamut.client.ReadOptions;
 import dev.gamut.client.Row;
 import dev.gamut.client.Scan;
