@@ -204,6 +204,13 @@ final class MembershipPreconditions {
     return count > voters.size() / 2;
   }
 
+  /// Returns whether a majority of the voters has stored an entry, not counting one node.
+  boolean hasMajorityWithout(NodeId node, long index, long term) {
+    List<NodeId> voters = lastApplied == null ? List.of() : lastApplied.voters();
+    return voters.stream().filter(v -> !v.equals(node) && hasReached(v, index, term)).count()
+        > voters.size() / 2;
+  }
+
   private boolean hasReached(NodeId node, long index, long term) {
     TreeMap<Long, Long> highest = durable.get(node);
     return highest != null && highest.tailMap(term).values().stream().anyMatch(i -> i >= index);

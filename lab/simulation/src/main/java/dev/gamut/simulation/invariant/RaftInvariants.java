@@ -181,6 +181,7 @@ public final class RaftInvariants {
         seat.logs.lostUnnoticed(start.lastIndex());
       }
       seat.logs.starts(start);
+      seat.appliedAtLoss = start.behind() ? seat.group.appliedAnywhere() : Long.MAX_VALUE;
       MembershipPreconditions membership = preconditions.group(partition);
       membership.enteredTerm(node, start.ballot().term());
       membership.durable(node, start.lastIndex(), start.runs().getLast().term());
@@ -278,6 +279,13 @@ public final class RaftInvariants {
     private void checkVoter(PartitionId partition, RunningReplica seat, Ballot ballot) {
       long index = Math.min(seat.logs.highestCounted(), seat.group.appliedAnywhere());
       Applied there = seat.group.appliedAt(index);
+      if (there != null
+          && index > seat.appliedAtLoss
+          && preconditions.group(partition).hasMajorityWithout(node, index, there.term())) {
+        // The others committed this entry after the replica had lost it.
+        index = seat.appliedAtLoss;
+        there = seat.group.appliedAt(index);
+      }
       Invariant.check(
           there == null
               || !seat.logs.counted(index, there.term())
@@ -448,6 +456,9 @@ public final class RaftInvariants {
 
     /// Whatever snapshots it has begun to install since.
     long highestApplied;
+
+    /// If it started with lost data, the highest index that any node had applied then.
+    long appliedAtLoss = Long.MAX_VALUE;
 
     RunningReplica(GroupLogs group, NodeId node) {
       this.group = group;
