@@ -33,6 +33,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +55,7 @@ public final class RealWorld implements AutoCloseable {
 
   private final List<NettyLoop> loops;
   private final ThreadWorker journalWorker;
-  private final ThreadWorker storeWorker;
+  private final List<ThreadWorker> storeWorkers;
   private final List<ThreadWorker> readers;
 
   private @Nullable NodeIdentity identity;
@@ -77,7 +78,11 @@ public final class RealWorld implements AutoCloseable {
     loops = List.copyOf(newLoops);
     int queueMax = configuration.workerQueueMax();
     journalWorker = new ThreadWorker("journal", queueMax, fatalHandler);
-    storeWorker = new ThreadWorker("store", queueMax, fatalHandler);
+    storeWorkers =
+        IntStream.range(0, configuration.loops())
+            .mapToObj(
+                i -> new ThreadWorker(i == 0 ? "store" : "store-" + i, queueMax, fatalHandler))
+            .toList();
     List<ThreadWorker> newReaders = new ArrayList<>();
     for (int i = 0; i < configuration.readers(); i++) {
       newReaders.add(new ThreadWorker("reader-" + i, queueMax, fatalHandler));
@@ -115,8 +120,9 @@ public final class RealWorld implements AutoCloseable {
     return journalWorker;
   }
 
-  public ThreadWorker storeWorker() {
-    return storeWorker;
+  /// The threads that write large batches to the stores, one for each loop.
+  public List<ThreadWorker> storeWorkers() {
+    return storeWorkers;
   }
 
   public List<ThreadWorker> readers() {
@@ -240,7 +246,7 @@ public final class RealWorld implements AutoCloseable {
     }
     stopNetwork();
     readers.forEach(ThreadWorker::close);
-    storeWorker.close();
+    storeWorkers.forEach(ThreadWorker::close);
     journalWorker.close();
     loops.forEach(NettyLoop::close);
     try {

@@ -5,19 +5,20 @@ import static dev.gamut.base.Invariant.require;
 /// Settings of the store for the machine that it runs on. Memory in all: the block cache, three
 /// write buffers, and some hundred bytes for every open file.
 ///
-/// @param blockCacheBytes blocks, indexes and filters in memory. A read that finds its block here
-///   is answered at once; one that does not costs a hand-over to the reader's thread.
+/// @param blockCache blocks, indexes and filters in memory, shared by all stores with this
+///   configuration. A read that finds its block here is answered at once; one that does not costs a
+///   hand-over to a reader thread.
 /// @param writeBufferBytes what gathers in memory before it is flushed by itself. Larger buffers
 ///   write less to disk in all, but pin more of the journal and make the first flush after a stall
 ///   longer; and four times as much of the disk is kept in reserve.
-/// @param backgroundJobs flushes and compactions at a time; more than half the cores and they take
-///   the loops' time.
+/// @param cores the processors that the node may use, from which the number of concurrent flushes
+///   and compactions is derived. RocksDB's threads are shared by all stores of a process.
 /// @param openFilesMax table files kept open; -1 for all, which saves a look-up a read.
 /// @param bottommost how the last level, which holds most of the data, is compressed
 public record RocksConfig(
-    long blockCacheBytes,
+    BlockCache blockCache,
     long writeBufferBytes,
-    int backgroundJobs,
+    int cores,
     int openFilesMax,
     Compression bottommost) {
 
@@ -36,12 +37,11 @@ public record RocksConfig(
   private static final long WRITE_BUFFER_MAX = 1L << 30;
 
   public RocksConfig {
-    require(blockCacheBytes >= 1 << 20, "block cache below 1 MiB: %d", blockCacheBytes);
     require(
         writeBufferBytes >= WRITE_BUFFER_MIN && writeBufferBytes <= WRITE_BUFFER_MAX,
         "write buffer not in [64 KiB, 1 GiB]: %d",
         writeBufferBytes);
-    require(backgroundJobs >= 2, "one job to flush and one to compact needed: %d", backgroundJobs);
+    require(cores >= 1, "cores not positive: %d", cores);
     require(
         openFilesMax == -1 || openFilesMax >= 64,
         "open files neither -1 nor 64 or more: %d",
@@ -50,7 +50,13 @@ public record RocksConfig(
 
   /// For a machine of two cores and some GiB.
   public static RocksConfig small() {
-    return new RocksConfig(128L << 20, 32L << 20, 2, -1, Compression.LZ4);
+    return new RocksConfig(new BlockCache(128L << 20), 32L << 20, 2, -1, Compression.LZ4);
+  }
+
+  /// Returns the number of concurrent flushes and compactions: one of each at least, and otherwise
+  /// half the cores, so that the loops keep the rest.
+  public int backgroundJobs() {
+    return Math.max(2, cores / 2);
   }
 
   /// The bytes that are kept on the disk for when it is full: every memtable can be flushed into
@@ -60,14 +66,19 @@ public record RocksConfig(
   }
 
   public RocksConfig withWriteBufferBytes(long bytes) {
-    return new RocksConfig(blockCacheBytes, bytes, backgroundJobs, openFilesMax, bottommost);
+    return new RocksConfig(blockCache, bytes, cores, openFilesMax, bottommost);
+  }
+
+  public RocksConfig withCores(int count) {
+    return new RocksConfig(blockCache, writeBufferBytes, count, openFilesMax, bottommost);
   }
 
   public RocksConfig withOpenFiles(int max) {
-    return new RocksConfig(blockCacheBytes, writeBufferBytes, backgroundJobs, max, bottommost);
+    return new RocksConfig(blockCache, writeBufferBytes, cores, max, bottommost);
   }
 
   public RocksConfig withBlockCacheBytes(long bytes) {
-    return new RocksConfig(bytes, writeBufferBytes, backgroundJobs, openFilesMax, bottommost);
+    return new RocksConfig(
+        new BlockCache(bytes), writeBufferBytes, cores, openFilesMax, bottommost);
   }
 }

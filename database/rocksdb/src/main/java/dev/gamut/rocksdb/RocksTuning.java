@@ -9,7 +9,6 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.HyperClockCache;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -143,7 +142,7 @@ final class RocksTuning implements AutoCloseable {
   private void setUpTables(RocksConfig config) {
     options.setTableFormatConfig(
         new BlockBasedTableConfig()
-            .setBlockCache(own(new HyperClockCache(config.blockCacheBytes(), 0, -1, false)))
+            .setBlockCache(own(config.blockCache().lease()).cache)
             .setFilterPolicy(own(new BloomFilter(FILTER_BITS_PER_KEY)))
             .setBlockSize(BLOCK_BYTES)
             .setFormatVersion(TABLE_FORMAT)

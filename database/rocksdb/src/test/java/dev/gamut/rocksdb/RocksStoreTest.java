@@ -255,12 +255,8 @@ final class RocksStoreTest {
     assertThrows(IllegalArgumentException.class, () -> small.withBlockCacheBytes(1000));
     assertThrows(IllegalArgumentException.class, () -> small.withWriteBufferBytes(1000));
     assertThrows(IllegalArgumentException.class, () -> small.withWriteBufferBytes(2L << 30));
-    assertThrows(
-        IllegalArgumentException.class,
-        () -> new RocksConfig(1 << 20, 1 << 20, 1, -1, RocksConfig.Compression.LZ4));
-    assertThrows(
-        IllegalArgumentException.class,
-        () -> new RocksConfig(1 << 20, 1 << 20, 2, 0, RocksConfig.Compression.LZ4));
+    assertThrows(IllegalArgumentException.class, () -> small.withCores(0));
+    assertThrows(IllegalArgumentException.class, () -> small.withOpenFiles(0));
     assertFalse(small.equals(small.withWriteBufferBytes(1 << 20)));
   }
 }

@@ -16,7 +16,9 @@ import java.nio.file.Path;
 /// A node's data directory: the journal's segments, and a RocksDB for each loop.
 ///
 /// @param flushBytes see [NodeStorage#flushBytes]
-public record DirectoryStorage(NodeConfig config, JournalConfig journal, long flushBytes)
+/// @param rocks the settings of every store, and the block cache that they share
+public record DirectoryStorage(
+    NodeConfig config, JournalConfig journal, long flushBytes, RocksConfig rocks)
     implements NodeStorage {
   private static final long MEBIBYTE = 1 << 20;
 
@@ -26,6 +28,20 @@ public record DirectoryStorage(NodeConfig config, JournalConfig journal, long fl
   private static final int MEMORY_MEBIBYTES_SMALL = 2048;
 
   private static final long WRITE_BUFFER_BYTES_MAX = 1024 * MEBIBYTE;
+
+  /// With stores that are sized for the node's memory and the host's cores.
+  public DirectoryStorage(NodeConfig config, JournalConfig journal, long flushBytes) {
+    this(config, journal, flushBytes, rocksConfig(config, journal));
+  }
+
+  private static RocksConfig rocksConfig(NodeConfig config, JournalConfig journal) {
+    MemoryPlan memory = MemoryPlan.of(config);
+    return RocksConfig.small()
+        .withCores(Runtime.getRuntime().availableProcessors())
+        .withOpenFiles(FileDescriptorPlan.of(config, journal).filesPerStore())
+        .withBlockCacheBytes(memory.blockCacheBytes())
+        .withWriteBufferBytes(Math.min(WRITE_BUFFER_BYTES_MAX, memory.writeBufferBytes()));
+  }
 
   /// As a node of a process of its own keeps it.
   public static DirectoryStorage production(NodeConfig config) {
@@ -42,18 +58,12 @@ public record DirectoryStorage(NodeConfig config, JournalConfig journal, long fl
 
   @Override
   public Store openStore(RealWorld world, int loop) throws IOException {
-    MemoryPlan memory = MemoryPlan.of(config);
-    RocksConfig rocks =
-        RocksConfig.small()
-            .withOpenFiles(FileDescriptorPlan.of(config, journal).filesPerStore())
-            .withBlockCacheBytes(memory.blockCacheBytes())
-            .withWriteBufferBytes(Math.min(WRITE_BUFFER_BYTES_MAX, memory.writeBufferBytes()));
     RocksStore.Dependencies dependencies =
         new RocksStore.Dependencies(
             world.loops().get(loop),
             world.clock(),
             world.readers().getFirst(),
-            world.storeWorker());
+            world.storeWorkers().get(loop));
     return RocksStore.open(config.dataDirectory().resolve("store-" + loop), rocks, dependencies);
   }
 

@@ -386,7 +386,7 @@ public final class ServerNode implements AutoCloseable {
     }
     List<ServerMetrics.Queue> workers = new ArrayList<>();
     workers.add(queue(world.journalWorker()));
-    workers.add(queue(world.storeWorker()));
+    world.storeWorkers().forEach(writer -> workers.add(queue(writer)));
     world.readers().forEach(reader -> workers.add(queue(reader)));
     return new ServerMetrics(
         metrics,

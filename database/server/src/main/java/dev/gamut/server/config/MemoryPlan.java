@@ -62,9 +62,9 @@ public record MemoryPlan(int loops, long totalBytes) {
     return totalBytes - PROCESS_BYTES - heapBytes() - bufferBytes();
   }
 
-  /// Of one RocksDB.
+  /// Shared by all RocksDBs.
   public long blockCacheBytes() {
-    return storeBytes() / loops / 8 * 5;
+    return storeBytes() / 8 * 5;
   }
 
   /// The size of one of the three memtables of one RocksDB.
@@ -94,7 +94,7 @@ public record MemoryPlan(int loops, long totalBytes) {
 
   /// All that the process takes when every part is full.
   long sumBytes() {
-    long stores = loops * (blockCacheBytes() + WRITE_BUFFERS * writeBufferBytes());
+    long stores = blockCacheBytes() + writeBufferBytes() * WRITE_BUFFERS * loops;
     return PROCESS_BYTES + heapBytes() + bufferBytes() + stores;
   }
 
