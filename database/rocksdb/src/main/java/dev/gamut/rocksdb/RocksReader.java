@@ -9,7 +9,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Status;
 
 /// Reads of the newest state: tried on the loop with what is in memory; what is not goes to the
 /// reader's thread.
@@ -43,7 +42,7 @@ final class RocksReader {
     try {
       value = get(key);
     } catch (RocksDBException e) {
-      if (isIncomplete(e)) {
+      if (RocksErrors.isIncomplete(e)) {
         reads.add(() -> getFromDisk(key, answer));
       } else {
         failed.accept(e, "read");
@@ -83,7 +82,7 @@ final class RocksReader {
     try {
       page = pagesInMemory.read(range, null);
     } catch (RocksDBException e) {
-      if (isIncomplete(e)) {
+      if (RocksErrors.isIncomplete(e)) {
         reads.add(() -> pagesFromDisk.read(range, null, answer));
       } else {
         failed.accept(e, "scan");
@@ -91,26 +90,6 @@ final class RocksReader {
       return;
     }
     answer.accept(page);
-  }
-
-  /// RocksDB would have had to read from disk, or to wait.
-  static boolean isIncomplete(RocksDBException e) {
-    return has(e, Status.Code.Incomplete);
-  }
-
-  /// The disk has no room; RocksDB goes on by itself once it has.
-  static boolean isFull(RocksDBException e) {
-    return e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace;
-  }
-
-  /// The user's part of the disk is used up. RocksDB takes that for a broken disk and goes on only
-  /// when it is opened again.
-  static boolean isQuotaExceeded(RocksDBException e) {
-    return String.valueOf(e.getMessage()).contains("quota exceeded");
-  }
-
-  static boolean has(RocksDBException e, Status.Code code) {
-    return e.getStatus() != null && e.getStatus().getCode() == code;
   }
 
   void close() {

@@ -114,7 +114,7 @@ final class StoreDirectory {
   /// Prepares the next opening of a store that has failed: after an exceeded quota it needs the
   /// reserve, which it cannot see by itself, and after any other error it looks for damage.
   static void leaveWord(Path path, RocksDBException failure, String why) {
-    if (!RocksReader.isQuotaExceeded(failure)) {
+    if (!RocksErrors.isQuotaExceeded(failure)) {
       markDamaged(path, why);
       return;
     }

@@ -38,7 +38,7 @@ final class StoreOpening {
   }
 
   private static boolean isCorruption(RocksDBException e) {
-    return RocksReader.has(e, Status.Code.Corruption);
+    return RocksErrors.has(e, Status.Code.Corruption);
   }
 
   static StoreUnusableException unusable(Path path, RocksDBException e) {

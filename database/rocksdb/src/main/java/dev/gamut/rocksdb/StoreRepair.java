@@ -78,7 +78,7 @@ final class StoreRepair {
       try {
         damaged = RocksDB.openReadOnly(options, path.toString());
       } catch (RocksDBException e) {
-        if (!RocksReader.has(e, Status.Code.Corruption)) {
+        if (!RocksErrors.has(e, Status.Code.Corruption)) {
           throw StoreOpening.unusable(path, e);
         }
         setAside(e);
