@@ -41,7 +41,8 @@ public final class ScratchCluster implements AutoCloseable {
     return start(folder, 1, UpCommand.MEMORY_MEBIBYTES);
   }
 
-  static ScratchCluster start(Path folder, int nodes, int memoryMebibytes)
+  /// Starts this many nodes, each with the given memory limit.
+  public static ScratchCluster start(Path folder, int nodes, int memoryMebibytes)
       throws IOException, InterruptedException {
     return start(folder, ClusterFile.membersFrom(freePorts(2 * nodes), nodes), memoryMebibytes);
   }
