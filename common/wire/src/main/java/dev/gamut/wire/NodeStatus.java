@@ -42,6 +42,18 @@ public record NodeStatus(
   /// How many requests about tables it has let in and answered since it was started.
   public static final String REQUESTS_ANSWERED = "requests_answered";
 
+  /// The number of replicas that are receiving a snapshot or another bulk transfer; absent if 0.
+  public static final String TRANSFERS_RUNNING = "transfers_running";
+
+  /// The bytes that the running transfers have delivered so far.
+  public static final String TRANSFERS_RUNNING_BYTES = "transfers_running_bytes";
+
+  /// The number of replicas whose transfer is queued behind others; absent if 0.
+  public static final String TRANSFERS_WAITING = "transfers_waiting";
+
+  /// The bytes that it has received in bulk transfers since it started.
+  public static final String TRANSFER_RECEIVED_BYTES = "transfer_received_bytes";
+
   /// The number of the release that it runs.
   public static final String RELEASE = "release";
 

@@ -74,6 +74,8 @@ public final class MetricsCollector {
   private static Map<String, Long> figures(Shard shard) {
     Map<String, Long> figures = new HashMap<>();
     shard.replicas().values().forEach(replica -> replica.addFigures(figures));
+    shard.hosts().values().forEach(host -> host.transfer().addFigures(figures));
+    figures.put(NodeStatus.TRANSFER_RECEIVED_BYTES, shard.counters().transferredBytes());
     shard.counters().requests().uses().addFigures(figures, shard.monotonicNanos());
     for (Replica replica : shard.replicas().values()) {
       TableId table = replica.descriptor().table();

@@ -17,6 +17,7 @@ import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.node.strategy.replica.StateMachineHost;
+import dev.gamut.node.strategy.replica.TransferProgress;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.DiskSpace;
 import dev.gamut.wire.CatalogChange;
@@ -39,6 +40,7 @@ public final class PartitionHost implements ReplicaHost {
   private final PartitionId id;
   private final @Nullable LocalIndexes indexes;
   private final RandomSource entropy;
+  private final TransferProgress transfer;
   private @Nullable Replica replica;
   private Bytes lastState;
   private boolean touched;
@@ -73,6 +75,9 @@ public final class PartitionHost implements ReplicaHost {
     this.descriptor = descriptor;
     this.id = descriptor.id();
     this.lastState = lastState;
+    this.transfer =
+        new TransferProgress(
+            id, shard::monotonicNanos, shard::event, shard.counters()::countTransferred);
   }
 
   /// The services that a state machine on a shard may ask for.
@@ -211,6 +216,11 @@ public final class PartitionHost implements ReplicaHost {
   @Override
   public long logPressure() {
     return shard.pressure().isOn(id) ? Long.MAX_VALUE : 0;
+  }
+
+  @Override
+  public TransferProgress transfer() {
+    return transfer;
   }
 
   @Override

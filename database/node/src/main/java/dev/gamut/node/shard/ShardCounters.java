@@ -15,6 +15,7 @@ final class ShardCounters {
   private final RequestCounters requests = new RequestCounters();
   private final Map<ReplicaEvent, Long> events = none();
   private final Map<TableId, Map<ReplicaEvent, Long>> ofTables = new TreeMap<>();
+  private long transferredBytes;
 
   private static Map<ReplicaEvent, Long> none() {
     Map<ReplicaEvent, Long> none = new EnumMap<>(ReplicaEvent.class);
@@ -35,6 +36,15 @@ final class ShardCounters {
   void count(ReplicaEvent event, TableId table) {
     count(event);
     ofTables.computeIfAbsent(table, _ -> none()).merge(event, 1L, Long::sum);
+  }
+
+  void countTransferred(long bytes) {
+    transferredBytes += bytes;
+  }
+
+  /// Returns the bytes that replicas have received in bulk transfers.
+  long transferredBytes() {
+    return transferredBytes;
   }
 
   /// Forgets tables that were dropped.

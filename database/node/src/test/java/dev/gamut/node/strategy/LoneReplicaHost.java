@@ -15,6 +15,7 @@ import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.node.strategy.replica.StrategySettings;
+import dev.gamut.node.strategy.replica.TransferProgress;
 import dev.gamut.protocol.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.protocol.paxos.GarbageCollectionConfig;
 import dev.gamut.protocol.raft.message.RaftCodec;
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 /// A node that has one replica: its log is in memory and durable a turn later, and what it sends is
 /// kept for whoever asks.
 public final class LoneReplicaHost implements ReplicaHost {
+  private final TransferProgress transfer =
+      new TransferProgress(new PartitionId(1), this::monotonicNanos, this::event, _ -> {});
+
   private final NodeId self;
   private final StepLoop loop;
   private final Store store;
@@ -234,6 +238,11 @@ public final class LoneReplicaHost implements ReplicaHost {
   @Override
   public long entriesKeptMax() {
     return entriesKeptMax;
+  }
+
+  @Override
+  public TransferProgress transfer() {
+    return transfer;
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.gamut.server.diagnosis;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Release;
+import dev.gamut.base.Text;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
@@ -33,6 +34,16 @@ public record NodeNotes(ObservedCluster facts) {
       Release release = release(node);
       notes.add(release == null ? "earlier release" : "release " + release);
     }
+    long running = figure(node, NodeStatus.TRANSFERS_RUNNING);
+    long waiting = figure(node, NodeStatus.TRANSFERS_WAITING);
+    if (running + waiting > 0) {
+      notes.add(
+          Text.format(
+              "receiving %s (%s so far%s)",
+              Text.count(running, "replica"),
+              Text.size(figure(node, NodeStatus.TRANSFERS_RUNNING_BYTES)),
+              waiting == 0 ? "" : "; " + waiting + " more waiting"));
+    }
     List<String> by = avoidedBy(node);
     if (!by.isEmpty()) {
       notes.add("avoided by " + String.join(", ", by));
@@ -51,6 +62,11 @@ public record NodeNotes(ObservedCluster facts) {
     }
     fields.put("hasEarlierRelease", isOlder(node));
     fields.put("avoidedBy", avoidedBy(node));
+  }
+
+  private long figure(NodeId node, String name) {
+    NodeStatus status = facts.status(node);
+    return status == null ? 0 : status.figures().getOrDefault(name, 0L);
   }
 
   private @Nullable Member member(NodeId node) {

@@ -46,6 +46,13 @@ final class NodeMetricsExporter {
     load(node.shards(), to);
     replicas(node, to);
     events(node.shards(), to);
+    to.gauge("gamut_transfers_running", sum(node, NodeStatus.TRANSFERS_RUNNING));
+    to.gauge("gamut_transfers_waiting", sum(node, NodeStatus.TRANSFERS_WAITING));
+    to.counter("gamut_transfer_received_bytes", sum(node, NodeStatus.TRANSFER_RECEIVED_BYTES));
+  }
+
+  private static long sum(NodeMetrics node, String figure) {
+    return node.shards().stream().mapToLong(each -> each.figures().getOrDefault(figure, 0L)).sum();
   }
 
   /// A node is as bad as its worst loop.

@@ -70,6 +70,9 @@ public interface ReplicaHost {
   /// the price of a snapshot for a slow follower; 0 for no pressure.
   long logPressure();
 
+  /// Returns the reporter of bulk transfers to this replica.
+  TransferProgress transfer();
+
   /// How many entries the log may keep that nobody needs yet: so few that those of all replicas
   /// together are little beside what the journal holds.
   long entriesKeptMax();
