@@ -237,8 +237,18 @@ public sealed interface Operation
   /// @param from the first encoded key
   /// @param to the encoded key behind the last; null for the end of the partition
   /// @param prefix only items whose partition key begins so; empty for all
-  record Scan(Bytes from, @Nullable Bytes to, Bytes prefix, int countMax, int sizeMax)
-      implements PagedRead {}
+  /// @param keysOnly whether values may be returned empty. Release 0.4.0 returns them anyway
+  record Scan(
+      Bytes from, @Nullable Bytes to, Bytes prefix, int countMax, int sizeMax, boolean keysOnly)
+      implements PagedRead {
+    public Scan {
+      sizeMax = Math.min(sizeMax, Limits.PAGE_SIZE_MAX);
+    }
+
+    public Scan(Bytes from, @Nullable Bytes to, Bytes prefix, int countMax, int sizeMax) {
+      this(from, to, prefix, countMax, sizeMax, false);
+    }
+  }
 
   /// One page of what one partition has stored, in the order of encoded keys, and for nodes only:
   /// items whose time is up are there until they are deleted.

@@ -12,6 +12,7 @@ import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Flag;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Level;
+import dev.gamut.model.Limits;
 import dev.gamut.model.Member;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableId;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 final class OperationCodec {
   private static final String WHEN_OVERLOADED = "whenOverloaded";
   private static final String DEFAULT_LEVEL = "defaultLevel";
+
+  /// A flag in the size limit of a scan. Earlier releases cap that limit, and so ignore the flag.
+  private static final int KEYS_ONLY = 1 << 30;
 
   private OperationCodec() {}
 
@@ -226,7 +230,8 @@ final class OperationCodec {
 
   private static void writeScan(Operation.Scan scan, ByteWriter out) {
     writeEnd(scan.to(), out.bytes(scan.from()));
-    out.bytes(scan.prefix()).varint(scan.countMax()).varint(scan.sizeMax());
+    out.bytes(scan.prefix()).varint(scan.countMax());
+    out.varint(scan.sizeMax() | (scan.keysOnly() ? KEYS_ONLY : 0));
   }
 
   private static void writeEnd(@Nullable Bytes to, ByteWriter out) {
@@ -408,7 +413,9 @@ final class OperationCodec {
     long countMax = in.varint();
     long sizeMax = in.varint();
     checkPage(countMax, sizeMax);
-    return new Operation.Scan(from, to, prefix, (int) countMax, (int) sizeMax);
+    boolean keysOnly = sizeMax > KEYS_ONLY && sizeMax <= KEYS_ONLY + Limits.PAGE_SIZE_MAX;
+    int size = (int) (keysOnly ? sizeMax - KEYS_ONLY : sizeMax);
+    return new Operation.Scan(from, to, prefix, (int) countMax, size, keysOnly);
   }
 
   private static Operation.ReadChanges readChanges(ByteReader in) throws MalformedException {

@@ -85,6 +85,16 @@ final class BackupOperationsTest {
     }
   }
 
+  /// Release 0.4.0 reads this as a scan with a size limit above its maximum, which it caps.
+  @Test
+  void aScanOfKeysDiffersFromAPlainScanOnlyInItsSizeLimit() throws MalformedException {
+    Operation keys = new Operation.Scan(Bytes.EMPTY, null, Bytes.EMPTY, 7, 100, true);
+    Operation plain = new Operation.Scan(Bytes.EMPTY, null, Bytes.EMPTY, 7, 100);
+    assertEquals("040000000764", hex(plain::write));
+    assertEquals("0400000007e480808004", hex(keys::write));
+    assertEquals(keys, Operation.read(reader(hex(keys::write))));
+  }
+
   private static String hex(Consumer<ByteWriter> write) {
     ByteWriter out = new ByteWriter();
     write.accept(out);

@@ -39,7 +39,7 @@ public sealed interface Call
   sealed interface OfItems extends OfTable {}
 
   /// Reads items, as its terms say.
-  sealed interface ItemRead extends OfItems {
+  sealed interface ItemRead extends OfItems permits Get, GetMany, Scan, SliceScan, Query {
     ReadTerms terms();
 
     @Override

@@ -5,6 +5,8 @@ import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.SliceScan;
+import dev.gamut.client.core.SliceScan.Slice;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Table;
@@ -69,7 +71,8 @@ final class KeyEstimates {
       ReadTerms terms = new ReadTerms(Level.OF_TABLE, false, TIMEOUT_NANOS);
       tables.ask(
           session.principal(),
-          new Call.Scan(table.name(), new ScanRange.All(), page, terms),
+          new SliceScan(
+              new Call.Scan(table.name(), new ScanRange.All(), page, terms), Slice.ALL, true),
           reply -> {
             if (!(reply instanceof Reply.Page read)) {
               done.accept(null);

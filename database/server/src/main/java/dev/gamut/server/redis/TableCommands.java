@@ -7,6 +7,8 @@ import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.SliceScan;
+import dev.gamut.client.core.SliceScan.Slice;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.client.core.call.ScanPlan;
 import dev.gamut.model.Condition;
@@ -46,6 +48,7 @@ final class TableCommands {
   private final Consumer<Resp> done;
   private Intent intent = Intent.EXPLICIT;
   private boolean hasDeleted;
+  private boolean needsValues;
 
   /// Takes a page, and says whether the next one is wanted.
   private interface Visitor {
@@ -77,7 +80,7 @@ final class TableCommands {
         new ReadTerms(Level.linearizable(), false, Tables.TIMEOUT_NANOS).withIntent(intent);
     tables.ask(
         session.principal(),
-        new Call.Scan(table, range, page, terms),
+        new SliceScan(new Call.Scan(table, range, page, terms), Slice.ALL, !needsValues),
         reply -> {
           if (reply instanceof Reply.Page(List<Reply.Row> rows, Bytes resume)) {
             visitor.visit(
@@ -122,6 +125,7 @@ final class TableCommands {
   private void scan(ScanOptions options) {
     tables.require(session.table(), RequestRules::hashCursor);
     intent = Intent.HASH_CURSOR;
+    needsValues = !options.type().isEmpty();
     int count = (int) Math.min(options.count(), PAGE_COUNT);
     List<Bytes> found = new ArrayList<>();
     int[] seen = {0};

@@ -7,6 +7,7 @@ import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Json;
 import dev.gamut.cli.TcpClient;
+import dev.gamut.cli.Terminal;
 import dev.gamut.cli.data.ScanPages.MissingPartitions;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
@@ -15,7 +16,6 @@ import dev.gamut.client.core.ScanRange;
 import dev.gamut.model.Limits;
 import java.util.HexFormat;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -176,8 +176,8 @@ public final class ScanCommand extends DataCommand.OfTable {
       description = {
         "Count the items of a table.",
         "",
-        "Reads every item, so the time grows with the size of the table. Concurrent writes may or"
-            + " may not be counted."
+        "The nodes scan up to eight partitions in parallel and return no values. The time grows"
+            + " with the size of the table. Concurrent writes may or may not be counted."
       },
       footer = {
         "",
@@ -189,6 +189,10 @@ public final class ScanCommand extends DataCommand.OfTable {
             + " skipped."
       })
   public static final class CountCommand extends DataCommand.OfTable {
+    private static final int SHOWN_EVERY = 100_000;
+
+    private long count;
+
     @Option(
         names = "--prefix",
         paramLabel = "KEY",
@@ -202,16 +206,23 @@ public final class ScanCommand extends DataCommand.OfTable {
 
     @Override
     public ExitCode run(TcpClient client) throws InterruptedException {
-      AtomicLong count = new AtomicLong();
       ScanRange range =
           prefix == null ? new ScanRange.All() : new ScanRange.Prefix(Bytes.utf8(prefix));
       ReadTerms terms = new ReadTerms(read.level(), false, connection.timeoutNanos());
       ScanPages scan = new ScanPages(client, tableName, range, terms, skipMissing);
-      scan.readAll(
-          Tables.find(client, tableName, connection.timeoutNanos()), _ -> count.incrementAndGet());
-      output.say(
-          Long.toString(count.get()), JsonFields.of("table", tableName, "items", count.get()));
+      try {
+        scan.readKeys(Tables.find(client, tableName, connection.timeoutNanos()), _ -> add());
+      } finally {
+        output.endProgress();
+      }
+      output.say(Long.toString(count), JsonFields.of("table", tableName, "items", count));
       return MissingPartitions.ended(scan.leftOut());
+    }
+
+    private void add() {
+      if (++count % SHOWN_EVERY == 0 && Terminal.Stream.ERROR.isTerminal()) {
+        output.progressInPlace(Text.format("%,d items so far", count));
+      }
     }
   }
 }

@@ -14,26 +14,36 @@ import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.SliceScan;
+import dev.gamut.client.core.SliceScan.Slice;
 import dev.gamut.client.core.TableBoundCall;
-import dev.gamut.client.core.call.ScanPlan;
 import dev.gamut.model.Key;
-import dev.gamut.model.PartitionBy;
+import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableIdentity;
 import dev.gamut.server.diagnosis.PartitionView;
 import dev.gamut.wire.NodeStatus;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The items of a range, page after page.
 public final class ScanPages {
   private static final int PAGE = 1000;
+  private static final PageRequest KEYS_PAGE = new PageRequest(4000, Limits.PAGE_SIZE_MAX, null);
+
+  /// Slices that are read at a time, with one page in flight each.
+  private static final int PARALLELISM = 8;
 
   private final PartialReads reads;
   private final String table;
@@ -69,53 +79,73 @@ public final class ScanPages {
   /// @param first the table when the caller began
   /// @throws CommandException if it is dropped, renamed or replaced by a restore
   public void readAll(Table first, Consumer<Reply.Row> each) throws InterruptedException {
-    List<Progress> earlier = new ArrayList<>();
-    Table current = first;
-    Progress progress = new Progress(first.spec().partitionBy(), Bytes.EMPTY);
-    Bytes next = null;
-    while (true) {
-      Reply reply = page(current, next);
-      if (reply instanceof Reply.Page page) {
-        for (Reply.Row row : page.rows()) {
-          progress = progress.after(row.key());
-          if (earlier.stream().noneMatch(pass -> pass.covers(row.key()))) {
+    readAll(first, false, each);
+  }
+
+  /// Reads every key like [#readAll], but without values, from several partitions in parallel, and
+  /// therefore in no particular order.
+  public void readKeys(Table first, Consumer<Key> each) throws InterruptedException {
+    readAll(first, true, row -> each.accept(row.key()));
+  }
+
+  private void readAll(Table first, boolean keysOnly, Consumer<Reply.Row> each)
+      throws InterruptedException {
+    List<UnreadSlices> earlier = new ArrayList<>();
+    Consumer<Reply.Row> once =
+        row -> {
+          if (earlier.isEmpty() || earlier.stream().allMatch(pass -> pass.contains(row.key()))) {
             each.accept(row);
           }
-        }
-        next = page.resume();
-        if (next == null) {
-          return;
-        }
-        continue;
+        };
+    Table current = first;
+    UnreadSlices unread = new UnreadSlices(first, keysOnly);
+    for (Reply failure; (failure = readSlices(current, unread, keysOnly, once)) != null; ) {
+      current = converted(current, failure);
+      if (current.spec().partitionBy() != unread.order()) {
+        earlier.add(unread);
+        unread = new UnreadSlices(current, keysOnly);
       }
-      current = converted(current, reply);
-      if (current.spec().partitionBy() != progress.order()) {
-        earlier.add(progress);
-        progress = new Progress(current.spec().partitionBy(), Bytes.EMPTY);
-      }
-      next =
-          progress.end().isEmpty() ? null : ScanPlan.tokenAt(current.id(), range, progress.end());
     }
   }
 
-  /// How far a pass over the table has come.
-  ///
-  /// @param end the encoded key before which all items were read
-  private record Progress(PartitionBy order, Bytes end) {
-    Progress after(Key key) {
-      return new Progress(order, key.place(order).successor());
-    }
+  private record InFlight(Slice slice, PageRequest page, CompletableFuture<Reply> reply) {}
 
-    boolean covers(Key key) {
-      return key.place(order).compareTo(end) < 0;
+  /// Reads and removes slices, and returns the first failure, or null once none is left.
+  private @Nullable Reply readSlices(
+      Table of, UnreadSlices unread, boolean keysOnly, Consumer<Reply.Row> each)
+      throws InterruptedException {
+    ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
+    BiConsumer<Slice, PageRequest> submit =
+        (slice, page) ->
+            inFlight.add(new InFlight(slice, page, reads.submit(page, scan(of, slice, keysOnly))));
+    Iterator<Slice> waiting = unread.slices().iterator();
+    while (waiting.hasNext() || !inFlight.isEmpty()) {
+      while (waiting.hasNext() && inFlight.size() < PARALLELISM) {
+        submit.accept(waiting.next(), keysOnly ? KEYS_PAGE : PageRequest.first(PAGE));
+      }
+      InFlight oldest = inFlight.remove();
+      Slice slice = oldest.slice();
+      Reply reply = reads.await(oldest.reply(), oldest.page(), scan(of, slice, keysOnly));
+      if (!(reply instanceof Reply.Page(List<Reply.Row> rows, Bytes resume))) {
+        return reply;
+      }
+      if (resume == null) {
+        unread.remove(slice);
+      } else {
+        submit.accept(slice, oldest.page().after(resume));
+        if (!rows.isEmpty()) {
+          unread.advance(slice, rows.getLast().key());
+        }
+      }
+      rows.forEach(each);
     }
+    return null;
   }
 
-  private Reply page(Table of, @Nullable Bytes next) throws InterruptedException {
-    PageRequest first = PageRequest.first(PAGE);
-    return reads.ask(
-        next == null ? first : first.after(next),
-        (page, terms) -> new TableBoundCall(of.id(), new Call.Scan(table, range, page, terms)));
+  private PartialReads.Question scan(Table of, Slice slice, boolean keysOnly) {
+    return (page, terms) ->
+        new TableBoundCall(
+            of.id(), new SliceScan(new Call.Scan(table, range, page, terms), slice, keysOnly));
   }
 
   /// Returns what a table was converted into, or throws the failure of its scan.
@@ -217,7 +247,22 @@ public final class ScanPages {
     }
 
     Reply ask(PageRequest page, Question question) throws InterruptedException {
-      Reply reply = ask(page, question, Math.min(PATIENCE_NANOS, terms.timeoutNanos()));
+      return await(submit(page, question), page, question);
+    }
+
+    /// Sends the first attempt, which [#await] completes.
+    CompletableFuture<Reply> submit(PageRequest page, Question question) {
+      return client.submit(call(page, question, Math.min(PATIENCE_NANOS, terms.timeoutNanos())));
+    }
+
+    Reply await(CompletableFuture<Reply> first, PageRequest page, Question question)
+        throws InterruptedException {
+      Reply reply;
+      try {
+        reply = first.get();
+      } catch (ExecutionException e) {
+        throw new IllegalStateException("the client failed", e.getCause());
+      }
       if (!isUnavailable(reply)) {
         return reply;
       }
@@ -227,13 +272,12 @@ public final class ScanPages {
         throw found.failure();
       }
       missing = found.isEmpty() ? missing : found;
-      return ask(page, question, terms.timeoutNanos());
+      return client.ask(call(page, question, terms.timeoutNanos()));
     }
 
-    private Reply ask(PageRequest page, Question question, long timeoutNanos)
-        throws InterruptedException {
+    private Call call(PageRequest page, Question question, long timeoutNanos) {
       ReadTerms within = terms.with(terms.level(), timeoutNanos);
-      return client.ask(question.of(missing == null ? page : page.without(missing.ids()), within));
+      return question.of(missing == null ? page : page.without(missing.ids()), within);
     }
 
     private static boolean isUnavailable(Reply reply) {

@@ -9,6 +9,8 @@ import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.SliceScan;
+import dev.gamut.client.core.SliceScan.Slice;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Key;
 import dev.gamut.model.KeySample;
@@ -38,14 +40,14 @@ final class TableSurvey {
     String table = conversion.from().name();
     Bytes resume = null;
     do {
+      Call.Scan scan =
+          new Call.Scan(
+              table,
+              new ScanRange.All(),
+              new PageRequest(PAGE_COUNT, PAGE_SIZE, resume),
+              new ReadTerms(Level.eventual(), false, timeoutNanos));
       Reply.Page page =
-          client.ask(
-              new Call.Scan(
-                  table,
-                  new ScanRange.All(),
-                  new PageRequest(PAGE_COUNT, PAGE_SIZE, resume),
-                  new ReadTerms(Level.eventual(), false, timeoutNanos)),
-              Reply.Page.class);
+          client.ask(new SliceScan(scan, Slice.ALL, !conversion.mayLeaveOver()), Reply.Page.class);
       page.rows().forEach(survey::add);
       resume = page.resume();
       if (resume != null && survey.sample.count() >= PAGE_COUNT) {
@@ -57,7 +59,9 @@ final class TableSurvey {
   }
 
   private void add(Reply.Row row) {
-    if (!conversion.of(row.item(), 0).leftOver().isEmpty() && leftOver++ == 0) {
+    if (conversion.mayLeaveOver()
+        && !conversion.of(row.item(), 0).leftOver().isEmpty()
+        && leftOver++ == 0) {
       firstLeftOver = row.key();
     }
     sample.add(row.key());

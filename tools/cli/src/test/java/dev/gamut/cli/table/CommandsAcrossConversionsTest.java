@@ -4,19 +4,30 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Run;
+import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.TestNode;
+import dev.gamut.cli.data.ScanPages;
+import dev.gamut.cli.data.Tables;
 import dev.gamut.client.Documents;
 import dev.gamut.client.KeyRange;
 import dev.gamut.client.ReadOptions;
 import dev.gamut.client.Table;
 import dev.gamut.client.WriteOptions;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.SliceScan;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.wire.frame.Hello;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -25,7 +36,9 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -99,6 +112,63 @@ final class CommandsAcrossConversionsTest {
     assertEquals(0, run.exit(), run.err());
     assertEquals(ITEMS, run.out().lines().count());
     assertEquals(ITEMS, run.out().lines().distinct().count());
+  }
+
+  private ScanPages pages(TcpClient client, String table, ScanRange range) {
+    return new ScanPages(client, table, range, ReadTerms.within(LONG.toNanos()), false);
+  }
+
+  private TcpClient connect() {
+    return TcpClient.of(List.of(node.address()), Hello.ANY_CLUSTER);
+  }
+
+  /// Twelve partitions, so that some are finished and others not started at each conversion.
+  @Test
+  @Tag("slow")
+  void aCountHasEachKeyOnceAcrossChangesOfPartitionsAndKeyOrder() throws InterruptedException {
+    fill(node.client().openTable(TableSpec.consensus("counted").withPartitions(12)).within(LONG));
+    Map<Integer, Runnable> actions =
+        Map.of(
+            1, () -> convert(TableSpec.local("counted")),
+            1_900, () -> convert(TableSpec.leaderless("counted").byRange()));
+    List<Key> keys = new ArrayList<>();
+    try (TcpClient client = connect()) {
+      pages(client, "counted", new ScanRange.All())
+          .readKeys(
+              Tables.find(client, "counted", LONG.toNanos()),
+              key -> {
+                keys.add(key);
+                actions.getOrDefault(keys.size(), () -> {}).run();
+              });
+    }
+    assertEquals(ITEMS, keys.size());
+    assertEquals(ITEMS, keys.stream().distinct().count());
+  }
+
+  @Test
+  void aCountMatchesAScanAndTransfersNoValues() throws InterruptedException {
+    List<Bytes> splits = List.of(Bytes.utf8("k1"), Bytes.utf8("k15"), Bytes.utf8("k3"));
+    for (TableSpec spec :
+        List.of(
+            TableSpec.consensus("ranges").byRange().cutAt(splits),
+            TableSpec.leaderless("hashes").withPartitions(3))) {
+      Table table = node.client().openTable(spec).within(LONG);
+      IntStream.range(0, 40).forEach(i -> table.put("k" + i, "value"));
+      table.put("k11", "sibling or replacement");
+      table.delete("k12");
+      for (String prefix : List.of("k", "k1", "k39", "z")) {
+        assertEquals(
+            table.scanPrefix(prefix).stream().count() + "\n",
+            node.run("count", spec.name(), "--prefix", prefix).out());
+      }
+      try (TcpClient client = connect()) {
+        ReadTerms terms = ReadTerms.within(LONG.toNanos());
+        var scan = new Call.Scan(spec.name(), new ScanRange.All(), PageRequest.first(9), terms);
+        Reply.Page page =
+            client.ask(new SliceScan(scan, SliceScan.Slice.ALL, true), Reply.Page.class);
+        assertEquals(9, page.rows().stream().filter(row -> row.item().sizeBytes() == 0).count());
+      }
+    }
   }
 
   @Test

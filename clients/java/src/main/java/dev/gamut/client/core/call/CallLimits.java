@@ -9,6 +9,7 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
@@ -45,6 +46,7 @@ final class CallLimits {
       case Call.PutMany many -> check(many);
       case Call.Transact transact -> check(transact, config);
       case Call.Scan scan -> check(scan.page());
+      case SliceScan sliced -> check(sliced.scan().page());
       case Call.Query query -> check(query.page());
       case Call.Named named -> check(named.write(), config);
       case Call.GetConflicts conflicts -> check(conflicts);

@@ -9,6 +9,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.client.core.call.ClientCore.Asked;
 import dev.gamut.client.core.operation.CatalogView;
@@ -77,7 +78,8 @@ final class ItemCalls {
       case Call.Named named -> write(asked, named.write(), table, named);
       case Call.GetMany(String name, List<Key> keys, ReadTerms terms) ->
           each(asked, table, keys.stream().<Call>map(k -> new Call.Get(name, k, terms)).toList());
-      case Call.Scan scan -> scan(asked, scan, table);
+      case Call.Scan scan -> scan(asked, new SliceScan(scan, SliceScan.Slice.ALL, false), table);
+      case SliceScan scan -> scan(asked, scan, table);
       case Call.Query query -> query(asked, query, table);
       default -> write(asked, asked.call(), table, null);
     }
@@ -305,10 +307,12 @@ final class ItemCalls {
     }
   }
 
-  private void scan(Asked asked, Call.Scan scan, TableView table) {
+  private void scan(Asked asked, SliceScan sliced, TableView table) {
+    Call.Scan scan = sliced.scan();
     switch (ScanPlan.of(table, scan.range())) {
       case ScanPlan.Made.Refused(Reply.Failed reply) -> asked.answer(reply);
-      case ScanPlan.Made.Plan(ScanPlan plan) -> {
+      case ScanPlan.Made.Plan(ScanPlan whole) -> {
+        ScanPlan plan = whole.within(sliced.slice());
         try {
           ScanPlan.Position position = plan.resume(scan.page().resume());
           read(
@@ -316,7 +320,7 @@ final class ItemCalls {
               scan.terms().resolvedFor(table.table().spec(), false),
               (given, once) -> {
                 Call.Scan part = new Call.Scan(scan.table(), scan.range(), scan.page(), given);
-                new ScanRun(dispatcher, plan, part, once).start(position);
+                new ScanRun(dispatcher, plan, part, sliced.keysOnly(), once).start(position);
               });
         } catch (MalformedException e) {
           asked.answer(ErrorMessages.resumeRefused(e));

@@ -8,6 +8,7 @@ import dev.gamut.base.Text;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
@@ -78,6 +79,12 @@ public record ScanPlan(
     Bytes to = range.to();
     return plan(
         table, range, Key.placePrefix(range.from()), to == null ? null : Key.placePrefix(to));
+  }
+
+  /// Returns the part of this plan that lies in a slice.
+  ScanPlan within(SliceScan.Slice slice) {
+    Bytes first = slice.from().compareTo(from) > 0 ? slice.from() : from;
+    return new ScanPlan(table, range, first, earlier(to, slice.to()), filter, width);
   }
 
   boolean isEmpty() {

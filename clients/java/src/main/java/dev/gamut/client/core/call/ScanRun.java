@@ -36,6 +36,7 @@ final class ScanRun {
   private final long deadlineNanos;
   private final Consumer<Reply> done;
   private final List<PartitionId> without;
+  private final boolean keysOnly;
   private final ArrayDeque<Step> steps = new ArrayDeque<>();
   private final List<Reply.Row> rows = new ArrayList<>();
   private int countLeft;
@@ -78,7 +79,12 @@ final class ScanRun {
     }
   }
 
-  ScanRun(OperationDispatcher dispatcher, ScanPlan plan, Call.Scan scan, ClientCore.Asked asked) {
+  ScanRun(
+      OperationDispatcher dispatcher,
+      ScanPlan plan,
+      Call.Scan scan,
+      boolean keysOnly,
+      ClientCore.Asked asked) {
     this.dispatcher = dispatcher;
     this.plan = plan;
     this.terms = scan.terms();
@@ -91,6 +97,7 @@ final class ScanRun {
     this.deadlineNanos = asked.deadlineNanos();
     this.done = asked.done();
     this.without = scan.page().without();
+    this.keysOnly = keysOnly;
     this.countLeft = scan.page().countMax();
     this.sizeLeft = scan.page().sizeMax();
   }
@@ -139,7 +146,7 @@ final class ScanRun {
 
   private void ask(Step step) {
     Operation.Scan scan =
-        new Operation.Scan(step.from, step.to, plan.filter(), countLeft, (int) sizeLeft);
+        new Operation.Scan(step.from, step.to, plan.filter(), countLeft, (int) sizeLeft, keysOnly);
     PendingOperation.Where where =
         new PendingOperation.Where(
             plan.table().table().name(),

@@ -5,6 +5,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.CopyCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.IndexRange;
@@ -40,7 +41,7 @@ final class UnsplitTables {
         Reply none = new Reply.Read(null, null);
         readUncut(asked, table, new Reply.Many(Collections.nCopies(keys.size(), none)));
       }
-      case Call.Scan _, CopyCall.ScanStored _ ->
+      case Call.Scan _, SliceScan _, CopyCall.ScanStored _ ->
           readUncut(asked, table, new Reply.Page(List.of(), null));
       case Call.Query(_, IndexRange range, _, _) when table.index(range.index()) == null ->
           asked.answer(ErrorMessages.noSuchIndex(range.index(), table));

@@ -13,6 +13,7 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
+import dev.gamut.model.Value;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.LocalIndexes;
@@ -333,12 +334,23 @@ public final class AppliedStateReader {
       if (shown.siblings().isEmpty()) {
         expired = IndexReader.later(expired, new Result.EncodedItem(encodedKey, held));
       } else {
-        items.add(new Result.EncodedItem(encodedKey, shown));
+        items.add(
+            new Result.EncodedItem(encodedKey, scan.keysOnly() ? withoutValues(shown) : shown));
       }
     }
     Bytes next = page.next();
     Bytes behind = next == null ? null : StoreKeys.encodedKeyOf(next);
     answer(call, given, new Result.Page(items, behind), expired);
+  }
+
+  /// Retains the versions and the context, by which clients compare replicas, and the TTLs.
+  private static Item withoutValues(Item item) {
+    List<Item.Sibling> siblings = new ArrayList<>(item.siblings().size());
+    for (Item.Sibling each : item.siblings()) {
+      Value empty = new Value(Value.Kind.BYTES, Bytes.EMPTY, each.value().ttlMillis());
+      siblings.add(new Item.Sibling(each.version(), empty));
+    }
+    return new Item(siblings, item.context());
   }
 
   @Nullable
