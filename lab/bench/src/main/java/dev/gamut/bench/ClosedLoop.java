@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs a [LoadPlan]: a [MixedLoop] of one kind of operation.
 public final class ClosedLoop {
-  private static final Mix ONE_KIND = new Mix(Map.of(Mix.Kind.GET, 1));
+  public static final Mix ONE_KIND = new Mix(Map.of(Mix.Kind.GET, 1));
 
   private ClosedLoop() {}
 
@@ -38,17 +38,7 @@ public final class ClosedLoop {
     MixReport report =
         MixedLoop.run(
             new MixPlan(plan.clients(), ONE_KIND, plan.keys(), plan.duration(), plan.seed()),
-            (client, _, key) ->
-                operation
-                    .begin(client, key)
-                    .handle(
-                        (isRight, failure) -> {
-                          String error = error(isRight, failure);
-                          if (!error.isEmpty()) {
-                            first.compareAndSet(null, error);
-                          }
-                          return error.isEmpty() ? "" : "failed";
-                        }),
+            target(operation, first),
             _ -> {},
             clock);
     MixReport.Row all = report.rows().getLast();
@@ -59,8 +49,27 @@ public final class ClosedLoop {
         plan.duration().toNanos() / 1e9,
         micros.getFirst(),
         micros.get(2),
+        micros.get(3),
         micros.getLast(),
         Optional.ofNullable(first.get()).or(() -> report.errors().keySet().stream().findFirst()));
+  }
+
+  /// Adapts an operation so that wrong answers count as errors.
+  ///
+  /// @param first receives the description of the first error
+  public static MixedLoop.Target target(
+      Operation operation, AtomicReference<@Nullable String> first) {
+    return (client, _, key) ->
+        operation
+            .begin(client, key)
+            .handle(
+                (isRight, failure) -> {
+                  String error = error(isRight, failure);
+                  if (!error.isEmpty()) {
+                    first.compareAndSet(null, error);
+                  }
+                  return error.isEmpty() ? "" : "failed";
+                });
   }
 
   private static String error(@Nullable Boolean isRight, @Nullable Throwable failure) {
@@ -77,22 +86,37 @@ public final class ClosedLoop {
   /// @param valueSize bytes a value, at least those of a key
   /// @param duration how long clients begin new operations
   /// @param seed the choice of keys
-  public record LoadPlan(int clients, int keys, int valueSize, Duration duration, long seed) {
+  /// @param perSecond the rate of an open loop, which replaces the closed loop; 0 for none
+  public record LoadPlan(
+      int clients, int keys, int valueSize, Duration duration, long seed, int perSecond) {
     public static final int KEY_SIZE = 16;
+
+    public LoadPlan(int clients, int keys, int valueSize, Duration duration, long seed) {
+      this(clients, keys, valueSize, duration, seed, 0);
+    }
 
     public LoadPlan {
       require(clients > 0, "clients not positive: %d", clients);
+      require(perSecond >= 0, "rate is negative: %d", perSecond);
       require(keys > 0, "keys not positive: %d", keys);
       require(valueSize >= KEY_SIZE, "value of %d bytes cannot hold its key", valueSize);
       require(duration.isPositive(), "duration not positive: %s", duration);
     }
 
     public LoadPlan lasting(Duration other) {
-      return new LoadPlan(clients, keys, valueSize, other, seed);
+      return new LoadPlan(clients, keys, valueSize, other, seed, perSecond);
     }
 
     public LoadPlan seeded(long other) {
-      return new LoadPlan(clients, keys, valueSize, duration, other);
+      return new LoadPlan(clients, keys, valueSize, duration, other, perSecond);
+    }
+
+    public LoadPlan withKeys(int other) {
+      return new LoadPlan(clients, other, valueSize, duration, seed, perSecond);
+    }
+
+    public LoadPlan atRate(int other) {
+      return new LoadPlan(clients, keys, valueSize, duration, seed, other);
     }
   }
 
@@ -103,6 +127,7 @@ public final class ClosedLoop {
   /// @param seconds of the load
   /// @param p50Micros half of the operations took at most this
   /// @param p99Micros 99 of 100 operations took at most this
+  /// @param p999Micros the 99.9th percentile; NaN if the load generator does not report it
   /// @param maxMicros the longest took this
   /// @param firstFailure what the first failure said
   public record LoadResult(
@@ -111,6 +136,7 @@ public final class ClosedLoop {
       double seconds,
       double p50Micros,
       double p99Micros,
+      double p999Micros,
       double maxMicros,
       Optional<String> firstFailure) {
     public double perSecond() {

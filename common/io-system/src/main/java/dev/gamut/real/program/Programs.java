@@ -174,6 +174,11 @@ public final class Programs {
       return processes.stream().filter(process -> !process.isAlive()).findFirst();
     }
 
+    /// Returns the process IDs.
+    public List<Long> ids() {
+      return processes.stream().map(Process::pid).toList();
+    }
+
     /// With what they have started themselves; on Linux also with what of that has ended.
     public double cpuSeconds() {
       double ended = processes.stream().mapToDouble(NodeProcesses::endedChildrenSeconds).sum();

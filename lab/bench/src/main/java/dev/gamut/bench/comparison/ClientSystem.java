@@ -1,23 +1,43 @@
 package dev.gamut.bench.comparison;
 
-import dev.gamut.base.Text;
 import dev.gamut.bench.ClosedLoop;
 import dev.gamut.bench.ClosedLoop.LoadPlan;
 import dev.gamut.bench.ClosedLoop.LoadResult;
 import dev.gamut.bench.OperationType;
 import dev.gamut.bench.comparison.SystemUnderTest.LockService;
+import dev.gamut.bench.openloop.FixedRate;
 import dev.gamut.real.program.Programs.NodeProcesses;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// A system whose client runs in this process. Its operations may be called from any thread.
 public abstract class ClientSystem implements SystemUnderTest {
-  private @Nullable Values values;
+  private static final int LOADERS = 8;
+
+  /// Within etcd's limit of 128 operations and 1.5 MiB for a transaction.
+  private static final int BATCH_ITEMS_MAX = 125;
+
+  private static final int BATCH_BYTES_MAX = 256 << 10;
+  private static final Duration BATCH_RETRY_TIME = Duration.ofMinutes(2);
+
+  /// An item of a bulk load.
+  @SuppressWarnings("ArrayRecordComponent") // Never compared, and too frequent to copy.
+  public record KeyValue(byte[] key, byte[] value) {}
 
   /// Completes when the write is durable; exceptionally when that is not known.
   ///
@@ -39,39 +59,87 @@ public abstract class ClientSystem implements SystemUnderTest {
     throw new UnsupportedOperationException(name() + " does not support workload " + work.label());
   }
 
-  /// In windows of as many writes as there are clients.
+  /// Writes a batch, not necessarily atomically. Completes when all of it is durable.
+  protected CompletableFuture<@Nullable Void> putAll(int client, List<KeyValue> items) {
+    return CompletableFuture.allOf(
+            items.stream()
+                .map(item -> put(client, item.key(), item.value()))
+                .toArray(CompletableFuture[]::new))
+        .thenApply(_ -> null);
+  }
+
+  /// Returns the number of keys that this system stores for a load.
+  protected int keys(LoadPlan load) {
+    return load.keys();
+  }
+
   @Override
-  public final void fill(LoadPlan load) {
-    Values written = new Values(load);
-    values = written;
-    for (int from = 0; from < load.keys(); from += load.clients()) {
-      List<CompletableFuture<?>> batch = new ArrayList<>();
-      for (int key = from; key < Math.min(load.keys(), from + load.clients()); key++) {
-        batch.add(put(key - from, written.key(key), written.next(key)));
+  public final void fill(LoadPlan load, LongConsumer loaded)
+      throws IOException, InterruptedException {
+    AtomicLong next = new AtomicLong();
+    AtomicLong written = new AtomicLong();
+    int keys = keys(load);
+    int size = Math.clamp(BATCH_BYTES_MAX / load.valueSize(), 1, BATCH_ITEMS_MAX);
+    List<Callable<Boolean>> loaders = new ArrayList<>();
+    for (int i = 0; i < LOADERS; i++) {
+      int client = i;
+      loaders.add(
+          () -> {
+            for (long from = next.getAndAdd(size); from < keys; from = next.getAndAdd(size)) {
+              List<KeyValue> batch =
+                  LongStream.range(from, Math.min(keys, from + size))
+                      .mapToObj(ClientSystem::key)
+                      .map(key -> new KeyValue(key, value(key, load.valueSize())))
+                      .toList();
+              putWithRetries(client, batch);
+              loaded.accept(written.addAndGet(batch.size()));
+            }
+            return true;
+          });
+    }
+    try (ExecutorService threads = Executors.newFixedThreadPool(LOADERS)) {
+      for (Future<Boolean> loader : threads.invokeAll(loaders)) {
+        loader.get();
       }
-      CompletableFuture.allOf(batch.toArray(CompletableFuture[]::new)).join();
+    } catch (ExecutionException failure) {
+      throw new IOException("cannot load " + name() + ": " + failure.getCause(), failure);
+    }
+  }
+
+  /// An overloaded system may reject a batch. Loading is not measured, so it is retried.
+  private void putWithRetries(int client, List<KeyValue> batch)
+      throws ExecutionException, InterruptedException {
+    long deadline = System.nanoTime() + BATCH_RETRY_TIME.toNanos();
+    while (true) {
+      try {
+        putAll(client, batch).get();
+        return;
+      } catch (ExecutionException failure) {
+        if (System.nanoTime() - deadline > 0) {
+          throw failure;
+        }
+        Thread.sleep(100);
+      }
     }
   }
 
   @Override
   public final LoadResult load(OperationType work, LoadPlan load) throws InterruptedException {
-    Values filled = values;
-    if (filled == null) {
-      throw new IllegalStateException("not filled");
-    }
-    return ClosedLoop.run(
-        load,
-        (client, key) -> {
-          byte[] name = filled.key(key);
+    int size = load.valueSize();
+    ClosedLoop.Operation operation =
+        (client, index) -> {
+          byte[] key = key(index);
           return switch (work) {
-            case PUT -> put(client, name, filled.next(key)).thenApply(_ -> true);
-            case GET -> get(client, name).thenApply(found -> filled.fits(key, found));
-            case GET_ONE -> getOne(client, name).thenApply(found -> filled.fits(key, found));
+            case PUT -> put(client, key, value(key, size)).thenApply(_ -> true);
+            case GET -> get(client, key).thenApply(found -> isValueOf(key, size, found));
+            case GET_ONE -> getOne(client, key).thenApply(found -> isValueOf(key, size, found));
             case LOCK -> lock(client);
             case CHANGE, TRANSACTION, TRANSACTION_ACROSS ->
-                transact(work, client, name, filled.next(key)).thenApply(_ -> true);
+                transact(work, client, key, value(key, size)).thenApply(_ -> true);
           };
-        });
+        };
+    LoadPlan own = load.withKeys(keys(load));
+    return own.perSecond() > 0 ? FixedRate.run(own, operation) : ClosedLoop.run(own, operation);
   }
 
   private CompletableFuture<Boolean> lock(int client) {
@@ -87,42 +155,28 @@ public abstract class ClientSystem implements SystemUnderTest {
     return NodeProcesses.cpuSeconds(ProcessHandle.current());
   }
 
-  /// The keys and values of a load. A value begins with its key, so that a read can be checked, and
-  /// goes on with bytes that do not compress.
-  static final class Values {
-    private final byte[][] keys;
-    private final byte[] noise;
-    private final int size;
-
-    Values(LoadPlan plan) {
-      keys = new byte[plan.keys()][];
-      for (int i = 0; i < keys.length; i++) {
-        keys[i] = Text.format("key%013d", i).getBytes(StandardCharsets.US_ASCII);
-      }
-      size = plan.valueSize();
-      noise = new byte[1 << 16];
-      new SplittableRandom(plan.seed()).nextBytes(noise);
+  /// Returns `key` followed by the index in 13 digits.
+  static byte[] key(long index) {
+    byte[] key = "key0000000000000".getBytes(StandardCharsets.US_ASCII);
+    int at = key.length;
+    for (long rest = index; rest > 0; rest /= 10) {
+      key[--at] = (byte) ('0' + rest % 10);
     }
+    return key;
+  }
 
-    byte[] key(int index) {
-      return keys[index];
-    }
+  /// Returns a value that starts with its key, so that a read can be checked. The rest is random,
+  /// and therefore incompressible.
+  static byte[] value(byte[] key, int size) {
+    byte[] value = new byte[size];
+    ThreadLocalRandom.current().nextBytes(value);
+    System.arraycopy(key, 0, value, 0, key.length);
+    return value;
+  }
 
-    /// A value for this key, different each nanosecond or so.
-    byte[] next(int index) {
-      byte[] value = new byte[size];
-      System.arraycopy(keys[index], 0, value, 0, LoadPlan.KEY_SIZE);
-      int length = size - LoadPlan.KEY_SIZE;
-      int from = (int) Math.floorMod(System.nanoTime(), (long) Math.max(1, noise.length - length));
-      System.arraycopy(
-          noise, from, value, LoadPlan.KEY_SIZE, Math.min(length, noise.length - from));
-      return value;
-    }
-
-    boolean fits(int index, byte @Nullable [] value) {
-      return value != null
-          && value.length == size
-          && Arrays.equals(value, 0, LoadPlan.KEY_SIZE, keys[index], 0, LoadPlan.KEY_SIZE);
-    }
+  private static boolean isValueOf(byte[] key, int size, byte @Nullable [] value) {
+    return value != null
+        && value.length == size
+        && Arrays.equals(value, 0, key.length, key, 0, key.length);
   }
 }

@@ -10,6 +10,7 @@ import dev.gamut.bench.OperationType;
 import dev.gamut.bench.comparison.ComparisonReport.Measured;
 import dev.gamut.bench.comparison.ComparisonReport.Measured.Round;
 import dev.gamut.bench.comparison.SystemUnderTest.LockService;
+import dev.gamut.bench.host.Host;
 import dev.gamut.real.program.Programs;
 import dev.gamut.real.program.Programs.Folders;
 import dev.gamut.real.program.Programs.NodeProcesses;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordedStackTrace;
@@ -40,6 +42,11 @@ public final class Comparison {
 
   private static final int RESTS_MAX = 30;
 
+  /// Compaction can continue for minutes after a large load.
+  private static final int RESTS_AFTER_LOAD_MAX = 300;
+
+  private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final ComparisonPlan plan;
   private final List<SystemUnderTest> peers;
   private final Consumer<String> progress;
@@ -52,9 +59,11 @@ public final class Comparison {
 
   /// The peers must have been started.
   public ComparisonReport run() throws IOException, InterruptedException {
-    for (SystemUnderTest peer : peers) {
-      progress.accept(peer.name() + " " + peer.version() + ": writing every key once");
-      peer.fill(plan.load());
+    for (SystemUnderTest cluster : clusters()) {
+      fill(cluster);
+    }
+    if (!awaitRest(clusters(), RESTS_AFTER_LOAD_MAX)) {
+      progress.accept("the systems are still busy after loading");
     }
     List<ComparisonReport.Row> rows = new ArrayList<>();
     for (OperationType work : plan.works()) {
@@ -62,9 +71,37 @@ public final class Comparison {
     }
     List<ComparisonReport.Contestant> systems =
         peers.stream()
-            .map(p -> new ComparisonReport.Contestant(p.name(), p.version(), p.setting()))
+            .map(
+                p ->
+                    new ComparisonReport.Contestant(
+                        p.name(),
+                        p.version(),
+                        p.setting(),
+                        Host.peakResidentMebibytes(p.cluster().processes())))
             .toList();
-    return new ComparisonReport(plan, systems, rows);
+    return new ComparisonReport(plan, Host.describe(), systems, rows);
+  }
+
+  private List<SystemUnderTest> clusters() {
+    return peers.stream().map(SystemUnderTest::cluster).distinct().toList();
+  }
+
+  private void fill(SystemUnderTest cluster) throws IOException, InterruptedException {
+    progress.accept(cluster.name() + " " + cluster.version() + ": loading");
+    long started = System.nanoTime();
+    AtomicLong reported = new AtomicLong(started);
+    cluster.fill(
+        plan.load(),
+        keys -> {
+          long now = System.nanoTime();
+          long last = reported.get();
+          if (now - last > PROGRESS_NANOS && reported.compareAndSet(last, now)) {
+            progress.accept(
+                Text.format(
+                    "%s: %,d keys loaded, %,.0f/s",
+                    cluster.name(), keys, keys * 1e9 / (now - started)));
+          }
+        });
   }
 
   private Map<String, Measured> measure(OperationType work)
@@ -72,7 +109,8 @@ public final class Comparison {
     Map<String, List<Round>> rounds = new LinkedHashMap<>();
     for (SystemUnderTest peer : peers) {
       progress.accept("warming up: " + peer.name() + " " + work.label());
-      peer.load(work, plan.load().lasting(plan.warmUp()));
+      // A closed loop, because a cold JVM may not sustain the rate.
+      peer.load(work, plan.load().lasting(plan.warmUp()).atRate(0));
     }
     for (int i = 0; i < plan.rounds(); i++) {
       for (SystemUnderTest peer : peers) {
@@ -103,7 +141,7 @@ public final class Comparison {
         awaitRest(peer);
         progress.accept("sampling what " + peer.name() + " " + work.label() + " spends time on");
         try (CpuProfile split = CpuProfile.start(peer.javaProcesses())) {
-          double operations = Math.max(1, peer.load(work, plan.load()).operations());
+          double operations = Math.max(1, peer.load(work, plan.load().seeded(0)).operations());
           Map<Layer, Double> micros = split.stop();
           micros.replaceAll((_, seconds) -> seconds * 1e6 / operations);
           splits.put(peer.name(), micros);
@@ -133,24 +171,39 @@ public final class Comparison {
   }
 
   private void awaitRest(SystemUnderTest peer) throws InterruptedException {
-    double before = othersCpuSeconds(peer);
+    // Includes the peer's own cluster if another client uses it, too.
+    List<SystemUnderTest> others =
+        peers.stream()
+            .filter(other -> !other.equals(peer))
+            .map(SystemUnderTest::cluster)
+            .distinct()
+            .toList();
+    if (!awaitRest(others, RESTS_MAX)) {
+      progress.accept("other systems are still busy while measuring " + peer.name());
+    }
+  }
+
+  private boolean awaitRest(List<SystemUnderTest> clusters, int attempts)
+      throws InterruptedException {
+    double before = cpuSeconds(clusters);
     double restSeconds = plan.rest().toNanos() / 1e9;
-    for (int i = 0; i < RESTS_MAX; i++) {
+    for (int i = 0; i < attempts; i++) {
       TimeUnit.NANOSECONDS.sleep(plan.rest().toNanos());
-      double now = othersCpuSeconds(peer);
-      if (now - before < REST * restSeconds) {
-        return;
+      double now = cpuSeconds(clusters);
+      if (now - before <= REST * restSeconds * clusters.size()) {
+        return true;
       }
       before = now;
     }
-    progress.accept("other systems are still busy while measuring " + peer.name());
+    return false;
   }
 
   private double othersCpuSeconds(SystemUnderTest peer) {
-    return peers.stream()
-        .filter(other -> !other.equals(peer))
-        .mapToDouble(SystemUnderTest::cpuSeconds)
-        .sum();
+    return cpuSeconds(clusters().stream().filter(other -> !other.equals(peer.cluster())).toList());
+  }
+
+  private static double cpuSeconds(List<SystemUnderTest> clusters) {
+    return clusters.stream().mapToDouble(SystemUnderTest::cpuSeconds).sum();
   }
 
   private Map<String, Takeover> takeovers(OperationType work) throws InterruptedException {
@@ -314,19 +367,26 @@ public final class Comparison {
   /// @param rest how long the other systems must have been at rest before a round begins
   /// @param works what is measured, in this order
   /// @param lease for how long a lock stays with a holder that died
+  /// @param pageCache how the operating system's page cache is limited, in words
   public record ComparisonPlan(
       LoadPlan load,
       Duration warmUp,
       int rounds,
       Duration rest,
       List<OperationType> works,
-      Duration lease) {
+      Duration lease,
+      String pageCache) {
     /// What Gamut's locks have unless they are told otherwise.
     private static final Duration LEASE = Duration.ofSeconds(10);
 
     public ComparisonPlan(
-        LoadPlan load, Duration warmUp, int rounds, Duration rest, List<OperationType> works) {
-      this(load, warmUp, rounds, rest, works, LEASE);
+        LoadPlan load,
+        Duration warmUp,
+        int rounds,
+        Duration rest,
+        List<OperationType> works,
+        String pageCache) {
+      this(load, warmUp, rounds, rest, works, LEASE, pageCache);
     }
 
     public ComparisonPlan {

@@ -8,7 +8,7 @@ import dev.gamut.bench.OperationType;
 import dev.gamut.bench.comparison.Comparison.ComparisonPlan;
 import dev.gamut.bench.comparison.Comparison.Layer;
 import dev.gamut.bench.comparison.Comparison.Takeover;
-import java.util.ArrayList;
+import dev.gamut.bench.host.Host;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +17,29 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /// What a comparison found: a row a work, in it each system.
-public record ComparisonReport(ComparisonPlan plan, List<Contestant> systems, List<Row> rows) {
+///
+/// @param host see [Host#describe()]
+public record ComparisonReport(
+    ComparisonPlan plan, Map<String, Object> host, List<Contestant> systems, List<Row> rows) {
   /// A system that took part.
-  public record Contestant(String name, String version, String setting) {}
+  ///
+  /// @param peakResidentMebibytes of its largest node; 0 if unknown
+  public record Contestant(
+      String name, String version, String setting, long peakResidentMebibytes) {
+    public Map<String, Object> toMap() {
+      return JsonFields.of(
+          "name", name,
+          "version", version,
+          "setting", setting,
+          "peakResidentMebibytes", peakResidentMebibytes);
+    }
+
+    public String toText() {
+      return Text.format(
+          "%s %s: %s; peak resident memory of a node: %d MiB",
+          name, version, setting, peakResidentMebibytes);
+    }
+  }
 
   /// One work; each system's figures by its name, in the order they took their turns.
   ///
@@ -50,31 +70,29 @@ public record ComparisonReport(ComparisonPlan plan, List<Contestant> systems, Li
     fields.put("rounds", plan.rounds());
     fields.put("roundSeconds", load.duration().toMillis() / 1e3);
     fields.put("processors", Runtime.getRuntime().availableProcessors());
-    List<Map<String, Object>> described = new ArrayList<>();
-    for (Contestant system : systems) {
-      described.add(
-          JsonFields.of(
-              "name", system.name(),
-              "version", system.version(),
-              "setting", system.setting()));
-    }
-    fields.put("systems", described);
+    fields.put("warmUpSeconds", plan.warmUp().toMillis() / 1e3);
+    fields.put("rate", load.perSecond());
+    fields.put("pageCache", plan.pageCache());
+    fields.put("host", host);
+    fields.put("systems", systems.stream().map(Contestant::toMap).toList());
     return fields;
   }
 
   private static Map<String, Object> toMap(Row row) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("work", row.work().label());
-    Measured gamut = row.byName().get("gamut");
-    Measured peer = peer(row);
+    Measured gamut = first(row, true);
+    Measured peer = first(row, false);
     if (gamut != null) {
       fields.put("gamut", Measured.rounded(gamut.perSecond(), 1));
     }
     if (peer != null) {
       fields.put("peer", Measured.rounded(peer.perSecond(), 1));
     }
-    if (gamut != null && peer != null && peer.perSecond() > 0) {
-      fields.put("ratio", Measured.rounded(gamut.perSecond() / peer.perSecond(), 100));
+    Map<String, Double> ratios = ratios(row);
+    if (!ratios.isEmpty()) {
+      fields.put("ratio", ratios.values().iterator().next());
+      fields.put("ratios", ratios);
     }
     row.byName().forEach((name, measured) -> fields.put(name + "Detail", measured.toMap()));
     row.splits()
@@ -89,26 +107,44 @@ public record ComparisonReport(ComparisonPlan plan, List<Contestant> systems, Li
     return fields;
   }
 
-  private static @Nullable Measured peer(Row row) {
+  /// Returns the results of the first Gamut client, or of the system that it is compared with.
+  private static @Nullable Measured first(Row row, boolean ofGamut) {
     for (Map.Entry<String, Measured> entry : row.byName().entrySet()) {
-      if (!entry.getKey().equals("gamut")) {
+      if (isGamut(entry.getKey()) == ofGamut) {
         return entry.getValue();
       }
     }
     return null;
   }
 
+  private static boolean isGamut(String name) {
+    return name.startsWith("gamut");
+  }
+
+  /// Returns the throughput of each Gamut client relative to the other system.
+  private static Map<String, Double> ratios(Row row) {
+    Measured peer = first(row, false);
+    Map<String, Double> ratios = new LinkedHashMap<>();
+    for (Map.Entry<String, Measured> entry : row.byName().entrySet()) {
+      if (isGamut(entry.getKey()) && peer != null && peer.perSecond() > 0) {
+        ratios.put(
+            entry.getKey(), Measured.rounded(entry.getValue().perSecond() / peer.perSecond(), 100));
+      }
+    }
+    return ratios;
+  }
+
   public String toText() {
     StringBuilder text = new StringBuilder();
-    for (Contestant system : systems) {
-      text.append(Text.format("%s %s: %s%n", system.name(), system.version(), system.setting()));
-    }
+    text.append(Text.format("host: %s%npage cache: %s%n", Host.toText(host), plan.pageCache()));
+    systems.forEach(system -> text.append(Text.format("%s%n", system.toText())));
     LoadPlan load = plan.load();
     text.append(
         Text.format(
-            "%d clients, %d-byte keys (%d of them), %d-byte values; medians of %d rounds of %.0f"
-                + " s%n%n",
-            load.clients(),
+            "%s, %d-byte keys (%d of them), %d-byte values; medians of %d rounds of %.0f s%n%n",
+            load.perSecond() > 0
+                ? "open loop at " + load.perSecond() + " op/s"
+                : load.clients() + " clients",
             LoadPlan.KEY_SIZE,
             load.keys(),
             load.valueSize(),
@@ -116,9 +152,18 @@ public record ComparisonReport(ComparisonPlan plan, List<Contestant> systems, Li
             load.duration().toMillis() / 1e3));
     text.append(
         Text.format(
-            "%-18s %-9s %10s %21s %9s %9s %14s%n",
-            "work", "system", "op/s", "lowest–highest", "p50 ms", "p99 ms", "CPU µs/op"));
+            "%-18s %-10s %8s %17s %8s %8s %8s %15s %6s%n",
+            "work",
+            "system",
+            "op/s",
+            "lowest–highest",
+            "p50 ms",
+            "p99 ms",
+            "p99.9 ms",
+            "CPU µs/op",
+            "ratio"));
     rows.forEach(row -> append(text, row));
+    text.append(Text.format("%nCPU time is that of the client + all nodes."));
     rows.forEach(row -> appendSplits(text, row));
     rows.forEach(
         row ->
@@ -146,24 +191,28 @@ public record ComparisonReport(ComparisonPlan plan, List<Contestant> systems, Li
   }
 
   private static void append(StringBuilder text, Row row) {
-    row.byName()
-        .forEach(
-            (name, m) ->
-                text.append(
-                    Text.format(
-                        "%-18s %-9s %10.0f %10.0f–%-10.0f %9.2f %9.2f %6.0f + %-5.0f%s%n",
-                        row.work().label(),
-                        name,
-                        m.perSecond(),
-                        m.lowest(),
-                        m.highest(),
-                        m.p50Millis(),
-                        m.p99Millis(),
-                        m.clientCpuMicros(),
-                        m.serverCpuMicros(),
-                        m.failures() == 0 ? "" : "  " + m.failures() + " FAILED")));
-    if (toMap(row).get("ratio") instanceof Double ratio) {
-      text.append(Text.format("%-18s ratio     %10.2f%n", "", ratio));
+    Map<String, Double> ratios = ratios(row);
+    for (Map.Entry<String, Measured> entry : row.byName().entrySet()) {
+      Measured m = entry.getValue();
+      Double ratio = ratios.get(entry.getKey());
+      String line =
+          Text.format(
+              "%-18s %-10s %8.0f %8.0f–%-8.0f %8.2f %8.2f %8s %6.0f + %-6.0f %6s",
+              row.work().label(),
+              entry.getKey(),
+              m.perSecond(),
+              m.lowest(),
+              m.highest(),
+              m.p50Millis(),
+              m.p99Millis(),
+              Double.isNaN(m.p999Millis()) ? "–" : Text.format("%.2f", m.p999Millis()),
+              m.clientCpuMicros(),
+              m.serverCpuMicros(),
+              ratio == null ? "" : Text.format("%.2f", ratio));
+      text.append(Text.format("%s%n", line.stripTrailing()));
+      if (m.failures() > 0) {
+        text.append(Text.format("  %d FAILED: %s%n", m.failures(), m.firstFailure().orElse("")));
+      }
     }
   }
 
@@ -178,6 +227,7 @@ public record ComparisonReport(ComparisonPlan plan, List<Contestant> systems, Li
       double highest,
       double p50Millis,
       double p99Millis,
+      double p999Millis,
       double clientCpuMicros,
       double serverCpuMicros,
       long failures,
@@ -189,6 +239,7 @@ public record ComparisonReport(ComparisonPlan plan, List<Contestant> systems, Li
           rounds.stream().mapToDouble(round -> round.load().perSecond()).max().orElseThrow(),
           Round.median(rounds, round -> round.load().p50Micros()) / 1e3,
           Round.median(rounds, round -> round.load().p99Micros()) / 1e3,
+          Round.median(rounds, round -> round.load().p999Micros()) / 1e3,
           Round.median(rounds, Round::clientCpuMicros),
           Round.median(rounds, Round::serverCpuMicros),
           rounds.stream().mapToLong(round -> round.load().failures()).sum(),
@@ -202,6 +253,9 @@ public record ComparisonReport(ComparisonPlan plan, List<Contestant> systems, Li
       fields.put("highest", rounded(highest, 1));
       fields.put("p50Millis", rounded(p50Millis, 1000));
       fields.put("p99Millis", rounded(p99Millis, 1000));
+      if (!Double.isNaN(p999Millis)) {
+        fields.put("p999Millis", rounded(p999Millis, 1000));
+      }
       fields.put("clientCpuMicros", rounded(clientCpuMicros, 10));
       fields.put("serverCpuMicros", rounded(serverCpuMicros, 10));
       fields.put("failures", failures);

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A system under comparison: its nodes on this machine, and a client that puts load on them.
@@ -27,7 +28,9 @@ public interface SystemUnderTest extends AutoCloseable {
   void start() throws IOException, InterruptedException;
 
   /// Writes every key once.
-  void fill(LoadPlan load) throws IOException, InterruptedException;
+  ///
+  /// @param loaded receives the number of keys written so far, from any thread
+  void fill(LoadPlan load, LongConsumer loaded) throws IOException, InterruptedException;
 
   /// Repeats one kind of operation, for the duration of the load.
   LoadResult load(OperationType work, LoadPlan load) throws IOException, InterruptedException;
@@ -42,6 +45,16 @@ public interface SystemUnderTest extends AutoCloseable {
 
   /// Processor time that its node processes have used so far.
   double cpuSeconds();
+
+  /// Returns the IDs of its node processes.
+  default List<Long> processes() {
+    return List.of();
+  }
+
+  /// Returns the system that started its nodes. Several clients can share one cluster.
+  default SystemUnderTest cluster() {
+    return this;
+  }
 
   /// Its node processes whose Java code can be sampled, to say what they spend processor time on;
   /// empty when that cannot be told.
@@ -59,9 +72,15 @@ public interface SystemUnderTest extends AutoCloseable {
   /// @param folder fresh, on the disk to be measured; removed at the end
   /// @param channels connections to each node that is asked
   /// @param spread whether clients speak to all nodes instead of one
+  /// @param memoryMebibytes the memory of each node; 0 for the system's default
   /// @param progress told what takes long
   public record PeerSettings(
-      Path cache, Path folder, int channels, boolean spread, Consumer<String> progress) {
+      Path cache,
+      Path folder,
+      int channels,
+      boolean spread,
+      int memoryMebibytes,
+      Consumer<String> progress) {
     public PeerSettings {
       require(channels > 0, "channels not positive: %d", channels);
     }

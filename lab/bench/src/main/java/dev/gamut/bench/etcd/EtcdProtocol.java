@@ -1,14 +1,9 @@
 package dev.gamut.bench.etcd;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import static dev.gamut.bench.api.Protobuf.unary;
+
 import com.google.protobuf.UnknownFieldSet;
-import com.google.protobuf.UnknownFieldSet.Field;
-import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
-import io.grpc.protobuf.lite.ProtoLiteUtils;
-import java.util.List;
 
 /// The calls of etcd's protocol that the comparison makes. Their messages have few fields that it
 /// needs, which are named by their numbers in etcd's rpc.proto, kv.proto and v3lock.proto.
@@ -44,57 +39,4 @@ final class EtcdProtocol {
       unary("v3lockpb.Lock/Unlock");
 
   private EtcdProtocol() {}
-
-  private static MethodDescriptor<UnknownFieldSet, UnknownFieldSet> unary(String name) {
-    var messages = ProtoLiteUtils.marshaller(UnknownFieldSet.getDefaultInstance());
-    return MethodDescriptor.newBuilder(messages, messages)
-        .setType(MethodType.UNARY)
-        .setFullMethodName(name)
-        .build();
-  }
-
-  /// Of fields 1, 2 and so on. The bytes are not copied.
-  static UnknownFieldSet message(byte[]... fields) {
-    UnknownFieldSet.Builder message = UnknownFieldSet.newBuilder();
-    for (int i = 0; i < fields.length; i++) {
-      ByteString bytes = UnsafeByteOperations.unsafeWrap(fields[i]);
-      message.addField(i + 1, Field.newBuilder().addLengthDelimited(bytes).build());
-    }
-    return message.build();
-  }
-
-  /// The same with a number.
-  static UnknownFieldSet with(UnknownFieldSet message, int field, long number) {
-    return message.toBuilder()
-        .addField(field, Field.newBuilder().addVarint(number).build())
-        .build();
-  }
-
-  /// The same with one more part: bytes, or a message.
-  static UnknownFieldSet with(UnknownFieldSet message, int field, ByteString part) {
-    return message.toBuilder()
-        .mergeField(field, Field.newBuilder().addLengthDelimited(part).build())
-        .build();
-  }
-
-  /// Empty for a field that is not there.
-  static ByteString bytes(UnknownFieldSet message, int field) {
-    List<ByteString> all = message.getField(field).getLengthDelimitedList();
-    return all.isEmpty() ? ByteString.EMPTY : all.getLast();
-  }
-
-  /// 0 for a field that is not there.
-  static long number(UnknownFieldSet message, int field) {
-    List<Long> all = message.getField(field).getVarintList();
-    return all.isEmpty() ? 0 : all.getLast();
-  }
-
-  /// A field that is a message itself.
-  static UnknownFieldSet part(UnknownFieldSet message, int field) {
-    try {
-      return UnknownFieldSet.parseFrom(bytes(message, field));
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new IllegalStateException("etcd sent a malformed response", malformed);
-    }
-  }
 }

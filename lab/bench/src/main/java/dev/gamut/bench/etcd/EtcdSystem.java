@@ -3,6 +3,8 @@ package dev.gamut.bench.etcd;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import dev.gamut.bench.OperationType;
+import dev.gamut.bench.api.GrpcChannels;
+import dev.gamut.bench.api.Protobuf;
 import dev.gamut.bench.comparison.ClientSystem;
 import dev.gamut.bench.comparison.SystemUnderTest.LockService;
 import dev.gamut.bench.comparison.SystemUnderTest.PeerSettings;
@@ -12,13 +14,9 @@ import dev.gamut.real.program.Programs.DebianPackages;
 import dev.gamut.real.program.Programs.Folders;
 import dev.gamut.real.program.Programs.NodeProcesses;
 import io.grpc.CallOptions;
-import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +42,7 @@ public final class EtcdSystem extends ClientSystem {
 
   private final PeerSettings settings;
   private final NodeProcesses nodes = new NodeProcesses();
-  private final List<ManagedChannel> channels = new ArrayList<>();
+  private final GrpcChannels channels = new GrpcChannels();
   private final LockService locks = new EtcdLocks(this);
   private String version = "not started";
 
@@ -66,7 +64,10 @@ public final class EtcdSystem extends ClientSystem {
   public String setting() {
     return "three nodes, every write synced, defaults; gRPC, "
         + settings.channels()
-        + (settings.spread() ? " channels to each node" : " channels to the leader");
+        + (settings.spread() ? " channels to each node" : " channels to the leader")
+        + (settings.memoryMebibytes() == 0
+            ? ""
+            : "; GOMEMLIMIT=" + settings.memoryMebibytes() + "MiB, which excludes its mapped file");
   }
 
   @Override
@@ -76,17 +77,22 @@ public final class EtcdSystem extends ClientSystem {
     List<Integer> ports = NodeProcesses.freePorts(2 * NODES);
     for (int i = 0; i < NODES; i++) {
       Path log = settings.folder().resolve("etcd" + i + ".log");
-      nodes.start(command(etcd, i, ports), Map.of(), log);
+      nodes.start(command(etcd, i, ports), environment(), log);
     }
     List<Integer> clientPorts = ports.subList(0, NODES);
     int leader = awaitLeader(clientPorts);
     for (int i = 0; i < settings.channels(); i++) {
       for (int node = 0; node < NODES; node++) {
         if (settings.spread() || node == leader) {
-          channels.add(channel(clientPorts.get(node)));
+          channels.connect(clientPorts.get(node));
         }
       }
     }
+  }
+
+  private Map<String, String> environment() {
+    int memory = settings.memoryMebibytes();
+    return memory == 0 ? Map.of() : Map.of("GOMEMLIMIT", memory + "MiB");
   }
 
   private List<String> command(Path etcd, int node, List<Integer> ports) {
@@ -114,17 +120,10 @@ public final class EtcdSystem extends ClientSystem {
     return "http://127.0.0.1:" + port;
   }
 
-  private static ManagedChannel channel(int port) {
-    return NettyChannelBuilder.forAddress("127.0.0.1", port)
-        .usePlaintext()
-        .directExecutor()
-        .build();
-  }
-
   /// The place of the leader among the nodes, once all three agree on one.
   private int awaitLeader(List<Integer> ports) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
-    List<ManagedChannel> asking = ports.stream().map(EtcdSystem::channel).toList();
+    List<ManagedChannel> asking = ports.stream().map(GrpcChannels::channel).toList();
     try {
       while (System.nanoTime() < deadline) {
         if (nodes.ended().isPresent()) {
@@ -150,33 +149,41 @@ public final class EtcdSystem extends ClientSystem {
       try {
         CallOptions soon = CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.SECONDS);
         statuses.add(
-            ClientCalls.blockingUnaryCall(
-                channel, EtcdProtocol.STATUS, soon, EtcdProtocol.message()));
+            ClientCalls.blockingUnaryCall(channel, EtcdProtocol.STATUS, soon, Protobuf.message()));
       } catch (StatusRuntimeException _) {
         return -1;
       }
     }
-    long leader = EtcdProtocol.number(statuses.getFirst(), 4);
-    version = EtcdProtocol.bytes(statuses.getFirst(), 2).toStringUtf8();
+    long leader = Protobuf.number(statuses.getFirst(), 4);
+    version = Protobuf.bytes(statuses.getFirst(), 2).toStringUtf8();
     boolean agreed =
-        leader != 0 && statuses.stream().allMatch(s -> EtcdProtocol.number(s, 4) == leader);
+        leader != 0 && statuses.stream().allMatch(s -> Protobuf.number(s, 4) == leader);
     List<Long> members =
-        statuses.stream().map(s -> EtcdProtocol.number(EtcdProtocol.part(s, 1), 2)).toList();
+        statuses.stream().map(s -> Protobuf.number(Protobuf.part(s, 1), 2)).toList();
     return agreed ? members.indexOf(leader) : -1;
   }
 
   @Override
   protected CompletableFuture<@Nullable Void> put(int client, byte[] key, byte[] value) {
-    return call(client, EtcdProtocol.PUT, EtcdProtocol.message(key, value)).thenApply(_ -> null);
+    return call(client, EtcdProtocol.PUT, Protobuf.message(key, value)).thenApply(_ -> null);
+  }
+
+  @Override
+  protected CompletableFuture<@Nullable Void> putAll(int client, List<KeyValue> items) {
+    UnknownFieldSet puts = Protobuf.message();
+    for (KeyValue item : items) {
+      puts = withPut(puts, ByteString.copyFrom(item.key()), ByteString.copyFrom(item.value()));
+    }
+    return call(client, EtcdProtocol.TXN, puts).thenApply(_ -> null);
   }
 
   @Override
   protected CompletableFuture<byte @Nullable []> get(int client, byte[] key) {
-    return call(client, EtcdProtocol.RANGE, EtcdProtocol.message(key))
+    return call(client, EtcdProtocol.RANGE, Protobuf.message(key))
         .thenApply(
             found ->
                 found.hasField(2)
-                    ? EtcdProtocol.bytes(EtcdProtocol.part(found, 2), 5).toByteArray()
+                    ? Protobuf.bytes(Protobuf.part(found, 2), 5).toByteArray()
                     : null);
   }
 
@@ -186,7 +193,7 @@ public final class EtcdSystem extends ClientSystem {
     if (work == OperationType.CHANGE) {
       return count(client);
     }
-    UnknownFieldSet puts = EtcdProtocol.message();
+    UnknownFieldSet puts = Protobuf.message();
     for (String number : List.of("1", "2", "3")) {
       ByteString own = ByteString.copyFrom(key).concat(ByteString.copyFromUtf8(number));
       puts = withPut(puts, own, ByteString.copyFrom(value));
@@ -197,31 +204,31 @@ public final class EtcdSystem extends ClientSystem {
   /// etcd does not add. As its clients do, this writes the next number if nobody has written since
   /// the last one was read, and begins anew otherwise.
   private CompletableFuture<@Nullable Void> count(int client) {
-    return call(client, EtcdProtocol.RANGE, EtcdProtocol.message(COUNTER.toByteArray()))
+    return call(client, EtcdProtocol.RANGE, Protobuf.message(COUNTER.toByteArray()))
         .thenCompose(
             found -> {
-              UnknownFieldSet item = EtcdProtocol.part(found, 2);
-              String count = "0" + EtcdProtocol.bytes(item, 5).toStringUtf8();
+              UnknownFieldSet item = Protobuf.part(found, 2);
+              String count = "0" + Protobuf.bytes(item, 5).toStringUtf8();
               ByteString next = ByteString.copyFromUtf8("" + (1 + Long.parseLong(count)));
-              UnknownFieldSet unchanged = EtcdProtocol.with(EtcdProtocol.message(), 2, 2);
-              unchanged = EtcdProtocol.with(unchanged, 3, COUNTER);
-              unchanged = EtcdProtocol.with(unchanged, 6, EtcdProtocol.number(item, 3));
+              UnknownFieldSet unchanged = Protobuf.with(Protobuf.message(), 2, 2);
+              unchanged = Protobuf.with(unchanged, 3, COUNTER);
+              unchanged = Protobuf.with(unchanged, 6, Protobuf.number(item, 3));
               UnknownFieldSet transaction =
-                  EtcdProtocol.with(EtcdProtocol.message(), 1, unchanged.toByteString());
+                  Protobuf.with(Protobuf.message(), 1, unchanged.toByteString());
               return call(client, EtcdProtocol.TXN, withPut(transaction, COUNTER, next));
             })
         .thenCompose(
             answer ->
-                EtcdProtocol.number(answer, 2) == 1
+                Protobuf.number(answer, 2) == 1
                     ? CompletableFuture.completedFuture(null)
                     : count(client));
   }
 
   private static UnknownFieldSet withPut(
       UnknownFieldSet transaction, ByteString key, ByteString value) {
-    UnknownFieldSet put = EtcdProtocol.message(key.toByteArray(), value.toByteArray());
-    UnknownFieldSet call = EtcdProtocol.with(EtcdProtocol.message(), 2, put.toByteString());
-    return EtcdProtocol.with(transaction, 2, call.toByteString());
+    UnknownFieldSet put = Protobuf.message(key.toByteArray(), value.toByteArray());
+    UnknownFieldSet call = Protobuf.with(Protobuf.message(), 2, put.toByteString());
+    return Protobuf.with(transaction, 2, call.toByteString());
   }
 
   @Override
@@ -230,14 +237,12 @@ public final class EtcdSystem extends ClientSystem {
   }
 
   <Q, A> CompletableFuture<A> call(int client, MethodDescriptor<Q, A> method, Q request) {
-    ManagedChannel channel = channels.get(client % channels.size());
-    ClientCall<Q, A> call = channel.newCall(method, CallOptions.DEFAULT);
-    Answer<A> answer = new Answer<>();
-    call.start(answer, new Metadata());
-    call.request(2); // the answer and its end, in one go
-    call.sendMessage(request);
-    call.halfClose();
-    return answer.future;
+    return channels.call(client, method, request);
+  }
+
+  @Override
+  public List<Long> processes() {
+    return nodes.ids();
   }
 
   @Override
@@ -247,29 +252,9 @@ public final class EtcdSystem extends ClientSystem {
 
   @Override
   public void close() {
-    channels.forEach(ManagedChannel::shutdownNow);
+    channels.close();
     nodes.close();
     Folders.delete(settings.folder());
-  }
-
-  private static final class Answer<A> extends ClientCall.Listener<A> {
-    private final CompletableFuture<A> future = new CompletableFuture<>();
-    private @Nullable A message;
-
-    @Override
-    public void onMessage(A message) {
-      this.message = message;
-    }
-
-    @Override
-    public void onClose(Status status, Metadata trailers) {
-      A answer = message;
-      if (status.isOk() && answer != null) {
-        future.complete(answer);
-      } else {
-        future.completeExceptionally(status.asRuntimeException());
-      }
-    }
   }
 
   /// etcd's own lock service, as its clients use it: a lease that is granted once a client, then a
@@ -292,12 +277,10 @@ public final class EtcdSystem extends ClientSystem {
           .thenCompose(
               id ->
                   etcd.call(
-                      client,
-                      EtcdProtocol.LOCK,
-                      EtcdProtocol.with(EtcdProtocol.message(name), 2, id)))
+                      client, EtcdProtocol.LOCK, Protobuf.with(Protobuf.message(name), 2, id)))
           .thenApply(
               locked -> {
-                held.put(client, EtcdProtocol.bytes(locked, 2).toByteArray());
+                held.put(client, Protobuf.bytes(locked, 2).toByteArray());
                 return null;
               });
     }
@@ -310,11 +293,10 @@ public final class EtcdSystem extends ClientSystem {
       }
       long half = System.nanoTime() + duration.toNanos() / 2;
       long seconds = Math.max(1, duration.toSeconds());
-      return etcd.call(
-              client, EtcdProtocol.GRANT, EtcdProtocol.with(EtcdProtocol.message(), 1, seconds))
+      return etcd.call(client, EtcdProtocol.GRANT, Protobuf.with(Protobuf.message(), 1, seconds))
           .thenApply(
               granted -> {
-                long id = EtcdProtocol.number(granted, 2);
+                long id = Protobuf.number(granted, 2);
                 leases.put(client, new Lease(id, half));
                 return id;
               });
@@ -326,7 +308,7 @@ public final class EtcdSystem extends ClientSystem {
       if (key == null) {
         throw new IllegalStateException("client " + client + " does not have " + lock);
       }
-      return etcd.call(client, EtcdProtocol.UNLOCK, EtcdProtocol.message(key)).thenApply(_ -> null);
+      return etcd.call(client, EtcdProtocol.UNLOCK, Protobuf.message(key)).thenApply(_ -> null);
     }
   }
 

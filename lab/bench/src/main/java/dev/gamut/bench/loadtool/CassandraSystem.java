@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// three replicas, and `CassandraLoad.java`, which stays one process: a JVM is slow at first.
 public final class CassandraSystem extends LoadToolSystem {
   private static final long START_SECONDS = 300;
+  private static final int FILL_STEP = 50_000;
 
   /// Of each node: three of them fit beside Gamut's into a small machine, and the figures of a load
   /// of 10,000 keys need no more.
@@ -47,14 +49,12 @@ public final class CassandraSystem extends LoadToolSystem {
   private @Nullable Process client;
 
   public CassandraSystem(PeerSettings settings) {
-    this(settings, HEAP_MEBIBYTES);
-  }
-
-  CassandraSystem(PeerSettings settings, int heapMebibytes) {
     super("cassandra", settings);
     version = CassandraInstall.VERSION;
     this.settings = settings;
-    this.heapMebibytes = heapMebibytes;
+    // Half is left for off-heap memtables, Bloom filters, buffers and the JVM itself.
+    heapMebibytes =
+        settings.memoryMebibytes() == 0 ? HEAP_MEBIBYTES : settings.memoryMebibytes() / 2;
   }
 
   @Override
@@ -172,16 +172,23 @@ public final class CassandraSystem extends LoadToolSystem {
   }
 
   @Override
-  public void fill(LoadPlan load) throws IOException, InterruptedException {
-    ask(Text.format("fill %d %d", load.keys(), load.valueSize()), START_SECONDS);
+  public void fill(LoadPlan load, LongConsumer loaded) throws IOException, InterruptedException {
+    for (long from = 0; from < load.keys(); from += FILL_STEP) {
+      long to = Math.min(load.keys(), from + FILL_STEP);
+      ask(Text.format("fill %d %d %d", from, to, load.valueSize()), START_SECONDS);
+      loaded.accept(to);
+    }
   }
 
   @Override
   public LoadResult load(OperationType work, LoadPlan load)
       throws IOException, InterruptedException {
     long millis = load.duration().toMillis();
-    String line = Text.format("%s %d %d %d", work.label(), load.clients(), load.keys(), millis);
-    return result(ask(line, millis / 1000 + START_SECONDS), millis / 1e3);
+    String line =
+        Text.format(
+            "%s %d %d %d %d %d",
+            work.label(), load.clients(), load.keys(), millis, load.perSecond(), load.seed());
+    return result(ask(line, millis / 1000 + START_SECONDS));
   }
 
   private String ask(String line, long seconds) throws IOException, InterruptedException {
@@ -218,17 +225,18 @@ public final class CassandraSystem extends LoadToolSystem {
     super.close();
   }
 
-  /// @param line operations, failures, and microseconds: p50, p99 and highest
-  static LoadResult result(String line, double seconds) {
+  /// @param line operations, failures, and microseconds: p50, p99, p99.9, highest, and the duration
+  static LoadResult result(String line) {
     String[] words = line.split(" ", -1);
     long failures = Long.parseLong(words[1]);
     return new LoadResult(
         Long.parseLong(words[0]),
         failures,
-        seconds,
+        Double.parseDouble(words[6]) / 1e6,
         Double.parseDouble(words[2]),
         Double.parseDouble(words[3]),
         Double.parseDouble(words[4]),
+        Double.parseDouble(words[5]),
         failures == 0 ? Optional.empty() : Optional.of("rejected or incorrect"));
   }
 

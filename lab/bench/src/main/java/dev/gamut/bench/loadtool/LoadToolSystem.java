@@ -188,7 +188,7 @@ abstract class LoadToolSystem implements SystemUnderTest {
   /// What a load came to whose tool failed.
   static LoadResult failed(LoadPlan load, Ended ended) {
     double seconds = load.duration().toNanos() / 1e9;
-    return new LoadResult(0, 1, seconds, 0, 0, 0, Optional.of(ended.lastLine()));
+    return new LoadResult(0, 1, seconds, 0, 0, 0, 0, Optional.of(ended.lastLine()));
   }
 
   private String lastWords() throws IOException {
@@ -202,6 +202,11 @@ abstract class LoadToolSystem implements SystemUnderTest {
   @Override
   public double clientCpuSeconds() {
     return clientCpuSeconds;
+  }
+
+  @Override
+  public final List<Long> processes() {
+    return nodes.ids();
   }
 
   @Override

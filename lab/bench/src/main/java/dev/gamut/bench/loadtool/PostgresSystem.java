@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -148,7 +149,7 @@ public final class PostgresSystem extends LoadToolSystem {
   }
 
   @Override
-  public void fill(LoadPlan load) throws IOException, InterruptedException {
+  public void fill(LoadPlan load, LongConsumer loaded) throws IOException, InterruptedException {
     if (load.valueSize() > VALUE_SIZE_MAX) {
       throw new SystemUnavailableException(
           Text.format(
@@ -222,6 +223,7 @@ public final class PostgresSystem extends LoadToolSystem {
         count / perSecond,
         micros[count / 2],
         micros[(int) (count * 0.99)],
+        micros[(int) (count * 0.999)],
         micros[count - 1],
         Optional.empty());
   }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /// A Redis master and one replica on loopback, with an append-only file that is synced every
 /// second, as Redis recommends: what is acknowledged may be lost with the power, or in a failover.
@@ -69,7 +70,7 @@ public final class RedisSystem extends LoadToolSystem {
   }
 
   @Override
-  public void fill(LoadPlan load) throws IOException, InterruptedException {
+  public void fill(LoadPlan load, LongConsumer loaded) throws IOException, InterruptedException {
     runOnceServed(client("EVAL", FILL, "0", "" + load.keys(), "" + load.valueSize()));
   }
 
@@ -104,6 +105,7 @@ public final class RedisSystem extends LoadToolSystem {
         requests / perSecond,
         1e3 * Double.parseDouble(fields[4]),
         1e3 * Double.parseDouble(fields[6]),
+        Double.NaN,
         1e3 * Double.parseDouble(fields[7]),
         Optional.empty());
   }

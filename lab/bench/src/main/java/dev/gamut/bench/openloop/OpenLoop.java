@@ -27,12 +27,7 @@ import org.HdrHistogram.Recorder;
 /// (coordinated omission): ten seconds without an answer are one slow operation to them, and here
 /// as many as ten seconds bring.
 public final class OpenLoop {
-  /// More than this much of the load under way means that answers take longer than that (Little's
-  /// law).
-  private static final double UNANSWERED_SECONDS_MAX = 0.5;
-
   private static final long UNDER_WAY_MIN = 200;
-  private static final long LATE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
   private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
   private static final long HIGHEST_NANOS = TimeUnit.SECONDS.toNanos(600);
@@ -103,10 +98,10 @@ public final class OpenLoop {
   }
 
   private End look(long at) {
-    if (time.nanos() - at > LATE_NANOS_MAX) {
+    if (time.nanos() - at > 2 * plan.backlogMax().toNanos()) {
       return End.CLIENT_LATE;
     }
-    double most = Math.max(UNDER_WAY_MIN, UNANSWERED_SECONDS_MAX * plan.perSecond());
+    double most = Math.max(UNDER_WAY_MIN, plan.backlogMax().toNanos() / 1e9 * plan.perSecond());
     return underWay.get() > most ? End.UNANSWERED : End.DONE;
   }
 
@@ -207,9 +202,23 @@ public final class OpenLoop {
   /// @param settling how long the load goes on before it is measured
   /// @param duration how long it is measured
   /// @param seed the times, and the choice of keys and kinds
+  /// @param backlogMax the load ends early if the operations in flight exceed this much of it, or
+  ///   if the client falls twice as far behind
   public record OpenLoopPlan(
-      double perSecond, Mix mix, int keys, Duration settling, Duration duration, long seed) {
+      double perSecond,
+      Mix mix,
+      int keys,
+      Duration settling,
+      Duration duration,
+      long seed,
+      Duration backlogMax) {
     private static final double PER_SECOND_MAX = 1e7;
+
+    /// Creates a plan that ends once responses take more than half a second (Little's law).
+    public OpenLoopPlan(
+        double perSecond, Mix mix, int keys, Duration settling, Duration duration, long seed) {
+      this(perSecond, mix, keys, settling, duration, seed, Duration.ofMillis(500));
+    }
 
     public OpenLoopPlan {
       require(
@@ -250,7 +259,8 @@ public final class OpenLoop {
     }
 
     /// A distribution in a few numbers, in nanoseconds; all 0 for nothing.
-    public record Times(long count, double mean, double deviation, long p50, long p99, long max) {
+    public record Times(
+        long count, double mean, double deviation, long p50, long p99, long p999, long max) {
       static Times of(Histogram nanos) {
         long count = nanos.getTotalCount();
         return new Times(
@@ -259,6 +269,7 @@ public final class OpenLoop {
             count == 0 ? 0 : nanos.getStdDeviation(),
             nanos.getValueAtPercentile(50),
             nanos.getValueAtPercentile(99),
+            nanos.getValueAtPercentile(99.9),
             nanos.getMaxValue());
       }
     }

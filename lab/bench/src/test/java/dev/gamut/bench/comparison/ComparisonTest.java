@@ -31,7 +31,8 @@ final class ComparisonTest {
           3,
           Duration.ofMillis(1),
           List.of(OperationType.PUT, OperationType.GET, OperationType.GET_ONE, OperationType.LOCK),
-          LEASE);
+          LEASE,
+          "not limited");
 
   /// Who waits for a lock comes after the last one that did.
   private static final class QueuedLocks implements LockService {

@@ -33,14 +33,15 @@ final class CassandraSystemTest {
     LoadPlan plan = new LoadPlan(8, 100, 32, Duration.ofSeconds(1), 1);
     Path data = folder.resolve("data");
     try (CassandraSystem peer =
-        new CassandraSystem(new PeerSettings(Programs.cache(), data, 1, true, _ -> {}), 384)) {
+        new CassandraSystem(new PeerSettings(Programs.cache(), data, 1, true, 768, _ -> {}))) {
       peer.start();
-      peer.fill(plan);
+      peer.fill(plan, _ -> {});
       for (OperationType work : List.of(OperationType.GET, OperationType.PUT)) {
         LoadResult result = peer.load(work, plan);
         assertTrue(result.operations() > 0);
         assertEquals(0, result.failures());
       }
+      assertEquals(0, peer.load(OperationType.GET, plan.atRate(50)).failures());
       assertTrue(peer.cpuSeconds() > 0);
       assertTrue(peer.clientCpuSeconds() > 0);
     }

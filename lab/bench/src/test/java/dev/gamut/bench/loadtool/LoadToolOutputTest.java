@@ -53,9 +53,10 @@ final class LoadToolOutputTest {
 
   @Test
   void cassandrasLoadTellsWhatFailed() {
-    LoadResult result = CassandraSystem.result("3000 2 700 1900 5000", 1.5);
+    LoadResult result = CassandraSystem.result("3000 2 700 1900 4000 5000 1500000");
     assertEquals(2000, result.perSecond(), 1e-6);
     assertEquals(2, result.failures());
+    assertEquals(4000, result.p999Micros());
     assertEquals(1900, result.p99Micros());
     assertTrue(result.firstFailure().isPresent());
   }

@@ -2,10 +2,12 @@ package dev.gamut.lab.bench;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
+import dev.gamut.bench.ClosedLoop.LoadPlan;
 import dev.gamut.bench.OperationType;
 import dev.gamut.bench.comparison.ClientSystem;
 import dev.gamut.bench.comparison.SystemUnderTest.LockService;
 import dev.gamut.cli.TcpClient;
+import dev.gamut.cli.local.LocalNode;
 import dev.gamut.cli.local.ScratchCluster;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.LockCall;
@@ -28,6 +30,7 @@ import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockAnswer;
 import dev.gamut.real.program.Programs.Folders;
 import dev.gamut.real.program.Programs.NodeProcesses;
+import dev.gamut.server.config.MemberAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,28 +48,48 @@ import org.jspecify.annotations.Nullable;
 /// Three Gamut nodes with their defaults, and one client on one loop. All works are on one table,
 /// but for transactions across partitions, which write to three.
 final class GamutSystem extends ClientSystem {
-  private static final String TABLE = "bench";
+  static final String TABLE = "bench";
   private static final List<String> TABLES = List.of(TABLE, "bench2", "bench3");
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final int BASELINE_KEYS_MAX = 10_000;
 
   private final Path folder;
   private final Function<String, TableSpec> tables;
   private final List<OperationType> works;
+  private final int memoryMebibytes;
+  private boolean isBaseline;
   private @Nullable ScratchCluster cluster;
   private @Nullable TcpClient client;
   private @Nullable LockService locks;
 
   /// @param tables one of a given name
   /// @param works what it will be asked
-  GamutSystem(Path folder, Function<String, TableSpec> tables, List<OperationType> works) {
+  /// @param memoryMebibytes of each node; 0 for the default
+  GamutSystem(
+      Path folder,
+      Function<String, TableSpec> tables,
+      List<OperationType> works,
+      int memoryMebibytes) {
     this.folder = folder;
     this.tables = tables;
     this.works = works;
+    this.memoryMebibytes = memoryMebibytes;
+  }
+
+  /// Makes this the system that another Gamut cluster is compared with. Call before [#start()].
+  GamutSystem asBaseline() {
+    isBaseline = true;
+    return this;
+  }
+
+  @Override
+  protected int keys(LoadPlan load) {
+    return isBaseline ? Math.min(load.keys(), BASELINE_KEYS_MAX) : load.keys();
   }
 
   @Override
   public String name() {
-    return "gamut";
+    return isBaseline ? "baseline" : "gamut";
   }
 
   @Override
@@ -81,7 +104,8 @@ final class GamutSystem extends ClientSystem {
     int partitions = table.partitionCount();
     Quorums quorums = table.quorums();
     return Text.format(
-        "three nodes, every write synced, defaults; a %s table of %d %s%s, one client",
+        "three nodes%s, every write synced, defaults; a %s table of %d %s%s%s%s",
+        memoryMebibytes == 0 ? "" : " of " + memoryMebibytes + " MiB",
         table.strategy().label(),
         partitions,
         partitions == 1 ? "partition" : "partitions",
@@ -91,12 +115,17 @@ final class GamutSystem extends ClientSystem {
                 table.replicaCount(), quorums.read(), quorums.write(), quorums.conflict().label())
             : table.strategy() == StrategyKind.SINGLE_LEADER
                 ? ", acknowledged " + table.acknowledgement().mode().label()
-                : "");
+                : "",
+        table.changesMillis() > 0 ? ", with a change feed" : "",
+        isBaseline ? ", at most " + BASELINE_KEYS_MAX + " keys" : "");
   }
 
   @Override
   public void start() throws IOException, InterruptedException {
-    cluster = ScratchCluster.start(folder);
+    cluster =
+        memoryMebibytes == 0
+            ? ScratchCluster.start(folder)
+            : ScratchCluster.start(folder, 3, memoryMebibytes);
     client = cluster.connect();
     locks = new GamutLocks(client);
     // Other works are not to pay for tables that they do not use.
@@ -109,6 +138,13 @@ final class GamutSystem extends ClientSystem {
     }
   }
 
+  /// Returns the addresses of the running nodes.
+  List<MemberAddress> members() {
+    return Objects.requireNonNull(cluster, "not started").cluster().nodes().stream()
+        .map(LocalNode::member)
+        .toList();
+  }
+
   private TcpClient client() {
     return Objects.requireNonNull(client, "not started");
   }
@@ -116,6 +152,16 @@ final class GamutSystem extends ClientSystem {
   @Override
   protected CompletableFuture<@Nullable Void> put(int number, byte[] key, byte[] value) {
     return write(put(TABLE, Key.of(Bytes.wrap(key)), value));
+  }
+
+  @Override
+  protected CompletableFuture<@Nullable Void> putAll(int number, List<KeyValue> items) {
+    List<Call.Entry> entries = new ArrayList<>();
+    for (KeyValue item : items) {
+      Value value = Value.bytes(Bytes.wrap(item.value()));
+      entries.add(new Call.Entry(Key.of(Bytes.wrap(item.key())), value, new Condition.Always()));
+    }
+    return write(new Call.PutMany(TABLE, entries, WriteTerms.within(TIMEOUT_NANOS)));
   }
 
   private static Call.Put put(String table, Key key, byte[] value) {
@@ -146,6 +192,10 @@ final class GamutSystem extends ClientSystem {
   }
 
   private static @Nullable Void requireApplied(Reply reply) {
+    if (reply instanceof Reply.Many(List<Reply> replies)) {
+      replies.forEach(GamutSystem::requireApplied);
+      return null;
+    }
     if (reply instanceof Reply.Written(Outcome.Applied _, _)
         || reply instanceof Reply.Written(Outcome.Changed _, _)) {
       return null;
@@ -182,11 +232,16 @@ final class GamutSystem extends ClientSystem {
 
   @Override
   public double cpuSeconds() {
-    return NodeProcesses.cpuSeconds(javaProcesses());
+    return NodeProcesses.cpuSeconds(processes());
   }
 
   @Override
   public List<Long> javaProcesses() {
+    return processes();
+  }
+
+  @Override
+  public List<Long> processes() {
     ScratchCluster running = cluster;
     return running == null ? List.of() : running.processes();
   }

@@ -12,31 +12,23 @@ import dev.gamut.bench.comparison.ComparisonReport;
 import dev.gamut.bench.comparison.SystemUnderTest;
 import dev.gamut.bench.comparison.SystemUnderTest.PeerSettings;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
-import dev.gamut.bench.etcd.EtcdSystem;
-import dev.gamut.bench.loadtool.CassandraSystem;
-import dev.gamut.bench.loadtool.PostgresSystem;
-import dev.gamut.bench.loadtool.RedisSystem;
+import dev.gamut.bench.host.PageCacheEviction;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.DataOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.lab.bench.TableTarget.ItemOptions;
 import dev.gamut.model.Acknowledgement;
-import dev.gamut.model.ConflictPolicy;
-import dev.gamut.model.PartitionBy;
-import dev.gamut.model.Quorums;
-import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.real.program.Programs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,7 +40,7 @@ import picocli.CommandLine.Option;
       "Compare Gamut's performance with another system on this machine.",
       "",
       "Starts three new nodes of each system on the disk of --data, with every acknowledged"
-          + " write synced. Runs the same closed-loop workload against the systems in alternating"
+          + " write synced. Runs the same workload against the systems in alternating"
           + " rounds, and reports the medians. Nothing is installed system-wide.",
       "",
       "etcd is compared with a consensus table, using linearizable gets. The latest"
@@ -63,7 +55,13 @@ import picocli.CommandLine.Option;
           + " single-leader table with three replicas, using single-row upserts and gets from the"
           + " leader. redis (a master and a replica that sync every second) is compared with an"
           + " async table. They are measured with pgbench and redis-benchmark, and taken from"
-          + " this machine or from Debian packages."
+          + " this machine or from Debian packages.",
+      "",
+      "baseline is a second Gamut cluster with a consensus table of at most 10,000 keys and"
+          + " the Java client. It shows the cost of --table, --api and a larger --keys.",
+      "",
+      "Reports throughput, p50, p99 and p99.9 latency, and CPU time per operation. Failed"
+          + " operations and incorrect responses are reported, and do not count as operations."
     },
     footer = {
       "",
@@ -75,6 +73,10 @@ import picocli.CommandLine.Option;
       "  gamut bench peers --work lock              locks with leases, against etcd's lock"
           + " service",
       "  gamut bench peers --against postgres --work put,change,transaction,transaction-across",
+      "  gamut bench peers --api java,grpc,http",
+      "  gamut bench peers --work put,get --rate 2000    latency at a fixed rate",
+      "  gamut bench peers --against baseline --work put --table change-feed",
+      "  gamut bench peers --against baseline --work get --keys 10000000 --memory 768",
       "  gamut bench peers --clients 1 --work put --output json > peers.json",
       "",
       "Exit codes: 0 success; 1 some responses were incorrect; 2 an option is out of range;"
@@ -90,7 +92,7 @@ final class PeersCommand implements Callable<Integer> {
 
   @Option(
       names = "--against",
-      paramLabel = "etcd|cassandra|postgres|redis",
+      paramLabel = "etcd|cassandra|postgres|redis|baseline",
       description = "The system to compare with. Default: etcd.")
   private String against = "etcd";
 
@@ -164,7 +166,8 @@ final class PeersCommand implements Callable<Integer> {
             + " most efficient number, which is 2 for etcd's leader and 1 for each Cassandra"
             + " node.",
         "The PostgreSQL and Redis load generators have one operation in flight per"
-            + " connection, so their default is one per client."
+            + " connection, so their default is one per client. Gamut's gRPC and HTTP clients open"
+            + " as many connections in total as the other system's client."
       })
   private @Nullable Integer channels;
 
@@ -179,32 +182,51 @@ final class PeersCommand implements Callable<Integer> {
       })
   private @Nullable Boolean spread;
 
+  @Option(
+      names = "--api",
+      paramLabel = "java|grpc|http",
+      split = ",",
+      description =
+          "The Gamut APIs to measure, in alternating rounds on one cluster. grpc and http"
+              + " (HTTP/2) support only put and get. Default: java.")
+  private List<String> apis = List.of("java");
+
+  @Option(
+      names = "--table",
+      paramLabel = "plain|change-feed|async",
+      description =
+          "Gamut's table: the one that matches the other system, the same with a change feed, or"
+              + " an async single-leader table. Default: plain.")
+  private String table = "plain";
+
+  @Option(
+      names = "--rate",
+      paramLabel = "N",
+      description =
+          "Run an open loop: send N operations per second at random times, and measure latency"
+              + " from when each was due. Default: a closed loop of --clients.")
+  private int rate;
+
+  @Mixin private MemoryOption memory = new MemoryOption();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     requireKnown("--against", against, ComparedSystem.labels());
     requireKnown("--only", only, List.of("both", "gamut", against));
     ComparedSystem rival = ComparedSystem.valueOf(against.toUpperCase(Locale.ROOT));
-    ComparisonPlan plan = plan(rival);
-    ComparedSystem.Reach reach = reach(rival);
+    apis.forEach(api -> requireKnown("--api", api, List.of("java", "grpc", "http")));
+    requireKnown("--table", table, List.of("plain", "change-feed", "async"));
+    if (!rival.supportsRateAndMemory() && (rate != 0 || memory.mebibytes() != 0)) {
+      throw CommandException.usage(
+          "--rate and --memory are not supported with " + against, "Omit them.");
+    }
     List<SystemUnderTest> peers = new ArrayList<>();
-    try {
-      if (!only.equals(against)) {
-        peers.add(
-            new GamutSystem(folder("gamut"), name -> rival.table(name, partitions), plan.works()));
-      }
-      if (!only.equals("gamut")) {
-        peers.add(
-            rival.peer(
-                new PeerSettings(
-                    Programs.cache(),
-                    folder(against),
-                    reach.channels(),
-                    reach.spread(),
-                    output::progress)));
-      }
-      for (SystemUnderTest peer : peers) {
-        output.progress("starting " + peer.name());
-        peer.start();
+    try (PageCacheEviction eviction = memory.evict(List.of(folder("gamut"), folder(against)))) {
+      ComparisonPlan plan = plan(rival, eviction.description());
+      peers.addAll(systems(rival, plan));
+      for (SystemUnderTest system : withClusters(peers)) {
+        output.progress("starting " + system.name());
+        system.start();
       }
       ComparisonReport report = new Comparison(plan, peers, output::progress).run();
       output.say(report.toText(), report.toMap());
@@ -213,11 +235,57 @@ final class PeersCommand implements Callable<Integer> {
       throw CommandException.unavailable(
           "skipped: " + missing.getMessage(), "Nothing was measured.");
     } finally {
-      peers.forEach(SystemUnderTest::close);
+      withClusters(peers).reversed().forEach(SystemUnderTest::close);
     }
   }
 
-  private ComparisonPlan plan(ComparedSystem rival) {
+  /// Returns the systems in start order: each after the one that owns its nodes.
+  private static List<SystemUnderTest> withClusters(List<SystemUnderTest> peers) {
+    return peers.stream().flatMap(peer -> Stream.of(peer.cluster(), peer)).distinct().toList();
+  }
+
+  private List<SystemUnderTest> systems(ComparedSystem rival, ComparisonPlan plan) {
+    ComparedSystem.Reach reach = reach(rival);
+    int mebibytes = memory.mebibytes();
+    List<SystemUnderTest> peers = new ArrayList<>();
+    if (!only.equals(against)) {
+      GamutSystem gamut =
+          new GamutSystem(folder("gamut"), name -> table(rival, name), plan.works(), mebibytes);
+      int connections = reach.channels() * (reach.spread() ? 3 : 1);
+      for (String api : apis.stream().distinct().toList()) {
+        peers.add(
+            api.equals("java") ? gamut : new GatewaySystem(gamut, api.equals("grpc"), connections));
+      }
+    }
+    if (only.equals("gamut")) {
+      return peers;
+    }
+    Path folder = folder(against);
+    peers.add(
+        rival == ComparedSystem.BASELINE
+            ? new GamutSystem(
+                    folder, name -> rival.table(name, partitions), plan.works(), mebibytes)
+                .asBaseline()
+            : rival.peer(
+                new PeerSettings(
+                    Programs.cache(),
+                    folder,
+                    reach.channels(),
+                    reach.spread(),
+                    mebibytes,
+                    output::progress)));
+    return peers;
+  }
+
+  private TableSpec table(ComparedSystem rival, String name) {
+    return switch (table) {
+      case "change-feed" -> rival.table(name, partitions).withChanges(Duration.ofDays(1));
+      case "async" -> ComparedSystem.singleLeader(name, partitions, Acknowledgement.ASYNC);
+      default -> rival.table(name, partitions);
+    };
+  }
+
+  private ComparisonPlan plan(ComparedSystem rival, String pageCache) {
     try {
       Invariant.require(rounds > 0, "--rounds is %d, but must be at least 1", rounds);
       double each = roundSeconds != null ? roundSeconds : seconds / rounds;
@@ -226,28 +294,34 @@ final class PeersCommand implements Callable<Integer> {
           "a round lasts %s s, but must be longer than 0 and at most an hour",
           each);
       Duration round = Duration.ofNanos((long) (each * 1e9));
-      LoadPlan load = new LoadPlan(clients, sizes.keys, sizes.valueSize, round, 1);
+      LoadPlan load = new LoadPlan(clients, sizes.keys, sizes.valueSize, round, 1, rate);
       int warmUp = warmUpSeconds != null ? warmUpSeconds : rival.warmUpSeconds();
       Invariant.require(
           warmUp > 0 && warmUp <= 3600,
           "the warm-up lasts %d s, but must be from 1 to 3600",
           warmUp);
-      List<OperationType> chosen = works(rival, works);
-      return new ComparisonPlan(load, Duration.ofSeconds(warmUp), rounds, REST, chosen);
+      List<OperationType> chosen = works(rival);
+      return new ComparisonPlan(load, Duration.ofSeconds(warmUp), rounds, REST, chosen, pageCache);
     } catch (IllegalArgumentException wrong) {
       throw CommandException.usage(
           String.valueOf(wrong.getMessage()), "See `gamut bench peers --help`.");
     }
   }
 
-  private static List<OperationType> works(ComparedSystem rival, List<String> labels) {
-    List<String> known = rival.works().stream().map(OperationType::label).toList();
-    for (String label : labels) {
-      requireKnown("--work", label, known);
+  private List<OperationType> works(ComparedSystem rival) {
+    List<OperationType> supported = new ArrayList<>(rival.works());
+    if (!apis.stream().allMatch("java"::equals)) {
+      supported.retainAll(List.of(OperationType.PUT, OperationType.GET));
     }
-    return rival.works().stream()
+    if (rate > 0) {
+      // Each lock belongs to a client, and an open loop has none.
+      supported.remove(OperationType.LOCK);
+    }
+    List<String> known = supported.stream().map(OperationType::label).toList();
+    works.forEach(label -> requireKnown("--work", label, known));
+    return supported.stream()
         .filter(
-            work -> labels.isEmpty() ? DEFAULT_WORKS.contains(work) : labels.contains(work.label()))
+            work -> works.isEmpty() ? DEFAULT_WORKS.contains(work) : works.contains(work.label()))
         .toList();
   }
 
@@ -272,135 +346,5 @@ final class PeersCommand implements Callable<Integer> {
   private Path folder(String name) {
     String own = name + "-" + ProcessHandle.current().pid();
     return data.directory().resolve("bench").resolve(own);
-  }
-
-  /// Whom Gamut can be measured beside, and how: what each is asked, and what is fair to it.
-  enum ComparedSystem {
-    /// Beside a consensus table. Two connections to its leader cost it least.
-    ETCD(
-        30,
-        EtcdSystem::new,
-        new Reach(2, false),
-        List.of(
-            OperationType.PUT,
-            OperationType.GET,
-            OperationType.LOCK,
-            OperationType.CHANGE,
-            OperationType.TRANSACTION,
-            OperationType.TRANSACTION_ACROSS)) {
-      @Override
-      TableSpec table(String name, int partitions) {
-        return new TableSpec(
-            name, StrategyKind.CONSENSUS, PartitionBy.HASH, partitions, 3, List.of());
-      }
-    },
-
-    /// Beside a leaderless table whose conflicts end as Cassandra's do: the last writer wins. Each
-    /// of its nodes takes a third of the requests.
-    CASSANDRA(
-        60,
-        CassandraSystem::new,
-        new Reach(1, true),
-        List.of(OperationType.PUT, OperationType.GET, OperationType.GET_ONE)) {
-      @Override
-      TableSpec table(String name, int partitions) {
-        Quorums quorums = new Quorums(2, 2, false, ConflictPolicy.LAST_WRITER_WINS);
-        return new TableSpec(
-            name, StrategyKind.LEADERLESS, PartitionBy.HASH, partitions, 3, List.of(), quorums);
-      }
-    },
-
-    /// Beside a single-leader table that waits for one other replica, too. Measured by `pgbench`,
-    /// which has a connection for each client.
-    POSTGRES(
-        30,
-        PostgresSystem::new,
-        new Reach(0, false),
-        List.of(
-            OperationType.PUT,
-            OperationType.GET,
-            OperationType.CHANGE,
-            OperationType.TRANSACTION,
-            OperationType.TRANSACTION_ACROSS)) {
-      @Override
-      TableSpec table(String name, int partitions) {
-        return singleLeader(name, partitions, Acknowledgement.NONE);
-      }
-    },
-
-    /// Beside a single-leader table that does not wait for others. Measured by `redis-benchmark`.
-    REDIS(
-        30, RedisSystem::new, new Reach(0, false), List.of(OperationType.PUT, OperationType.GET)) {
-      @Override
-      TableSpec table(String name, int partitions) {
-        return singleLeader(name, partitions, Acknowledgement.ASYNC);
-      }
-    };
-
-    private static TableSpec singleLeader(
-        String name, int partitions, Acknowledgement acknowledgement) {
-      return TableSpec.singleLeader(name)
-          .withPartitions(partitions)
-          .withReplicas(3)
-          .with(acknowledgement);
-    }
-
-    /// How clients reach a peer.
-    ///
-    /// @param channels connections to each node that is asked; 0 for one a client
-    /// @param spread whether all nodes are asked, instead of one
-    record Reach(int channels, boolean spread) {}
-
-    private final int warmUpSeconds;
-
-    @SuppressWarnings("ImmutableEnumChecker") // Refers to a constructor.
-    private final Function<PeerSettings, SystemUnderTest> peer;
-
-    @SuppressWarnings("ImmutableEnumChecker") // A record of two primitives.
-    private final Reach reach;
-
-    @SuppressWarnings("ImmutableEnumChecker") // Made with List.of.
-    private final List<OperationType> works;
-
-    ComparedSystem(
-        int warmUpSeconds,
-        Function<PeerSettings, SystemUnderTest> peer,
-        Reach reach,
-        List<OperationType> works) {
-      this.warmUpSeconds = warmUpSeconds;
-      this.peer = peer;
-      this.reach = reach;
-      this.works = works;
-    }
-
-    static List<String> labels() {
-      return Arrays.stream(values()).map(ComparedSystem::label).toList();
-    }
-
-    String label() {
-      return name().toLowerCase(Locale.ROOT);
-    }
-
-    /// Load before the first round of each kind of work, until it gets no faster.
-    int warmUpSeconds() {
-      return warmUpSeconds;
-    }
-
-    /// What costs it least.
-    Reach reach() {
-      return reach;
-    }
-
-    /// What it is asked.
-    List<OperationType> works() {
-      return works;
-    }
-
-    /// The table of Gamut that promises what this peer does.
-    abstract TableSpec table(String name, int partitions);
-
-    SystemUnderTest peer(PeerSettings settings) {
-      return peer.apply(settings);
-    }
   }
 }

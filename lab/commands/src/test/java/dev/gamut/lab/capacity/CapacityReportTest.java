@@ -38,7 +38,7 @@ final class CapacityReportTest {
 
   private static Times times(int count, double millis) {
     long nanos = (long) (millis * MILLI);
-    return new Times(count, nanos, nanos, nanos, 4 * nanos, 9 * nanos);
+    return new Times(count, nanos, nanos, nanos, 4 * nanos, 8 * nanos, 9 * nanos);
   }
 
   private static CapacityReport report(double lateMillis) {
