@@ -134,6 +134,8 @@ public enum Defect {
   APPLY_FINISHED_WRITE,
   /// Node: a full store stops the node instead of making it read-only.
   EXIT_ON_FULL_STORE,
+  /// Node: writes are admitted at full speed although a store is about to stall.
+  IGNORE_STORE_PRESSURE,
   /// Node: an index is taken for built when it has the first page of items.
   INDEX_FIRST_PAGE,
   /// Node: the outcomes of finished writes do not travel with a snapshot.

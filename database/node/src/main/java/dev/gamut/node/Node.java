@@ -7,6 +7,7 @@ import dev.gamut.channel.RequestChannels;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.node.admission.LoopLoad;
+import dev.gamut.node.admission.StorePressure;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.environment.NodeWorld;
 import dev.gamut.node.forwarding.RequestForwarder;
@@ -38,7 +39,8 @@ import java.util.function.Consumer;
 ///
 ///     ClientConnection   decodes the request on the loop that owns the connection
 ///     RequestChain       authorizes, validates and admits it, or rejects it
-///     Router             passes it to its partition's replica, forwards it, or rejects it
+///     Router             passes it to its partition's replica, forwards it, or rejects it;
+///                        delays a write while the replicas' stores are under pressure
 ///     Replica            executes it according to the table's replication strategy
 ///     Shard              at the end of the loop iteration, lets replicas propose, and then sends
 ///                        one batch each to the journal, the peers and the clients
@@ -145,13 +147,20 @@ public final class Node {
 
   /// The other nodes, to whom this one shows that it runs.
   private final class Others implements FailureDetector.Others {
+    private int reportedPressure;
+
     @Override
     public void tellAlive() {
+      int pressure = shards.first().load().backpressure().pressure().percent();
       for (Member member : catalog.get().members()) {
         if (!member.id().equals(self)) {
           shards.first().send(member.id(), FailureDetector.CHANNEL, 0, PeerReleases::write);
+          if (pressure > 0 || reportedPressure > 0) {
+            shards.first().send(member.id(), StorePressure.CHANNEL, 0, out -> out.u8(pressure));
+          }
         }
       }
+      reportedPressure = pressure;
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.node.admission.StorePressure;
 import dev.gamut.node.peer.FailureDetector;
 import dev.gamut.node.recovery.CatalogRecovery;
 import dev.gamut.node.recovery.OlderCopyMonitor;
@@ -60,6 +61,11 @@ final class PeerMessageDispatcher implements Network.Receiver {
           if (shards.first().releases().isNews(from, body)) {
             shards.forEach(shard -> shard.releases().heard(from, body.copy()));
           }
+          continue;
+        }
+        if (partition.equals(StorePressure.CHANNEL)) {
+          int percent = new ByteReader(body).u8();
+          shards.forEach(shard -> shard.load().backpressure().pressure().reported(from, percent));
           continue;
         }
         if (partition.equals(ClockMonitor.CHANNEL)) {

@@ -11,6 +11,8 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
+import dev.gamut.node.admission.Backpressure;
+import dev.gamut.node.admission.RefusalCounters;
 import dev.gamut.node.forwarding.FollowerRead;
 import dev.gamut.node.forwarding.ForwardedCall;
 import dev.gamut.node.forwarding.RequestForwarder;
@@ -31,6 +33,7 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
+import dev.gamut.wire.Request;
 import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.RequestShape;
 import dev.gamut.wire.Result;
@@ -81,10 +84,40 @@ final class Router {
     PartitionId partition = call.request().envelope().partition();
     Shard shard = shards.of(partition);
     if (shard == from) {
-      hand(call, shard);
+      pace(call, shard);
     } else {
-      shard.loop().post(() -> hand(call, shard));
+      shard.loop().post(() -> pace(call, shard));
     }
+  }
+
+  /// Applies backpressure at the replica that executes a write, not at one that redirects it. The
+  /// checks of [#hand] come later, because the catalog can change while the write waits.
+  private void pace(NodeCall call, Shard shard) {
+    Request request = call.request();
+    Backpressure backpressure = shard.load().backpressure();
+    Replica replica =
+        backpressure.appliesTo(request)
+            ? shard.replicas().get(request.envelope().partition())
+            : null;
+    TableSpec table = replica == null ? null : shard.specOf(replica.descriptor().table());
+    if (replica == null || table == null || !replica.coordinatesWrites()) {
+      hand(call, shard);
+      return;
+    }
+    backpressure.pace(
+        request,
+        call.deadlineNanos(),
+        replica.descriptor(),
+        table,
+        refused -> {
+          if (refused == null) {
+            hand(call, shard);
+            return;
+          }
+          RefusalCounters counters = shard.load().admission().refused();
+          counters.add(request.envelope().priority(), RefusalCounters.Cause.STORE, 1);
+          call.answer(refused, null);
+        });
   }
 
   private void answerHere(NodeCall call, Operation.NodeRead read) {

@@ -53,10 +53,16 @@ public record RocksConfig(
     return new RocksConfig(new BlockCache(128L << 20), 32L << 20, 2, -1, Compression.LZ4);
   }
 
-  /// Returns the number of concurrent flushes and compactions: one of each at least, and otherwise
-  /// half the cores, so that the loops keep the rest.
+  /// Returns the number of compaction threads: half the cores, so that the loops keep the rest. A
+  /// compaction of level 0 is split among as many threads.
+  public int compactionThreads() {
+    return Math.max(1, cores / 2);
+  }
+
+  /// Returns the number of concurrent flushes and compactions. RocksDB uses a quarter of them, and
+  /// at least one, for flushes.
   public int backgroundJobs() {
-    return Math.max(2, cores / 2);
+    return compactionThreads() + Math.max(1, compactionThreads() / 3);
   }
 
   /// The bytes that are kept on the disk for when it is full: every memtable can be flushed into

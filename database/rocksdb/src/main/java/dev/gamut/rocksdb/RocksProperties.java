@@ -29,6 +29,22 @@ final class RocksProperties {
     }
   }
 
+  /// Returns the size of each level, rounded to mebibytes.
+  static long[] levelBytes(RocksDB database) {
+    String name = "rocksdb.levelstats";
+    try {
+      // Two header lines, and then the level, its files and its size on each line.
+      return database
+          .getProperty(name)
+          .lines()
+          .skip(2)
+          .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)) << 20)
+          .toArray();
+    } catch (RocksDBException | NumberFormatException e) {
+      throw unknown(name, e);
+    }
+  }
+
   private static IllegalStateException unknown(String name, Exception cause) {
     return new IllegalStateException("RocksDB does not know its property " + name, cause);
   }

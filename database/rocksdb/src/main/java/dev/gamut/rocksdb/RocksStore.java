@@ -40,6 +40,7 @@ public final class RocksStore implements Store {
   private final StoreLoop tasks;
   private final StoreHealth health;
   private final StalledWrites stalled;
+  private final WritePressure pressure;
   private final Flushes flushes;
   private final ReadQueue reads;
   private final BatchWriter writer;
@@ -56,6 +57,9 @@ public final class RocksStore implements Store {
     tasks = new StoreLoop(world.loop(), world.clock());
     health = new StoreHealth(path, database, tuning.write, reserve, world, tasks);
     stalled = new StalledWrites(database, health, tasks);
+    pressure =
+        new WritePressure(
+            database, tuning.options.writeBufferSize(), world.clock()::monotonicNanos);
     flushes = new Flushes(database, tuning.flush, health, stalled, tasks);
     health.onRecovered(this::proceed);
     reads = new ReadQueue(world.reader(), world.loop(), e -> health.failed(e, "read"));
@@ -137,6 +141,11 @@ public final class RocksStore implements Store {
       return refused(outcome.failure());
     }
     return flushes.written(outcome.sequence());
+  }
+
+  @Override
+  public double pressure() {
+    return tasks.isClosed() ? 0 : pressure.measure();
   }
 
   @Override

@@ -21,19 +21,25 @@ import org.rocksdb.WriteOptions;
 /// - No log of its own: the journal is the log, and what was not flushed is applied from there.
 /// - Writes never wait. A write that would have to is refused, and RocksDB never slows writes down
 ///   before it stops them: the triggers of both are the same. (A refused write would still be
-///   charged to its rate limit, so that whoever tries again often enough never gets through.)
-/// - One writer, so memtables need no atomic insertion, and eight files gather in level 0 before
-///   they are compacted: about a fifth less CPU a write, for at most four more filters to ask a
-///   read.
+///   charged to its rate limit, so that whoever tries again often enough never gets through.) The
+///   node paces writes instead, according to [WritePressure].
+/// - One writer, so memtables need no atomic insertion.
+/// - Level 0 and the base level are large, so that data passes through fewer levels and is
+///   rewritten less often. In return a read checks more filters, and a scan merges more files.
 /// - A filter for memtables: a read of a key not written lately is a third cheaper.
 /// - Indexes and filters live in the block cache, so that memory stays within its bound.
 /// - Every block has a checksum that covers its place too (format 6), checked at every read from
 ///   disk; a flush or a compaction that meets a bad one stops the store.
 final class RocksTuning implements AutoCloseable {
-  private static final int LEVELS = 7;
+  static final int LEVELS = 7;
+  static final int LEVEL_0_FILES_STOP = 48;
+
+  /// The target size of the level into which level 0 is compacted.
+  static final int BASE_LEVEL_MEMTABLES = 24;
+
   private static final int UNCOMPRESSED_LEVELS = 2;
-  private static final int LEVEL_0_FILES_COMPACT = 8;
-  private static final int LEVEL_0_FILES_STOP = 36;
+  private static final int LEVEL_0_FILES_COMPACT = 12;
+  private static final int LEVEL_SIZE_RATIO = 8;
   private static final long PENDING_COMPACTION_BYTES_STOP = 64L << 30;
   private static final int FILTER_BITS_PER_KEY = 10;
   private static final int BLOCK_BYTES = 4096;
@@ -92,6 +98,7 @@ final class RocksTuning implements AutoCloseable {
         .setForceConsistencyChecks(true)
         .setListeners(List.of(listener))
         .setMaxBackgroundJobs(config.backgroundJobs())
+        .setMaxSubcompactions(config.compactionThreads())
         .setMaxOpenFiles(config.openFilesMax())
         .setAvoidFlushDuringShutdown(true)
         .setBytesPerSync(SYNC_STEP_BYTES)
@@ -124,7 +131,8 @@ final class RocksTuning implements AutoCloseable {
     options
         .setNumLevels(LEVELS)
         .setLevelCompactionDynamicLevelBytes(true)
-        .setMaxBytesForLevelBase(LEVEL_0_FILES_COMPACT * config.writeBufferBytes())
+        .setMaxBytesForLevelBase(BASE_LEVEL_MEMTABLES * config.writeBufferBytes())
+        .setMaxBytesForLevelMultiplier(LEVEL_SIZE_RATIO)
         .setTargetFileSizeBase(Math.max(config.writeBufferBytes(), 4 << 20))
         .setLevelZeroFileNumCompactionTrigger(LEVEL_0_FILES_COMPACT)
         .setLevelZeroSlowdownWritesTrigger(LEVEL_0_FILES_STOP)

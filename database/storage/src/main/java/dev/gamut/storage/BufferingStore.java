@@ -182,6 +182,11 @@ public final class BufferingStore implements Store {
   }
 
   @Override
+  public double pressure() {
+    return store.pressure();
+  }
+
+  @Override
   public void onWritable(Runnable task) {
     if (handingOn.isUnderWay()) {
       handingOn.onceArrived(() -> store.onWritable(task));

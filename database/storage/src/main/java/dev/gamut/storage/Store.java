@@ -64,6 +64,12 @@ public interface Store extends AutoCloseable {
     written.accept(write(batch.get().copy()));
   }
 
+  /// Returns how close the store is to a write stall: 0 while flushes and compactions keep up, and
+  /// 1 when it accepts no writes. Writers should slow down in between. Takes microseconds.
+  default double pressure() {
+    return 0;
+  }
+
   /// Calls once, in a later turn, when writing may go on after a stall.
   void onWritable(Runnable task);
 

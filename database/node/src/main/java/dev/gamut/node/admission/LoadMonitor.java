@@ -29,7 +29,7 @@ public final class LoadMonitor {
   record Sample(
       long nowNanos, long workedNanos, long lateNanos, long turnNanos, long turnWorkNanos) {}
 
-  void add(Sample sample) {
+  void add(Sample sample, double storePressure) {
     long elapsed = Math.max(1, sample.nowNanos - sampledNanos);
     double share = (double) (sample.workedNanos - workedNanos) / elapsed;
     double working = sampledNanos == 0 ? 0 : load.working() + SMOOTHING * (share - load.working());
@@ -44,7 +44,8 @@ public final class LoadMonitor {
             working,
             (double) delay / delayNanosMax,
             (double) Math.min(delay, TIMES_WORK * sample.turnWorkNanos) / delayNanosMax,
-            disk.sample(sample.nowNanos, sample.turnNanos, delayNanosMax));
+            disk.sample(sample.nowNanos, sample.turnNanos, delayNanosMax),
+            storePressure);
   }
 
   LoopLoad load() {

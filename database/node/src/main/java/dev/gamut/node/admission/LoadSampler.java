@@ -29,6 +29,7 @@ public final class LoadSampler {
   private final Clock clock;
   private final AdmissionConfig config;
   private final Admission admission;
+  private final Backpressure backpressure;
   private final LoadMonitor monitor;
   private final Consumer<LoopLoad> others;
   private final Consumer<String> events;
@@ -55,7 +56,8 @@ public final class LoadSampler {
       RefusalCounters refused,
       boolean isRefusing,
       int held,
-      Set<TableId> degraded) {}
+      Set<TableId> degraded,
+      Backpressure.Metrics pacing) {}
 
   /// @param others hears how busy the loop is
   public LoadSampler(
@@ -63,11 +65,13 @@ public final class LoadSampler {
       Clock clock,
       Consumer<String> events,
       AdmissionConfig config,
+      Backpressure backpressure,
       Consumer<LoopLoad> others) {
     this.loop = loop;
     this.clock = clock;
     this.events = events;
     this.config = config;
+    this.backpressure = backpressure;
     this.others = others;
     this.admission = new Admission(config);
     this.monitor = new LoadMonitor(config.delayNanosMax());
@@ -79,11 +83,16 @@ public final class LoadSampler {
         admission.refused().copy(),
         episode.isOn(),
         admission.held(),
-        degradations.tables());
+        degradations.tables(),
+        backpressure.metrics());
   }
 
   public Admission admission() {
     return admission;
+  }
+
+  public Backpressure backpressure() {
+    return backpressure;
   }
 
   public Degradations degradations() {
@@ -102,6 +111,7 @@ public final class LoadSampler {
 
   public void close() {
     isClosed = true;
+    backpressure.close();
     if (next != null) {
       next.cancel();
     }
@@ -164,11 +174,13 @@ public final class LoadSampler {
     long worked = loop.workedNanos();
     monitor.add(
         new LoadMonitor.Sample(
-            now, worked, lateNanos, now - postedNanos, worked - postedWorkedNanos));
+            now, worked, lateNanos, now - postedNanos, worked - postedWorkedNanos),
+        backpressure.measure());
     LoopLoad load = monitor.load();
     tell(now, load);
-    boolean isQuiet = admission.isQuiet() && load.busy() < IDLE;
+    boolean isQuiet = admission.isQuiet() && load.busy() < IDLE && load.store() == 0;
     LoopLoad ofNode = elsewhere.values().stream().reduce(load, LoopLoad::max);
+    backpressure.update(load.store(), ofNode.store());
     // A node that is late without them has another trouble: it has just started, say.
     LoopLoad ofRequests = admission.hasMany() ? ofNode : LoopLoad.NONE;
     if (degradations.sample(now, ofRequests, admission.refused().all())) {

@@ -8,8 +8,9 @@ package dev.gamut.node.admission;
 /// @param queue the same, as far as they wait for other work of this loop and not for a processor
 ///   that others have: only that gets less when requests are refused
 /// @param disk how long appends wait until they are durable, beside how long they may
-public record LoopLoad(double working, double late, double queue, double disk) {
-  public static final LoopLoad NONE = new LoopLoad(0, 0, 0, 0);
+/// @param store the pressure of the loop's store, which affects only writes; see [Backpressure]
+public record LoopLoad(double working, double late, double queue, double disk, double store) {
+  public static final LoopLoad NONE = new LoopLoad(0, 0, 0, 0, 0);
 
   /// A loop that works all the time need not be late, and one that shares its processor with too
   /// many others is late though it works little.
@@ -26,6 +27,7 @@ public record LoopLoad(double working, double late, double queue, double disk) {
         Math.max(working, other.working),
         Math.max(late, other.late),
         Math.max(queue, other.queue),
-        Math.max(disk, other.disk));
+        Math.max(disk, other.disk),
+        Math.max(store, other.store));
   }
 }

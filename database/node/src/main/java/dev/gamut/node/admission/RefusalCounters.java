@@ -13,7 +13,9 @@ public final class RefusalCounters {
     /// Too much is under way.
     MEMORY,
     /// Too much is under way, most of it for the request's table.
-    TABLE_MEMORY
+    TABLE_MEMORY,
+    /// The stores of the partition's replicas cannot keep up with its writes.
+    STORE
   }
 
   private static final int CAUSES = Cause.values().length;

@@ -12,6 +12,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
+import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.admission.LoadSampler;
 import dev.gamut.node.admission.LoopLoad;
 import dev.gamut.node.clock.CachedClock;
@@ -100,12 +101,21 @@ public final class Shard implements ConnectionHost {
     this.owner = owner;
     this.world = world;
     this.loop = world.loops().get(index);
+    this.gathering = settings.gathering(world.stores().get(index));
+    this.store = new ShardStore(gathering, loop);
     this.load =
         new LoadSampler(
             loop,
             world.clock(),
             world.events(),
             settings.admission(),
+            new Backpressure(
+                settings.self(),
+                loop,
+                world.clock(),
+                store::pressure,
+                settings.requestBudgetBytes() / loops,
+                world.events()),
             now -> owner.loadChanged(this, now));
     Appender appender = world.recovered().journal().appender(loop, new Listener());
     this.journal =
@@ -115,8 +125,6 @@ public final class Shard implements ConnectionHost {
             settings.requestBudgetBytes() / loops,
             load.admission(),
             new Access(settings.isOpen(), settings.firstCatalog(), List.of()));
-    this.gathering = settings.gathering(world.stores().get(index));
-    this.store = new ShardStore(gathering, loop);
     this.pressure = new ResourcePressure(settings.dotLogBytes() / loops);
     this.room =
         new DiskSpaceMonitor(

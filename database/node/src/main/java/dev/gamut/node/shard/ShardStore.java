@@ -57,6 +57,11 @@ final class ShardStore implements Store {
   }
 
   @Override
+  public double pressure() {
+    return store.pressure();
+  }
+
+  @Override
   public void onWritable(Runnable task) {
     store.onWritable(() -> here(task));
   }

@@ -184,7 +184,7 @@ final class AdmissionTest {
       for (int i = 0; i < 20; i++) {
         admission.served();
       }
-      admission.adjust(sample * 25_000_000L, new LoopLoad(1, 5, 5, 0));
+      admission.adjust(sample * 25_000_000L, new LoopLoad(1, 5, 5, 0, 0));
     }
   }
 }

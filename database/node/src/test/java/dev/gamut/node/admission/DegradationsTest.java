@@ -27,8 +27,8 @@ final class DegradationsTest {
   private static final TableId STOCK = new TableId(2);
   private static final Degradation GIVEN =
       Degradation.NONE.withEventualReads().alsoByFlag("feed-lite");
-  private static final LoopLoad CALM = new LoopLoad(0.5, 0.2, 0.2, 0.1);
-  private static final LoopLoad BUSY = new LoopLoad(1, 1.5, 1.5, 0.1);
+  private static final LoopLoad CALM = new LoopLoad(0.5, 0.2, 0.2, 0.1, 0);
+  private static final LoopLoad BUSY = new LoopLoad(1, 1.5, 1.5, 0.1, 0);
 
   private final Degradations degradations = new Degradations();
   private Catalog catalog = Catalog.first(new UUID(1, 2), List.of());

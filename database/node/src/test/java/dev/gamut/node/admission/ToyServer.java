@@ -172,7 +172,8 @@ final class ToyServer {
               workedNanos,
               lateNanos,
               nowNanos - postedNanos,
-              workedNanos - postedWorkedNanos));
+              workedNanos - postedWorkedNanos),
+          0);
       admission.adjust(nowNanos, monitor.load());
       postedNanos = 0;
       dueNanos = nowNanos + config.sampleNanos();

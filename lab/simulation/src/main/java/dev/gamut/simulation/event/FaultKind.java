@@ -108,6 +108,9 @@ public enum FaultKind {
   NODE_OVERLOADED(Measure.PER_MINUTE, 20, Mixed.INDEPENDENTLY),
   /// A client or background worker dies with requests in flight, and a new instance replaces it.
   CLIENT_KILLED(Measure.PER_MINUTE, 30, Mixed.INDEPENDENTLY),
+  /// The stores of a node compact more slowly than they are written, report pressure, and may
+  /// stall.
+  COMPACTION_SLOW(Measure.PER_MINUTE, 20, Mixed.WHEN_ASKED),
 
   /// A frame or stream stopped by a cut or partition.
   FRAME_BLOCKED(Measure.CONSEQUENCE, 0),

@@ -150,6 +150,7 @@ public final class Nemesis {
       case LEADER_PAUSED -> processes.pause(kind, victims.leader());
       case LOOP_STALLED -> processes.stallLoop(victims.running());
       case STORE_STALLED -> processes.stallStores(victims.running());
+      case COMPACTION_SLOW -> processes.slowCompaction(victims.running());
       case REPLICA_LAGGING -> slowNodes.lag();
       case NODE_OVERLOADED -> slowNodes.overload();
       case CLOCK_JUMPED -> clocks.jump(victims.anyNode());

@@ -2,10 +2,12 @@ package dev.gamut.simulation.nemesis;
 
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.SeededRandom;
+import dev.gamut.simulation.world.CompactionDebt;
 import dev.gamut.simulation.world.Fault;
 import dev.gamut.simulation.world.SimulatedLoop;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
+import dev.gamut.simulation.world.SimulatedStore;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.simulation.world.StorageImage;
 import java.util.List;
@@ -126,6 +128,22 @@ record ProcessNemesis(
       long nanos = 10 * MILLI + Math.min(5 * SECOND, draws.exponential(300 * MILLI));
       SimulatedLoop loop = process.loop(draws.below(process.loops().size()));
       loop.stallUntil(world.nowNanos() + nanos, world.fault(FaultKind.LOOP_STALLED));
+    }
+  }
+
+  void slowCompaction(@Nullable SimulatedMachine node) {
+    SimulatedProcess process = node == null ? null : node.process();
+    if (process != null) {
+      Fault fault = world.fault(FaultKind.COMPACTION_SLOW);
+      long bytesMax = 1L << draws.between(13, 19);
+      long bytesPerSecond = bytesMax * draws.below(5) / 8;
+      for (SimulatedStore store : process.stores()) {
+        store.slowCompaction(new CompactionDebt(bytesPerSecond, bytesMax), fault);
+      }
+      lastings.add(
+          () -> process.stores().forEach(store -> store.slowCompaction(null, null)),
+          2 * SECOND,
+          15 * SECOND);
     }
   }
 

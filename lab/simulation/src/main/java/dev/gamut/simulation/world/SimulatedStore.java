@@ -10,10 +10,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A process's opening of one of its machine's stores: the in-memory twin of a storage engine,
-/// which flushes after a while, answers late or at once, and stalls now and then.
+/// which flushes after a while, answers late or at once, and stalls now and then. Its compaction
+/// keeps up with any load unless it is given a [CompactionDebt].
 public final class SimulatedStore implements Store {
   private static final long FLUSH_NANOS_MIN = 1_000_000;
   private static final long FLUSH_NANOS_MEAN = 20_000_000;
+  private static final long DEBT_POLL_NANOS = 20_000_000;
 
   private final SimulatedWorld world;
   private final Loop loop;
@@ -23,6 +25,9 @@ public final class SimulatedStore implements Store {
   private long bytesSinceFlush;
   private boolean closed;
   private @Nullable Fault stall;
+  private @Nullable CompactionDebt debt;
+  private @Nullable Fault slowCompaction;
+  private boolean isStalledByDebt;
 
   SimulatedStore(SimulatedWorld world, Loop loop, SeededRandom draws, MemoryStore memory) {
     this.world = world;
@@ -49,7 +54,39 @@ public final class SimulatedStore implements Store {
   public void stall(@Nullable Fault fault) {
     if (!closed) {
       stall = fault;
-      memory.stall(fault != null);
+      memory.stall(fault != null || isStalledByDebt);
+    }
+  }
+
+  /// Slows compaction down, or restores its speed and cancels the debt if that is null.
+  public void slowCompaction(@Nullable CompactionDebt newDebt, @Nullable Fault fault) {
+    debt = newDebt;
+    slowCompaction = fault;
+  }
+
+  @Override
+  public double pressure() {
+    return isStalledByDebt ? 1 : debt == null ? 0 : debt.pressure(world.nowNanos());
+  }
+
+  private void addDebt(CompactionDebt owed, long bytes) {
+    owed.add(bytes, world.nowNanos());
+    if (slowCompaction != null && pressure() > 0) {
+      slowCompaction.fire();
+    }
+    if (owed.fraction(world.nowNanos()) >= 1) {
+      stallUntilCompacted();
+    }
+  }
+
+  private void stallUntilCompacted() {
+    if (closed) {
+      return;
+    }
+    isStalledByDebt = debt != null && debt.fraction(world.nowNanos()) > 0.5;
+    stall(stall);
+    if (isStalledByDebt) {
+      world.after(DEBT_POLL_NANOS, this::stallUntilCompacted);
     }
   }
 
@@ -85,6 +122,9 @@ public final class SimulatedStore implements Store {
     bytesSinceFlush += batch.sizeBytes();
     if (bytesSinceFlush >= writeBufferBytes) {
       flush();
+    }
+    if (debt != null) {
+      addDebt(debt, batch.sizeBytes());
     }
     return sequence;
   }

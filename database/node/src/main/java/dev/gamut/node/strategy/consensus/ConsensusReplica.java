@@ -213,6 +213,11 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     host.touch();
   }
 
+  @Override
+  public boolean coordinatesWrites() {
+    return raft.role() == Role.LEADER;
+  }
+
   private void writeToLog(NodeCall call) {
     if (raft.role() == Role.LEADER && !closed) {
       items.keepChanges();

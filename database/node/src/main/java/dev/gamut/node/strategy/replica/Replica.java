@@ -35,6 +35,11 @@ public interface Replica {
   /// Sees an operation through, as its coordinator: answers it now or later, exactly once.
   void handle(NodeCall call);
 
+  /// Returns whether this replica executes writes now, instead of redirecting them to a leader.
+  default boolean coordinatesWrites() {
+    return true;
+  }
+
   /// Takes what another replica of the partition sent with [ReplicaHost#send].
   void receive(NodeId from, ByteReader message) throws MalformedException;
 

@@ -41,6 +41,11 @@ public abstract class WrappedReplica implements Replica {
   }
 
   @Override
+  public final boolean coordinatesWrites() {
+    return log.coordinatesWrites();
+  }
+
+  @Override
   public final boolean isRecovering() {
     return log.isRecovering();
   }

@@ -1,0 +1,186 @@
+package dev.gamut.node.admission;
+
+import dev.gamut.base.Defect;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Priority;
+import dev.gamut.model.TableSpec;
+import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Request;
+import dev.gamut.wire.Result;
+import dev.gamut.wire.TransactionRequest;
+import dev.gamut.world.Clock;
+import dev.gamut.world.Loop;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the writes of one event loop within what the stores of their replicas can absorb.
+///
+///     measure   the pressure of the loop's store, and the backlog of writes that await it
+///     share     with the other loops and nodes ([StorePressure])
+///     pace      delay each write before it reaches a log ([WritePacer])
+///     reject    a write that would wait too long, or whose store is stalled
+///
+/// A rejected write has had no effect, whereas one that waits in a log for a stalled store times
+/// out with an unknown outcome. Reads, catalog changes, locks and the steps that finish a
+/// transaction are not affected.
+///
+/// See `docs/internals/decisions/0011-rocksdb.md`.
+public final class Backpressure {
+  /// What a write costs in addition to its key and value: its version, outcome and index entries.
+  private static final int WRITE_OVERHEAD_BYTES = 64;
+
+  /// The part of the backlog limit at which pressure starts.
+  private static final double BACKLOG_ONSET = 0.25;
+
+  private static final long RETRY_MILLIS = 100;
+
+  private static final Result.Refused TOO_SLOW =
+      new Result.Refused(
+          Result.Reason.OVERLOADED,
+          "writes arrive faster than the partition's replicas can store them: retry later",
+          RETRY_MILLIS,
+          null);
+
+  /// The reason makes a client try another replica, which `OVERLOADED` does not.
+  private static final Result.Refused USE_OTHER_REPLICA =
+      Result.Refused.of(
+          Result.Reason.RECOVERING, "this node's store is catching up: retry on another replica");
+
+  private final NodeId self;
+  private final Clock clock;
+  private final DoubleSupplier store;
+  private final long backlogBytesMax;
+
+  @SuppressWarnings("UnusedVariable")
+  private final Consumer<String> events;
+
+  private final StorePressure pressure;
+  private final WritePacer pacer;
+  private long backlogBytes;
+
+  /// @param delayedWrites since the start
+  /// @param delayedNanos the sum of their delays
+  public record Metrics(long delayedWrites, long delayedNanos) {}
+
+  /// @param store returns the pressure of the loop's store
+  /// @param backlogBytesMax see [#addBacklog]
+  public Backpressure(
+      NodeId self,
+      Loop loop,
+      Clock clock,
+      DoubleSupplier store,
+      long backlogBytesMax,
+      Consumer<String> events) {
+    this.self = self;
+    this.clock = clock;
+    this.store = store;
+    this.backlogBytesMax = backlogBytesMax;
+    this.events = events;
+    this.pressure = new StorePressure(self, clock);
+    this.pacer = new WritePacer(loop, clock);
+  }
+
+  public StorePressure pressure() {
+    return pressure;
+  }
+
+  /// Counts log entries that stay in memory until they are applied; negative once they are.
+  /// Leaderless replicas have such a backlog, because a quorum does not wait for the slowest one.
+  public void addBacklog(long bytes) {
+    backlogBytes += bytes;
+  }
+
+  public boolean isBacklogFull() {
+    return backlogBytes >= backlogBytesMax;
+  }
+
+  /// Returns the current pressure of this loop.
+  double measure() {
+    double filled = (double) backlogBytes / backlogBytesMax;
+    double backlog = (filled - BACKLOG_ONSET) / (1 - BACKLOG_ONSET);
+    return Math.clamp(Math.max(store.getAsDouble(), backlog), 0, StorePressure.STALLED);
+  }
+
+  /// Takes a load sample.
+  ///
+  /// @param ofNode the highest pressure of all loops
+  void update(double ofLoop, double ofNode) {
+    pressure.update(ofNode);
+    pacer.removeIdleQueues();
+  }
+
+  /// Returns whether a request must pass [#pace]. It is cheap while there is no pressure.
+  public boolean appliesTo(Request request) {
+    return !(pressure.isAbsent() && pacer.isIdle())
+        && writesItems(request.operation())
+        && !Defect.IGNORE_STORE_PRESSURE.isPlanted();
+  }
+
+  private static boolean writesItems(Operation operation) {
+    return switch (operation) {
+      case Operation.Write _, Operation.OfCopy(CopyRequest.Adopt _) -> true;
+      case Operation.OfTransaction(TransactionRequest.Commit commit) -> writesAny(commit.steps());
+      case Operation.OfTransaction(TransactionRequest.Prepare prepare) ->
+          writesAny(prepare.steps());
+      default -> false;
+    };
+  }
+
+  private static boolean writesAny(List<TransactionRequest.Step> steps) {
+    return steps.stream().anyMatch(step -> step.write() != null);
+  }
+
+  /// Calls `done` now or within [WritePacer#DELAY_NANOS_MAX]: with null when the write may proceed,
+  /// or with its rejection. Writes with priority `CONTROL` are never rejected.
+  public void pace(
+      Request write,
+      long deadlineNanos,
+      PartitionDescriptor partition,
+      TableSpec table,
+      Consumer<Result.@Nullable Refused> done) {
+    Priority priority = write.envelope().priority();
+    // A site of a multi-site table does not depend on the others.
+    double ofReplicas = pressure.ofReplicas(partition.siteOf(self, table));
+    double highest = Math.max(pressure.local(), ofReplicas);
+    long bytes = WRITE_OVERHEAD_BYTES + (long) write.operation().size();
+    long delayNanosMax =
+        Math.min(WritePacer.DELAY_NANOS_MAX, (deadlineNanos - clock.monotonicNanos()) / 2);
+    if (priority == Priority.CONTROL) {
+      pacer.submit(partition.id(), priority, highest, bytes, () -> done.accept(null));
+    } else if (partition.isLeaderless()
+        && pressure.local() >= StorePressure.LAGGING
+        && ofReplicas < StorePressure.LAGGING) {
+      done.accept(USE_OTHER_REPLICA);
+    } else if (highest >= StorePressure.STALLED
+        || pacer.delayNanos(partition.id(), priority) > delayNanosMax) {
+      done.accept(TOO_SLOW);
+    } else {
+      pacer.submit(
+          partition.id(),
+          priority,
+          highest,
+          bytes,
+          () -> done.accept(pressure.local() >= StorePressure.STALLED ? TOO_SLOW : null));
+    }
+  }
+
+  /// Runs the next step of a replica's own work, now or within [WritePacer#DELAY_NANOS_MAX].
+  ///
+  /// @param bytes that a step writes to this node's store
+  public void paceMaintenance(PartitionId partition, long bytes, Runnable step) {
+    pacer.submit(partition, Priority.CONTROL, pressure.local(), bytes, step);
+  }
+
+  Metrics metrics() {
+    return new Metrics(pacer.delayedWrites(), pacer.delayedNanos());
+  }
+
+  void close() {
+    pacer.close();
+  }
+}

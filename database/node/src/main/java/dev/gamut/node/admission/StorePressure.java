@@ -1,0 +1,100 @@
+package dev.gamut.node.admission;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.world.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The store pressure of this node and of its peers, as one event loop knows it. See
+/// [dev.gamut.storage.Store#pressure] for the scale.
+///
+/// A node with pressure reports it to all peers, as one byte with each liveness message. Releases
+/// before 0.5.0 ignore these reports and send none, so they count as having no pressure.
+public final class StorePressure {
+  /// The partition id under which reports are sent.
+  public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 8);
+
+  /// The pressure at which a store accepts no writes.
+  public static final double STALLED = 1;
+
+  /// From this pressure on, pacing has failed to relieve a store. Its node gives up leadership, and
+  /// the other replicas no longer slow down for it.
+  public static final double LAGGING = 0.75;
+
+  private static final long REPORT_LIFETIME_NANOS = 2_000_000_000L;
+
+  private final NodeId self;
+  private final Clock clock;
+  private final Map<NodeId, Report> reports = new TreeMap<>();
+  private double local;
+
+  private record Report(double pressure, long receivedNanos) {}
+
+  StorePressure(NodeId self, Clock clock) {
+    this.self = self;
+    this.clock = clock;
+  }
+
+  /// Sets the highest pressure among this node's stores, and discards expired reports.
+  void update(double pressure) {
+    local = pressure;
+    reports.values().removeIf(this::isExpired);
+  }
+
+  private boolean isExpired(Report report) {
+    return clock.monotonicNanos() - report.receivedNanos() > REPORT_LIFETIME_NANOS;
+  }
+
+  /// Returns this node's pressure in the form in which it is reported.
+  public int percent() {
+    return (int) (100 * local);
+  }
+
+  /// Records a peer's report.
+  public void reported(NodeId peer, int percent) {
+    if (percent == 0) {
+      reports.remove(peer);
+    } else {
+      reports.put(peer, new Report(Math.min(STALLED, percent / 100.0), clock.monotonicNanos()));
+    }
+  }
+
+  /// Whether no node is known to have pressure.
+  boolean isAbsent() {
+    return local == 0 && reports.isEmpty();
+  }
+
+  /// Lists the pressure of this node and of each peer that has any, such as `n1:0%,n3:40%`.
+  String describe() {
+    return Stream.concat(Stream.of(self), reports.keySet().stream())
+        .map(node -> node + ":" + Math.round(100 * of(node)) + "%")
+        .collect(Collectors.joining(","));
+  }
+
+  double local() {
+    return local;
+  }
+
+  public double of(NodeId node) {
+    if (node.equals(self)) {
+      return local;
+    }
+    Report report = reports.get(node);
+    return report == null || isExpired(report) ? 0 : report.pressure();
+  }
+
+  /// Returns the pressure by which writes to these replicas are paced: the highest among them,
+  /// except for a lagging minority. One broken disk must not stop a replicated table.
+  double ofReplicas(List<NodeId> replicas) {
+    double[] sorted = replicas.stream().mapToDouble(this::of).sorted().toArray();
+    int slowest = sorted.length - 1;
+    while (slowest > sorted.length / 2 && sorted[slowest] >= LAGGING) {
+      slowest--;
+    }
+    return sorted[slowest];
+  }
+}

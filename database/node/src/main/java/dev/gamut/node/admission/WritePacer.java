@@ -1,0 +1,147 @@
+package dev.gamut.node.admission;
+
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.Priority;
+import dev.gamut.world.Clock;
+import dev.gamut.world.Loop;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+
+/// Delays the writes of one event loop, so that stores under pressure can catch up before they
+/// stall.
+///
+/// Each partition has a queue for each priority, and the busy queues share the loop's rate equally.
+/// That rate falls exponentially with the pressure, so the pressure settles where the rate equals
+/// what the store can compact. No estimate of the disk's speed is needed.
+///
+/// See `docs/internals/decisions/0011-rocksdb.md`.
+final class WritePacer {
+  /// The longest delay of a write. After a second, a client would send it again.
+  static final long DELAY_NANOS_MAX = 700_000_000;
+
+  /// One large write must not block its queue for longer than the pressure is likely to last.
+  private static final long COST_NANOS_MAX = 2_000_000_000L;
+
+  /// The rate of interactive writes when pressure starts.
+  private static final double BYTES_PER_SECOND_MAX = 96 << 20;
+
+  /// How often the rate halves until the store stalls.
+  private static final int HALVINGS = 12;
+
+  /// Writes that are due within this time are released together, so that they share a journal sync.
+  private static final long BURST_NANOS = 10_000_000;
+
+  private final Loop loop;
+  private final Clock clock;
+  private final Map<QueueId, Queue> queues = new HashMap<>();
+  private long delayedWrites;
+  private long delayedNanos;
+  private boolean isClosed;
+
+  private record QueueId(PartitionId partition, Priority priority) {}
+
+  private record Delayed(long dueNanos, Runnable write) {}
+
+  WritePacer(Loop loop, Clock clock) {
+    this.loop = loop;
+    this.clock = clock;
+  }
+
+  /// Whether no write is waiting, and none has to wait for an earlier one.
+  boolean isIdle() {
+    return queues.isEmpty();
+  }
+
+  /// Returns how long the next write to a queue would wait.
+  long delayNanos(PartitionId partition, Priority priority) {
+    Queue queue = queues.get(new QueueId(partition, priority));
+    return queue == null ? 0 : Math.max(0, queue.nextNanos - clock.monotonicNanos());
+  }
+
+  /// Runs a write when it is due: immediately, or within [#DELAY_NANOS_MAX]. The writes of a queue
+  /// run in order.
+  void submit(
+      PartitionId partition, Priority priority, double pressure, long bytes, Runnable write) {
+    if (pressure == 0 && isIdle()) {
+      write.run();
+      return;
+    }
+    Queue queue = queues.computeIfAbsent(new QueueId(partition, priority), _ -> new Queue());
+    double rate = bytesPerSecond(pressure, priority) / queues.size();
+    queue.add(pressure == 0 ? 0 : (long) (1e9 * bytes / rate), write);
+  }
+
+  /// A snapshot has priority `CONTROL`. It must be faster than the writes that it catches up with.
+  private static double bytesPerSecond(double pressure, Priority priority) {
+    double weight =
+        switch (priority) {
+          case CONTROL -> 4;
+          case INTERACTIVE -> 1;
+          case BATCH -> 0.5;
+          case BACKGROUND -> 0.25;
+        };
+    return weight * BYTES_PER_SECOND_MAX * StrictMath.pow(2, -HALVINGS * pressure);
+  }
+
+  void removeIdleQueues() {
+    long now = clock.monotonicNanos();
+    queues.values().removeIf(queue -> queue.waiting.isEmpty() && queue.nextNanos <= now);
+  }
+
+  /// The number of writes that were delayed since the start.
+  long delayedWrites() {
+    return delayedWrites;
+  }
+
+  /// The sum of their delays.
+  long delayedNanos() {
+    return delayedNanos;
+  }
+
+  void close() {
+    isClosed = true;
+  }
+
+  private final class Queue {
+    private final ArrayDeque<Delayed> waiting = new ArrayDeque<>();
+
+    /// When the writes so far have used up their time.
+    private long nextNanos = clock.monotonicNanos();
+
+    private boolean isScheduled;
+
+    void add(long costNanos, Runnable write) {
+      long now = clock.monotonicNanos();
+      long dueNanos = Math.clamp(nextNanos, now, now + DELAY_NANOS_MAX);
+      nextNanos = dueNanos + Math.min(costNanos, COST_NANOS_MAX);
+      if (waiting.isEmpty() && dueNanos <= now + BURST_NANOS) {
+        write.run();
+        return;
+      }
+      delayedWrites++;
+      delayedNanos += dueNanos - now;
+      waiting.add(new Delayed(dueNanos, write));
+      scheduleRelease();
+    }
+
+    private void scheduleRelease() {
+      if (!isScheduled && !waiting.isEmpty()) {
+        isScheduled = true;
+        loop.schedule(waiting.element().dueNanos(), this::release);
+      }
+    }
+
+    private void release() {
+      if (isClosed) {
+        return;
+      }
+      long untilNanos = clock.monotonicNanos() + BURST_NANOS;
+      while (!waiting.isEmpty() && waiting.element().dueNanos() <= untilNanos) {
+        waiting.remove().write().run();
+      }
+      isScheduled = false;
+      scheduleRelease();
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package dev.gamut.rocksdb;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.storage.Store;
+import dev.gamut.storage.Store.Batch;
+import dev.gamut.storage.TestLoop;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.MutableColumnFamilyOptions;
+
+final class WritePressureTest {
+  private final TestLoop loop = new TestLoop();
+  private final RocksSubject subject;
+
+  WritePressureTest(@TempDir Path parent) {
+    subject = new RocksSubject(parent, loop);
+  }
+
+  @AfterEach
+  void finish() {
+    subject.close();
+  }
+
+  private static Batch put(int bytes) {
+    return new Batch().put(Bytes.utf8("key"), Bytes.utf8("x".repeat(bytes)));
+  }
+
+  private void addLevelZeroFiles(Store store, int count) {
+    for (int i = 0; i < count; i++) {
+      assertTrue(store.write(put(10)) > 0);
+      List<Boolean> flushed = new ArrayList<>();
+      store.flush(() -> flushed.add(true));
+      loop.runUntil(() -> !flushed.isEmpty());
+    }
+  }
+
+  private static void disableCompaction(RocksStore store) throws Exception {
+    store
+        .database()
+        .setOptions(MutableColumnFamilyOptions.builder().setDisableAutoCompactions(true).build());
+  }
+
+  @Test
+  void pressureRisesWithTheFilesOfLevelZero() throws Exception {
+    try (RocksStore store = subject.open()) {
+      disableCompaction(store);
+      addLevelZeroFiles(store, 16);
+      assertEquals(0, store.pressure());
+      addLevelZeroFiles(store, 8);
+      assertEquals(0.25, store.pressure());
+      assertEquals(RocksTuning.LEVELS, RocksProperties.levelBytes(store.database()).length);
+      store.database().compactRange();
+      assertEquals(0, store.pressure());
+    }
+  }
+
+  @Test
+  void anOversizedBaseLevelSlowsWritesButDoesNotStopThem() {
+    assertEquals(0, WritePressure.ofLevels(16, 16, RocksTuning.BASE_LEVEL_MEMTABLES));
+    assertEquals(0.25, WritePressure.ofLevels(4, 4, RocksTuning.BASE_LEVEL_MEMTABLES + 20));
+    assertEquals(0.6, WritePressure.ofLevels(4, 4, 1_000));
+    assertEquals(1, WritePressure.ofLevels(RocksTuning.LEVEL_0_FILES_STOP, 1, 0));
+  }
+
+  @Test
+  void aStallReachesFullPressureOnlyIfItLasts() throws Exception {
+    try (RocksStore store = subject.open()) {
+      subject.beginStall(store);
+      for (int tries = 0; store.write(put(20_000)) != Store.STALLED; tries++) {
+        assertTrue(tries < 5_000, "the store never stalls");
+      }
+      assertTrue(store.pressure() > 0, "full memtables cause pressure");
+      long[] nowNanos = {0};
+      WritePressure pressure = new WritePressure(store.database(), 1 << 30, () -> nowNanos[0]);
+      assertEquals(0, pressure.measure());
+      nowNanos[0] = 500_000_000;
+      assertEquals(1, pressure.measure());
+      subject.endStall(store);
+    }
+  }
+}
