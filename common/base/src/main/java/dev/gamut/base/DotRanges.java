@@ -8,9 +8,15 @@ final class DotRanges {
   private DotRanges() {}
 
   static boolean covers(long[] of, long sequence) {
-    // Nearly always there is a base and nothing else.
-    for (int i = 0; i < of.length && of[i] <= sequence; i += 2) {
-      if (sequence <= of[i + 1]) {
+    int low = 0;
+    int high = of.length / 2 - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      if (sequence < of[2 * middle]) {
+        high = middle - 1;
+      } else if (sequence > of[2 * middle + 1]) {
+        low = middle + 1;
+      } else {
         return true;
       }
     }
@@ -30,6 +36,21 @@ final class DotRanges {
       }
     }
     return true;
+  }
+
+  static boolean intersect(long[] a, long[] b) {
+    int i = 0;
+    int j = 0;
+    while (i < a.length && j < b.length) {
+      if (a[i + 1] < b[j]) {
+        i += 2;
+      } else if (b[j + 1] < a[i]) {
+        j += 2;
+      } else {
+        return true;
+      }
+    }
+    return false;
   }
 
   static long[] joined(long[] a, long[] b) {

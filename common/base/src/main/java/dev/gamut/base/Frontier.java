@@ -126,6 +126,49 @@ public final class Frontier {
     return ends.build();
   }
 
+  /// Returns the number of ranges that are not bases.
+  public int gapCount() {
+    int count = 0;
+    for (long[] of : ranges) {
+      count += of.length / 2 - (of[0] == 1 ? 1 : 0);
+    }
+    return count;
+  }
+
+  /// Returns every dot up to the last one of each origin.
+  public Frontier withoutGaps() {
+    Builder all = new Builder(origins.length);
+    for (int i = 0; i < origins.length; i++) {
+      all.add(origins[i], new long[] {1, ranges[i][ranges[i].length - 1]});
+    }
+    return all.build();
+  }
+
+  /// Returns the new dots among `dots` that can be joined to this frontier while adding at most
+  /// `newRangesMax` ranges per origin: those that extend a range, and the lowest of the others.
+  public Frontier extension(Frontier dots, int newRangesMax) {
+    Frontier added = dots.minus(this);
+    Builder extension = new Builder(added.origins.length);
+    for (int o = 0; o < added.origins.length; o++) {
+      long origin = added.origins[o];
+      long[] of = added.ranges[o];
+      long[] kept = new long[of.length];
+      int size = 0;
+      int newRanges = 0;
+      for (int i = 0; i < of.length; i += 2) {
+        boolean adjoins = of[i] == 1 || covers(origin, of[i] - 1) || covers(origin, of[i + 1] + 1);
+        if (adjoins || newRanges++ < newRangesMax) {
+          kept[size++] = of[i];
+          kept[size++] = of[i + 1];
+        }
+      }
+      if (size > 0) {
+        extension.add(origin, Arrays.copyOf(kept, size));
+      }
+    }
+    return extension.build();
+  }
+
   /// Whether nothing is missing here up to the last dot that another has of each origin.
   public boolean reaches(Frontier other) {
     for (int i = 0; i < other.origins.length; i++) {
@@ -241,6 +284,17 @@ public final class Frontier {
   /// The dots of both sets that are in both.
   public Frontier meet(Frontier other) {
     return minus(minus(other));
+  }
+
+  /// Returns whether the two frontiers have a dot in common.
+  public boolean intersects(Frontier other) {
+    for (int i = 0; i < origins.length; i++) {
+      long[] there = other.rangesOf(origins[i]);
+      if (there != null && DotRanges.intersect(ranges[i], there)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   public boolean coversAll(Frontier other) {
