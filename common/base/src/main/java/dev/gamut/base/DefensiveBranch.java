@@ -122,6 +122,12 @@ public enum DefensiveBranch {
   STALE_BALLOT_REJECTED,
   /// A new leaderless replica waits for anti-entropy before it joins.
   JOIN_AWAITS_CATCH_UP,
+  /// A replica copies all of a peer's items because no dot log has the writes that it is missing.
+  FULL_SYNC_STARTED,
+  /// An interrupted full sync continues at its position.
+  FULL_SYNC_RESUMED,
+  /// Merged items leave their dots unlisted because the frontier has too many gaps.
+  FRONTIER_LIMIT_REACHED,
 
   // Clients.
 

@@ -136,8 +136,13 @@ public final class Leaderless {
       case LeaderlessEvent.WalkRead(
               Continuation.Walk(NodeId to, long id),
               List<TransferredItem> items,
-              Bytes next) ->
+              Bytes next) -> {
+        if (to.equals(replicaSet.self())) {
+          antiEntropy.catching().unlistedScan().pageRead(items, next, seen());
+        } else {
           state.send(to, new LeaderlessMessage.FullSyncResponse(id, items, next));
+        }
+      }
       case LeaderlessEvent.KeysRead(Continuation.OfKeys purpose, KeyPage page) ->
           consistencyCheck.keysRead(purpose, page);
       case LeaderlessEvent.TimerFired(LeaderlessTimer timer) -> timerFired(timer);
@@ -263,7 +268,7 @@ public final class Leaderless {
         deduplication.lookups().itemIs(from, id, item);
       }
       case LeaderlessMessage.Repair(long id, TransferredItem transferred) ->
-          merge(List.of(transferred), new Continuation.Stored(from, id));
+          repair(transferred, new Continuation.Stored(from, id));
       case LeaderlessMessage.FrontierUpdate frontierIs -> {
         if (antiEntropy.frontierIs(from, frontierIs)) {
           askAgain();
@@ -323,15 +328,14 @@ public final class Leaderless {
     return believed;
   }
 
-  private void merge(List<TransferredItem> items, Continuation purpose) {
-    List<TransferredItem> believed = transferred(items);
-    if (!believed.isEmpty()) {
-      state.add(new LeaderlessEffect.Log(new LogRecord.Merge(believed), purpose));
+  private void repair(TransferredItem item, Continuation purpose) {
+    if (!transferred(List.of(item)).isEmpty()) {
+      state.add(new LeaderlessEffect.Log(state.frontierLimit().repair(item), purpose));
     }
   }
 
   private void applied(LeaderlessEvent.Applied applied) {
-    antiEntropy.seenMore(applied.frontier());
+    antiEntropy.seenMore(applied.frontier(), applied.unlisted());
     switch (applied.purpose()) {
       case Continuation.Write of -> {
         Write coordinated = applied.coordinated();
@@ -349,6 +353,7 @@ public final class Leaderless {
       case Continuation.WrittenBack(long id) -> reading.repairing().storedHere(id);
       case Continuation.Fetched(long id) -> antiEntropy.catching().merged(id, seen());
       case Continuation.Walked(long id, Bytes next) -> antiEntropy.catching().proceed(id, next);
+      case Continuation.Listed(Bytes next) -> antiEntropy.catching().unlistedScan().proceed(next);
       case Continuation.Floor(HybridTime time) -> antiEntropy.stated(time);
       case Continuation.Housekeeping() -> {}
       default -> throw new IllegalStateException("nothing is logged for " + applied.purpose());

@@ -8,7 +8,6 @@ import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LeaderlessTimer;
-import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.TransferredItem;
 import dev.gamut.protocol.leaderless.state.HybridClock;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
@@ -137,7 +136,7 @@ final class ReadRepair {
     if (node.equals(replicaSet.self())) {
       Continuation purpose =
           id == 0 ? new Continuation.Housekeeping() : new Continuation.WrittenBack(id);
-      state.add(new LeaderlessEffect.Log(new LogRecord.Merge(List.of(transferred)), purpose));
+      state.add(new LeaderlessEffect.Log(state.frontierLimit().repair(transferred), purpose));
     } else {
       state.send(node, new LeaderlessMessage.Repair(id, transferred));
     }

@@ -64,7 +64,10 @@ public final class BeginningTest {
         new LeaderlessEffect.Log(new LogRecord.ClockFloor(late), new Continuation.Floor(late));
     assertTrue(effects.contains(stated), "the latest timestamp of the others is logged");
     assertFalse(core.antiEntropy().isCaughtUp(), "a crash may lose it yet");
-    core.step(new LeaderlessEvent.Applied(stated.purpose(), null, Frontier.EMPTY), NOW, effects);
+    core.step(
+        new LeaderlessEvent.Applied(stated.purpose(), null, Frontier.EMPTY, Frontier.EMPTY),
+        NOW,
+        effects);
     assertTrue(core.antiEntropy().isCaughtUp());
     assertTrue(requireNonNull(core.give(HybridTime.ZERO, NOW)).time().compareTo(late) > 0);
   }
@@ -101,7 +104,8 @@ public final class BeginningTest {
     assertEquals(List.of(new LogRecord.ClockFloor(late)), logged(fallback, told(C, late)));
     assertEquals(List.of(refused()), put(fallback), "a crash may lose that");
     fallback.step(
-        new LeaderlessEvent.Applied(new Continuation.Floor(late), null, Frontier.EMPTY),
+        new LeaderlessEvent.Applied(
+            new Continuation.Floor(late), null, Frontier.EMPTY, Frontier.EMPTY),
         NOW,
         new ArrayList<>());
     LogRecord.CoordinatedWrite mint =

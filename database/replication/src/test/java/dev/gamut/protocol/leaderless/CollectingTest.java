@@ -85,7 +85,7 @@ final class CollectingTest {
     Frontier all = Frontier.of(LATE).with(TOMBSTONE);
     assertEquals(List.of(), tells(all), "what it wrote before that is not here");
     core.step(
-        new LeaderlessEvent.Applied(new Continuation.Housekeeping(), null, all),
+        new LeaderlessEvent.Applied(new Continuation.Housekeeping(), null, all, Frontier.EMPTY),
         NOW,
         new ArrayList<>());
     assertEquals(List.of(all), tells(all), "everything is here");
@@ -124,7 +124,7 @@ final class CollectingTest {
     Continuation nothing = new Continuation.Housekeeping();
     assertEquals(
         List.of(),
-        collectable(replica, new LeaderlessEvent.Applied(nothing, null, all)),
+        collectable(replica, new LeaderlessEvent.Applied(nothing, null, all, Frontier.EMPTY)),
         "unstated");
     assertEquals(
         List.of(), collectable(replica, states(Frontier.EMPTY, 899)), "it may stamp earlier yet");
@@ -135,7 +135,7 @@ final class CollectingTest {
     Frontier both = all.with(LATE);
     assertEquals(
         List.of(both),
-        collectable(replica, new LeaderlessEvent.Applied(nothing, null, both)),
+        collectable(replica, new LeaderlessEvent.Applied(nothing, null, both, Frontier.EMPTY)),
         "that is here");
   }
 

@@ -19,6 +19,7 @@ import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
 import dev.gamut.protocol.leaderless.message.LeaderlessTimer;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.MergeRules;
+import dev.gamut.protocol.leaderless.message.SyncState;
 import dev.gamut.protocol.leaderless.message.TransferredItem;
 import dev.gamut.protocol.leaderless.message.Write;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
@@ -65,6 +66,7 @@ final class HomeReplica {
   private final Set<Dot> refused = new HashSet<>();
 
   Frontier seen = Frontier.EMPTY;
+  private SyncState sync = SyncState.NONE;
   private Leaderless core;
   private ReplicaTree hashes = new ReplicaTree();
 
@@ -137,6 +139,7 @@ final class HomeReplica {
     replaced.clear();
     refused.clear();
     seen = Frontier.EMPTY;
+    sync = SyncState.NONE;
     hashes = new ReplicaTree();
   }
 
@@ -149,6 +152,7 @@ final class HomeReplica {
 
   void start(Now now) {
     List<LeaderlessEffect> effects = new ArrayList<>();
+    core.antiEntropy().restore(sync);
     core.start(seen, left(), now, effects);
     carryOut(effects, now);
   }
@@ -190,7 +194,8 @@ final class HomeReplica {
       keys.addAll(hashes == null ? List.of() : List.of(hashes));
     }
     Bytes next = at == null ? null : items.higherKey(at);
-    return new LeaderlessEvent.KeysRead(read.purpose(), new KeyPage(seen, seen, keys, next));
+    Frontier after = seen.join(sync.unlisted().withoutGaps());
+    return new LeaderlessEvent.KeysRead(read.purpose(), new KeyPage(seen, after, keys, next));
   }
 
   /// Whether it has seen something of a key, and holds it no more.
@@ -297,7 +302,7 @@ final class HomeReplica {
     LeaderlessEffect.Log log = unsynced.remove();
     durable.add(log.record());
     @Nullable Write coordinated = apply(log.record());
-    step(new LeaderlessEvent.Applied(log.purpose(), coordinated, seen), now);
+    step(new LeaderlessEvent.Applied(log.purpose(), coordinated, seen, sync.unlisted()), now);
   }
 
   private @Nullable Write apply(LogRecord record) {
@@ -321,7 +326,9 @@ final class HomeReplica {
               }
             });
     hashes.tree.written();
-    seen = applied.seen();
+    SyncState.Step step = sync.apply(record, applied.seen());
+    seen = step.seen();
+    sync = step.sync();
     if (record instanceof LogRecord.CoordinatedWrite mint && applied.coordinated() == null) {
       refused.add(mint.dot());
     }
@@ -333,6 +340,19 @@ final class HomeReplica {
     return applied.coordinated();
   }
 
+  private void log(List<TransferredItem> transferred, Frontier listed) {
+    for (TransferredItem each : transferred) {
+      each.dots()
+          .meet(listed)
+          .forEach(
+              (origin, first, last) -> {
+                for (long i = first; i <= last; i++) {
+                  dotLog.add(new Logged(new Dot(origin, i), each.encodedKey()));
+                }
+              });
+    }
+  }
+
   private void log(LogRecord record, Frontier before) {
     switch (record) {
       case LogRecord.CoordinatedWrite mint -> dotLog.add(new Logged(mint.dot(), mint.encodedKey()));
@@ -342,16 +362,8 @@ final class HomeReplica {
         }
       }
       case LogRecord.Merge(List<TransferredItem> transferred) ->
-          transferred.forEach(
-              each ->
-                  each.dots()
-                      .minus(before)
-                      .forEach(
-                          (origin, first, last) -> {
-                            for (long i = first; i <= last; i++) {
-                              dotLog.add(new Logged(new Dot(origin, i), each.encodedKey()));
-                            }
-                          }));
+          log(transferred, seen.minus(before));
+      case LogRecord.PartialMerge merge -> log(merge.items(), merge.listed().minus(before));
       case LogRecord.Collect(_, Frontier dropped) -> {
         collected++;
         if (!rules.replica()) {

@@ -124,7 +124,9 @@ public final class MovingTest {
   private static List<LeaderlessEffect> hasSeen(Leaderless core, Frontier seen) {
     List<LeaderlessEffect> effects = new ArrayList<>();
     core.step(
-        new LeaderlessEvent.Applied(new Continuation.Housekeeping(), null, seen), NOW, effects);
+        new LeaderlessEvent.Applied(new Continuation.Housekeeping(), null, seen, Frontier.EMPTY),
+        NOW,
+        effects);
     return effects;
   }
 
@@ -283,7 +285,10 @@ public final class MovingTest {
     effects.clear();
     core.step(
         new LeaderlessEvent.Applied(
-            new Continuation.Write(put, mint.dot()), write, Frontier.of(mint.dot())),
+            new Continuation.Write(put, mint.dot()),
+            write,
+            Frontier.of(mint.dot()),
+            Frontier.EMPTY),
         NOW,
         effects);
     long id = begun(effects);

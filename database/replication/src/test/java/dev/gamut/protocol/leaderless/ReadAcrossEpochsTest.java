@@ -107,7 +107,10 @@ final class ReadAcrossEpochsTest {
       if (effect instanceof LeaderlessEffect.Log(LogRecord _, Continuation purpose)) {
         writtenBack++;
         assertFalse(
-            isRead(step(core, new LeaderlessEvent.Applied(purpose, null, Frontier.of(dot)))),
+            isRead(
+                step(
+                    core,
+                    new LeaderlessEvent.Applied(purpose, null, Frontier.of(dot), Frontier.EMPTY))),
             "only this replica holds it");
       }
     }

@@ -23,7 +23,8 @@ import java.util.Map;
 /// A node counts for every write that it has ever had durable, because the others cannot know of a
 /// later loss.
 final class LeaderlessPreconditions {
-  private static final LeaderlessProgress NONE = new LeaderlessProgress(Frontier.EMPTY, 0, 0);
+  private static final LeaderlessProgress NONE =
+      new LeaderlessProgress(Frontier.EMPTY, Frontier.EMPTY, 0, 0);
 
   private final CommittedCatalog catalog;
   private final Map<Replica, LeaderlessProgress> highest = new HashMap<>();
@@ -53,7 +54,8 @@ final class LeaderlessPreconditions {
     highest.put(
         replica,
         new LeaderlessProgress(
-            before.seen().join(now.seen()),
+            before.seen().join(now.seen()).join(now.unlisted()),
+            before.unlisted().join(now.unlisted()),
             Math.max(before.lockedFor(), now.lockedFor()),
             Math.max(before.openedFor(), now.openedFor())));
     if (mayLose) {
@@ -86,7 +88,8 @@ final class LeaderlessPreconditions {
     long count =
         highest.entrySet().stream()
             .filter(each -> each.getKey().partition().equals(partition))
-            .filter(each -> each.getValue().seen().covers(write))
+            .map(Map.Entry::getValue)
+            .filter(each -> each.seen().join(each.unlisted().withoutGaps()).covers(write))
             .count();
     Invariant.check(
         count >= copies,

@@ -81,6 +81,10 @@ final class CopyParticipant {
       case CopyRequest.LockAll lock -> lock(call, lock);
       case CopyRequest.Converge _ -> {
         replica.converge().run();
+        if (replica.machine().hasUnlistedDots()) {
+          call.refuseForNow(Result.Reason.RECOVERING, "the replica is still catching up");
+          return;
+        }
         ByteWriter seen = new ByteWriter();
         replica.machine().seen().write(seen);
         call.answer(new Result.CopyState(seen.take(), latest()), null);

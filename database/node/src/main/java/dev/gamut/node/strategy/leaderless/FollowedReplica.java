@@ -87,7 +87,7 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
     reader.close();
   }
 
-  private boolean isBuilding() {
+  boolean isBuilding() {
     return !LeaderlessRoles.sourceReplicas(machine.table(), descriptor, host.self()).isEmpty();
   }
 
@@ -117,6 +117,6 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
 
   @Override
   public Frontier seen() {
-    return machine.seen();
+    return machine.applied();
   }
 }

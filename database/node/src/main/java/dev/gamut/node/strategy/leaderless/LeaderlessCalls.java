@@ -90,7 +90,7 @@ final class LeaderlessCalls {
         of,
         machine.indexes(),
         new LeaderlessScans.State(
-            machine::seen,
+            machine::applied,
             common,
             () -> machine.rules().known(machine.seen()),
             () -> closed,

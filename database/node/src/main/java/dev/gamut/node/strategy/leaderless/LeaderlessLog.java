@@ -187,7 +187,9 @@ final class LeaderlessLog {
     ReplicaObserver probe = host.probe();
     if (probe != null) {
       CopyMarks marks = machine.copyRecords().marks();
-      var progress = new LeaderlessProgress(machine.seen(), marks.lockedFor(), marks.openedFor());
+      var progress =
+          new LeaderlessProgress(
+              machine.seen(), machine.sync().unlisted(), marks.lockedFor(), marks.openedFor());
       probe.steps().progressed(partition, progress);
     }
 

@@ -41,6 +41,7 @@ import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Strategy `leaderless`: a replica of the partition, or a handoff node, its core between this
 /// node's interfaces. Every replica coordinates what its callers ask; what it logs in a turn is
@@ -64,6 +65,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private final PaxosParticipant paxos;
   private final ReplicaMoveTask moveTask;
   private final FollowedReplica changes;
+  private final CatchUpMonitor catchUpMonitor;
   private final CopyGate gate;
   private final CopyParticipant copying;
   private final ReplicaTimers<LeaderlessTimer> timers;
@@ -125,6 +127,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     var moves = new ReplicaMoveTask.Shared(machine, core, log, paxos, MOVING, page, this::seenMore);
     this.moveTask = new ReplicaMoveTask(host, descriptor, moves);
     this.changes = new FollowedReplica(host, descriptor, machine, log);
+    this.catchUpMonitor = new CatchUpMonitor(host, core.antiEntropy().catching());
     log.listen(changes::applied);
     this.gate = new CopyGate(host, descriptor, machine, this::handle);
     var copies =
@@ -140,6 +143,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private void recovered() {
     List<LeaderlessEffect> effects = new ArrayList<>();
     left = left.stream().filter(each -> !machine.refused().contains(each.sibling().dot())).toList();
+    core.antiEntropy().restore(machine.sync());
     core.start(machine.seen(), left, host.now(), effects);
     left = List.of();
     changes.begin();
@@ -201,7 +205,12 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   }
 
   private void seenMore() {
-    step(new LeaderlessEvent.Applied(new Continuation.Housekeeping(), null, machine.seen()));
+    applied(new Continuation.Housekeeping(), null);
+  }
+
+  private void applied(Continuation purpose, @Nullable Write coordinated) {
+    Frontier unlisted = machine.sync().unlisted();
+    step(new LeaderlessEvent.Applied(purpose, coordinated, machine.seen(), unlisted));
   }
 
   @Override
@@ -403,8 +412,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
           if (made != null && purpose instanceof Continuation.Write of) {
             calls.applied(of.call(), made.item());
           }
-          Write write = made == null ? null : made.write();
-          step(new LeaderlessEvent.Applied(purpose, write, machine.seen()));
+          collector.applied(record);
+          applied(purpose, made == null ? null : made.write());
         });
   }
 
@@ -431,6 +440,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     moveTask.runMaintenance();
     log.runMaintenance(machine.dotLog().firstIndex());
     changes.runMaintenance();
+    catchUpMonitor.runMaintenance(changes.isBuilding());
   }
 
   @Override
@@ -471,5 +481,6 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     paxos.close();
     moveTask.close();
     copying.close();
+    catchUpMonitor.close();
   }
 }

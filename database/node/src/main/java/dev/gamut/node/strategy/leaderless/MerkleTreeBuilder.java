@@ -115,7 +115,9 @@ final class MerkleTreeBuilder {
                 Bytes more = next == null ? null : StoreKeys.encodedKeyOf(next);
                 List<KeyHashes> keys = keys(page, wanted);
                 Bytes on = more == null && !last ? to : more;
-                answer.accept(new KeyPage(before, machine.seen(), keys, on));
+                // An unlisted write may have superseded a value, too.
+                Frontier after = machine.seen().join(machine.sync().unlisted().withoutGaps());
+                answer.accept(new KeyPage(before, after, keys, on));
               }
             });
   }

@@ -220,7 +220,7 @@ final class ReplicaMoveTask {
       DefensiveBranch.JOIN_AWAITS_CATCH_UP.taken();
       return false;
     }
-    scan.proceed();
+    proceedOnceAdopted();
     return scan.isDone() && adopting == 0 && replica.core().seen().coversAll(scan.told());
   }
 
@@ -233,6 +233,9 @@ final class ReplicaMoveTask {
   }
 
   /// What this acceptor holds, with all that it was about to when it was asked.
+  ///
+  /// The caller takes the page's frontier for all writes that this replica has. There is therefore
+  /// no response while dots are unlisted, and the caller asks again.
   private void page(long id, Bytes from, Consumer<AcceptorStateReader.Page> answer) {
     replica
         .log()
@@ -243,7 +246,7 @@ final class ReplicaMoveTask {
                     from,
                     replica.pageBytesMax(),
                     page -> {
-                      if (!closed) {
+                      if (!closed && !replica.machine().hasUnlistedDots()) {
                         answer.accept(page);
                       }
                     }));
@@ -294,12 +297,26 @@ final class ReplicaMoveTask {
       adopt(new PaxosMessage.Adopt(0, entry.key(), entry.state()));
     }
     adopt(new PaxosMessage.Raise(page.floor()));
-    scan.proceed();
+  }
+
+  /// Requests a page only when the previous one is applied, so that pages do not pile up in memory.
+  private void proceedOnceAdopted() {
+    if (adopting == 0) {
+      scan.proceed();
+    }
   }
 
   private void adopt(PaxosMessage record) {
     adopting++;
-    replica.log().append(PaxosRecord.encode(record), HybridTime.ZERO, _ -> adopting--);
+    replica
+        .log()
+        .append(
+            PaxosRecord.encode(record),
+            HybridTime.ZERO,
+            _ -> {
+              adopting--;
+              proceedOnceAdopted();
+            });
   }
 
   void close() {

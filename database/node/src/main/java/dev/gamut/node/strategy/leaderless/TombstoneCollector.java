@@ -9,6 +9,7 @@ import dev.gamut.node.strategy.replica.ItemMaintenance;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.protocol.leaderless.message.TransferredItem;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.Result.EncodedItem;
@@ -26,6 +27,9 @@ final class TombstoneCollector {
   /// For so long values are kept whose time is up, in case this node's clock is ahead of others.
   private static final long EXPIRED_KEPT_MILLIS = 5_000;
 
+  /// The keys in one record, whose items are all in memory while it is applied.
+  private static final int KEYS_MAX = 1_024;
+
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
   private final LeaderlessStateMachine machine;
@@ -35,6 +39,9 @@ final class TombstoneCollector {
   private @Nullable ItemMaintenance items;
   private Frontier collectable = Frontier.EMPTY;
   private boolean isExpiring;
+
+  /// [LogRecord.Collect] records that are not applied yet.
+  private int pendingRecords;
 
   /// @param recordBytesMax a record is no larger than what is handed over at a time
   TombstoneCollector(
@@ -54,7 +61,31 @@ final class TombstoneCollector {
   void collectable(Frontier passed) {
     collectable = passed;
     cleanup.collectable(passed);
-    collect(machine.dotLog().collect(passed), passed);
+    collectNext();
+  }
+
+  /// Logs one record at a time: any part of the dot log can become collectable at once.
+  private void collectNext() {
+    if (pendingRecords == 0) {
+      collect(machine.dotLog().collect(collectable, KEYS_MAX), collectable);
+    }
+  }
+
+  /// Continues after a record of this process is applied.
+  void applied(LogRecord record) {
+    if (record instanceof LogRecord.Collect) {
+      pendingRecords--;
+      collectNext();
+    } else if (record instanceof LogRecord.PartialMerge merge && hasTombstone(merge.items())) {
+      // The dot log does not have unlisted tombstones.
+      cleanup.due();
+    }
+  }
+
+  private static boolean hasTombstone(List<TransferredItem> items) {
+    return items.stream()
+        .map(TransferredItem::item)
+        .anyMatch(item -> item.live().size() < item.siblings().size());
   }
 
   /// Values whose time is up are as good as tombstones, and go when those could. Returns whether
@@ -71,7 +102,12 @@ final class TombstoneCollector {
   }
 
   private void collect(List<Bytes> encodedKeys, Frontier collectable) {
-    log(encodedKeys, some -> new LogRecord.Collect(some, collectable));
+    log(
+        encodedKeys,
+        some -> {
+          pendingRecords++;
+          return new LogRecord.Collect(some, collectable);
+        });
   }
 
   private void log(List<Bytes> encodedKeys, Function<List<Bytes>, LogRecord> record) {

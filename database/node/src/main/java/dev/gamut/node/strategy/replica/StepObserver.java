@@ -15,9 +15,10 @@ import java.util.Map;
 public interface StepObserver {
   /// The state of a leaderless replica or handoff node, all of which is durable in its log.
   ///
+  /// @param unlisted the highest dot of each origin that is applied but may be missing from `seen`
   /// @param lockedFor the last cutover attempt for which it was locked as a source; 0 for none
   /// @param openedFor the last cutover attempt for which it was opened as a target; 0 for none
-  record LeaderlessProgress(Frontier seen, long lockedFor, long openedFor) {}
+  record LeaderlessProgress(Frontier seen, Frontier unlisted, long lockedFor, long openedFor) {}
 
   /// One key of one Paxos acceptor.
   ///

@@ -10,6 +10,7 @@ import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LeaderlessTimer;
 import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.protocol.leaderless.message.SyncState;
 import dev.gamut.protocol.leaderless.state.HybridClock;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessState;
@@ -48,6 +49,7 @@ public final class AntiEntropy {
   private final HybridClock clock;
   private final Map<NodeId, PeerState> peers = new TreeMap<>();
   private Frontier seen = Frontier.EMPTY;
+  private Frontier unlisted = Frontier.EMPTY;
   private Frontier common = Frontier.EMPTY;
   private TombstoneHorizon horizon;
   private boolean moved;
@@ -55,7 +57,7 @@ public final class AntiEntropy {
   /// Earlier than whatever a handoff node will stamp, durably.
   private HybridTime floor;
 
-  private CatchUp catching;
+  private final CatchUp catching;
 
   /// How another replica or handoff node of a partition stands, as this replica knows.
   ///
@@ -107,7 +109,7 @@ public final class AntiEntropy {
     moved = true;
     meetPeers();
     horizon = newBarrier();
-    catching = new CatchUp(state, peers);
+    catching.reconfigure();
     start(seen);
   }
 
@@ -153,21 +155,31 @@ public final class AntiEntropy {
     return common;
   }
 
+  /// Restores the stored sync state. Call it before the replica starts.
+  public void restore(SyncState stored) {
+    unlisted = stored.unlisted();
+    catching.restore(stored.position());
+  }
+
   public void start(Frontier applied) {
     seen = applied;
+    state.frontierLimit().update(seen);
     if (peers.isEmpty()) {
       // No exchange will follow that would find this out.
       seenByAll();
-    } else {
+    }
+    if (!peers.isEmpty() || !unlisted.isEmpty()) {
       exchange(config.exchangeNanos());
     }
   }
 
-  public void seenMore(Frontier frontier) {
-    if (frontier.equals(seen)) {
+  public void seenMore(Frontier frontier, Frontier highestUnlisted) {
+    if (frontier.equals(seen) && highestUnlisted.equals(unlisted)) {
       return;
     }
     seen = frontier;
+    unlisted = highestUnlisted;
+    state.frontierLimit().update(seen);
     if (replicaSet.isReplica() && replicaSet.others().isEmpty()) {
       seenByAll();
     }
@@ -295,7 +307,7 @@ public final class AntiEntropy {
   }
 
   private Frontier everything() {
-    Frontier all = seen;
+    Frontier all = seen.join(unlisted);
     for (PeerState peer : peers.values()) {
       all = all.join(peer.seen());
     }
@@ -327,11 +339,12 @@ public final class AntiEntropy {
     }
     if (replicaSet.isReplica()) {
       catching.beginIfDue(seen, lackedNanos);
+      catching.scanIfDue(seen, unlisted);
     }
     long idle = silent ? probeNanos() : config.idleExchangeNanos();
     state.ensure(
         LeaderlessTimer.EXCHANGE,
-        lacking || catching.isBusy()
+        lacking || catching.isBusy() || !unlisted.isEmpty()
             ? config.nextExchange(state.nowNanos())
             : state.nowNanos() + idle);
   }
@@ -356,8 +369,10 @@ public final class AntiEntropy {
   private void sendFrontiers(NodeId to, PeerState peer) {
     HybridTime stated = replicaSet.isReplica() ? clock.last() : floor;
     long idle = isSilent(to, peer) ? probeNanos() : config.idleExchangeNanos();
-    if (peer.sendFrontier(seen, stated, idle, state.now())) {
-      state.send(to, new LeaderlessMessage.FrontierUpdate(seen, stated));
+    // With the highest unlisted dots, so that tombstones wait until all replicas have the others.
+    Frontier reported = seen.join(unlisted);
+    if (peer.sendFrontier(reported, stated, idle, state.now())) {
+      state.send(to, new LeaderlessMessage.FrontierUpdate(reported, stated));
     }
   }
 

@@ -2,63 +2,174 @@ package dev.gamut.protocol.leaderless.antientropy;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.leaderless.message.Continuation;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.protocol.leaderless.message.SyncPosition;
 import dev.gamut.protocol.leaderless.message.TransferredItem;
-import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// How a replica gets what others have seen for a while and it has not. It *fetches* the keys of
-/// what it lacks from one that knows them. When nobody does any more, because it was away for so
-/// long, it *walks* through all that one of them holds.
+/// Transfers the writes that a replica has been missing for some time.
 ///
-/// One question is under way at a time, and the next is asked when the last answer is durable, so a
-/// replica that missed much takes it at its own pace. Of a replica in another site, which is far
-/// away, the writes of each origin are fetched by a question of their own.
+///     fetch       request the keys of the missing dots from a peer's dot log
+///     full sync   if no dot log has them, copy all of a peer's items in key order ([FullSync])
+///
+/// The next page is requested only when the previous one is applied, and the dots of a full sync
+/// are added to the frontier only at its end. Memory use therefore depends neither on the size of
+/// the partition nor on the speed of the store. During a full sync, the replica also fetches the
+/// new writes that it misses, because the dot logs may drop them before the sync ends. From a
+/// replica in another site, each origin is fetched by a separate request.
 public final class CatchUp {
+  /// The number of request timeouts without progress after which a full sync is abandoned.
+  private static final int STALLED_TIMEOUTS_MAX = 30;
+
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;
-  private final LeaderlessConfig config;
   private final Map<NodeId, PeerState> peers;
-  private final Map<Long, Question> asked = new TreeMap<>();
-  private @Nullable Walk walk;
+  private final TransferRequests requests;
+  private final UnlistedDotScan unlistedScan;
+  private @Nullable FullSync sync;
 
-  /// @param wanted nothing in particular on a walk
-  private record Question(NodeId of, Frontier wanted, long untilNanos) {}
+  /// The position of an interrupted full sync, until the next exchange resumes it.
+  private @Nullable SyncPosition interrupted;
 
-  /// A walk through what another holds, perhaps interrupted.
-  ///
-  /// @param had what it had seen when that began: at the end this replica has seen that too
-  private record Walk(NodeId of, Frontier had, Bytes from) {}
+  /// During a full sync, the dots that peers had reported by the previous exchange.
+  private Frontier reported = Frontier.EMPTY;
+
+  /// Rotates the fetches during a full sync among the peers.
+  private int fetchCount;
+
+  private int pageBytesMax;
+  private long receivedBytes;
+  private @Nullable NodeId latestSource;
 
   CatchUp(LeaderlessState state, Map<NodeId, PeerState> peers) {
     this.state = state;
     this.replicaSet = state.start().replicaSet();
-    this.config = state.start().config();
     this.peers = peers;
+    this.requests = new TransferRequests(state);
+    this.unlistedScan = new UnlistedDotScan(state, peers);
+    this.pageBytesMax = state.start().config().fetchBytesMax();
+  }
+
+  void restore(@Nullable SyncPosition position) {
+    interrupted = position;
+  }
+
+  /// Drops the requests of the previous epoch. A full sync keeps its position.
+  void reconfigure() {
+    requests.clear();
+    if (sync != null) {
+      interrupted = sync.resumableAt(sync.position().next());
+      sync = null;
+    }
   }
 
   boolean isBusy() {
-    return !asked.isEmpty();
+    return !requests.isEmpty() || sync != null;
+  }
+
+  /// Returns whether a full sync is in progress, or a peer has more than `count` missing writes.
+  public boolean isBehindBy(long count) {
+    return sync != null
+        || interrupted != null
+        || peers.values().stream().anyMatch(peer -> peer.missingThere().dotCount() > count);
+  }
+
+  /// Limits the size of the responses that are requested from now on.
+  public void limitPages(int bytesMax) {
+    pageBytesMax = state.start().config().page(bytesMax);
+  }
+
+  /// Returns the approximate size of all items that were accepted since the replica started.
+  public long receivedBytes() {
+    return receivedBytes;
+  }
+
+  /// Returns the peer that sent the latest items, or null if none has.
+  public @Nullable NodeId latestSource() {
+    return latestSource;
+  }
+
+  public UnlistedDotScan unlistedScan() {
+    return unlistedScan;
+  }
+
+  void scanIfDue(Frontier seen, Frontier unlisted) {
+    if (sync == null) {
+      unlistedScan.beginIfDue(seen, unlisted);
+    }
+  }
+
+  /// Continues the full sync, if there is one, or starts a transfer.
+  void beginIfDue(Frontier seen, long lackedNanos) {
+    requests.expire();
+    if (interrupted != null) {
+      sync = new FullSync(interrupted, state.nowNanos());
+      interrupted = null;
+    }
+    if (sync != null && !requests.hasPage()) {
+      resume(sync, seen);
+    }
+    if (sync != null) {
+      fetchNewWrites(seen.join(sync.position().target()));
+    } else if (requests.isEmpty()) {
+      begin(seen, lackedNanos);
+    }
+  }
+
+  /// Requests the next page after an interruption, or abandons a sync that cannot complete.
+  private void resume(FullSync current, Frontier seen) {
+    long stalledNanos = state.nowNanos() - current.advancedNanos();
+    if (seen.coversAll(current.position().target())
+        || stalledNanos >= STALLED_TIMEOUTS_MAX * requests.timeoutNanos()) {
+      sync = null;
+      return;
+    }
+    NodeId source = current.chooseSource(peers, seen, state.unresponsive());
+    if (source != null) {
+      DefensiveBranch.FULL_SYNC_RESUMED.taken();
+      requestPage(source, current);
+    } else if (replicaSet.sourceReplicas().stream().allMatch(this::hasReported)) {
+      sync = null;
+    }
+  }
+
+  private boolean hasReported(NodeId replica) {
+    PeerState peer = peers.get(replica);
+    return peer == null || peer.isResponsive();
+  }
+
+  /// @param covered the dots that are seen, or will be at the end of the full sync
+  private void fetchNewWrites(Frontier covered) {
+    Frontier missing = reported.minus(covered);
+    List<NodeId> holders = new ArrayList<>();
+    reported = Frontier.EMPTY;
+    peers.forEach(
+        (node, peer) -> {
+          reported = reported.join(peer.seen());
+          if (!state.unresponsive().isAway(node) && missing.intersects(peer.seen())) {
+            holders.add(node);
+          }
+        });
+    if (!holders.isEmpty() && !requests.hasFetch()) {
+      fetch(holders.get(Math.floorMod(fetchCount++, holders.size())), missing);
+    }
   }
 
   /// Asks the one that has most of what is missing for long enough; rather one that is present, and
   /// knows which keys that are.
-  void beginIfDue(Frontier seen, long lackedNanos) {
-    asked.values().removeIf(this::isUnanswered);
-    if (isBusy()) {
-      return;
-    }
+  private void begin(Frontier seen, long lackedNanos) {
     NodeId best = null;
     PeerState of = null;
     for (Map.Entry<NodeId, PeerState> entry : peers.entrySet()) {
@@ -74,10 +185,11 @@ public final class CatchUp {
       return;
     }
     if (of.isForgotten()) {
-      if (walk == null || !walk.of().equals(best)) {
-        walk = new Walk(best, of.seen(), Bytes.EMPTY);
+      if (!unlistedScan.isRunning()) {
+        DefensiveBranch.FULL_SYNC_STARTED.taken();
+        sync = new FullSync(best, of, state.nowNanos());
+        requestPage(best, sync);
       }
-      startFullSync(walk);
     } else {
       Frontier missing = of.missingThere().minus(seen);
       if (!replicaSet.isFar(best)) {
@@ -89,14 +201,6 @@ public final class CatchUp {
         fetch(best, missing.meet(Frontier.ofRange(origin, 1, missing.last(origin))));
       }
     }
-  }
-
-  private boolean isUnanswered(Question question) {
-    boolean isLate = state.nowNanos() >= question.untilNanos();
-    if (isLate) {
-      state.unresponsive().unresponsive(question.of());
-    }
-    return isLate;
   }
 
   /// Who is no replica may have seen what it does not hold any more: it forgot it once every
@@ -125,27 +229,17 @@ public final class CatchUp {
     return Long.compare(of.missingThere().dotCount(), than.missingThere().dotCount());
   }
 
-  private long ask(NodeId of, Frontier wanted) {
-    long id = state.nextId();
-    asked.put(id, new Question(of, wanted, state.nowNanos() + config.fetchTimeoutNanos()));
-    return id;
-  }
-
   private void fetch(NodeId from, Frontier wanted) {
-    long id = ask(from, wanted);
-    state.send(from, new LeaderlessMessage.Fetch(id, wanted, config.fetchBytesMax()));
+    if (!wanted.isEmpty()) {
+      long id = requests.add(from, wanted);
+      state.send(from, new LeaderlessMessage.Fetch(id, wanted, pageBytesMax));
+    }
   }
 
-  private void startFullSync(Walk on) {
-    walk = on;
-    long id = ask(on.of(), Frontier.EMPTY);
-    state.send(
-        on.of(), new LeaderlessMessage.FullSyncRequest(id, on.from(), config.fetchBytesMax()));
-  }
-
-  private boolean isAsked(NodeId from, long id) {
-    Question question = asked.get(id);
-    return question != null && question.of().equals(from);
+  private void requestPage(NodeId source, FullSync current) {
+    long id = requests.add(source, Frontier.EMPTY);
+    Bytes from = current.position().next();
+    state.send(source, new LeaderlessMessage.FullSyncRequest(id, from, pageBytesMax));
   }
 
   /// What was fetched arrived; it is merged, and then the next is fetched.
@@ -153,65 +247,80 @@ public final class CatchUp {
   /// @param believed those of its items that may be taken now
   public void fetched(
       NodeId from, LeaderlessMessage.Fetched fetched, List<TransferredItem> believed) {
-    if (!isAsked(from, fetched.id())) {
+    if (!requests.isAwaited(from, fetched.id())) {
       return;
     }
     PeerState peer = peers.get(from);
     if (fetched.items().isEmpty() && peer != null) {
       // What somebody else knows is fetched from there at the next exchange.
-      peer.forgot();
-      asked.remove(fetched.id());
+      TransferRequests.Request request = requests.remove(fetched.id());
+      if (request != null && request.wanted().intersects(peer.missingThere())) {
+        peer.forgot();
+      }
     } else if (!believed.isEmpty()) {
+      accept(from, fetched.id(), believed);
       state.add(
           new LeaderlessEffect.Log(
-              new LogRecord.Merge(believed), new Continuation.Fetched(fetched.id())));
+              state.frontierLimit().fetched(believed), new Continuation.Fetched(fetched.id())));
     }
   }
 
+  private void accept(NodeId from, long id, List<TransferredItem> items) {
+    requests.received(id);
+    latestSource = from;
+    receivedBytes += items.stream().mapToLong(TransferredItem::sizeBytes).sum();
+  }
+
   public void merged(long id, Frontier seen) {
-    Question answered = asked.remove(id);
-    PeerState peer = answered == null ? null : peers.get(answered.of());
+    TransferRequests.Request answered = requests.remove(id);
+    PeerState peer = answered == null ? null : peers.get(answered.peer());
     if (answered == null || peer == null) {
       return;
     }
-    Frontier wanted = replicaSet.isFar(answered.of()) ? answered.wanted() : peer.missingThere();
-    Frontier left = wanted.minus(seen);
-    peer.compare(seen, state.now());
-    if (!left.isEmpty()) {
-      fetch(answered.of(), left);
+    if (answered.isPage()) {
+      peers.values().forEach(PeerState::retryFetch);
     }
+    boolean isPart = sync != null || replicaSet.isFar(answered.peer());
+    Frontier left = (isPart ? answered.wanted() : peer.missingThere()).minus(seen);
+    peer.compare(seen, state.now());
+    fetch(answered.peer(), left);
   }
 
   /// Some of what the other holds arrived. All of it must be taken, or none of the rest: in the end
   /// this replica will say that it has seen all that the other had.
   public void fullSyncPage(
-      NodeId from, LeaderlessMessage.FullSyncResponse walked, List<TransferredItem> believed) {
-    if (!isAsked(from, walked.id()) || believed.size() < walked.items().size()) {
+      NodeId from, LeaderlessMessage.FullSyncResponse page, List<TransferredItem> believed) {
+    FullSync current = sync;
+    if (!requests.isAwaited(from, page.id())
+        || current == null
+        || believed.size() < page.items().size()) {
       return;
     }
+    accept(from, page.id(), believed);
     if (believed.isEmpty()) {
-      proceed(walked.id(), walked.next());
-    } else {
-      state.add(
-          new LeaderlessEffect.Log(
-              new LogRecord.Merge(believed), new Continuation.Walked(walked.id(), walked.next())));
+      proceed(page.id(), page.next());
+      return;
     }
+    state.add(
+        new LeaderlessEffect.Log(
+            new LogRecord.PartialMerge(believed, Frontier.EMPTY, current.resumableAt(page.next())),
+            new Continuation.Walked(page.id(), page.next())));
   }
 
-  /// What arrived on the walk is durable.
+  /// A page of the full sync is durable and applied.
   public void proceed(long id, @Nullable Bytes next) {
-    Walk under = walk;
-    if (!asked.containsKey(id) || under == null) {
+    FullSync current = sync;
+    if (!requests.contains(id) || current == null) {
       return;
     }
     if (next != null && !Defect.END_WALK_EARLY.isPlanted()) {
-      asked.remove(id);
-      startFullSync(new Walk(under.of(), under.had(), next));
+      current.advance(next, state.nowNanos());
+      requestPage(Objects.requireNonNull(requests.remove(id)).peer(), current);
       return;
     }
-    walk = null;
+    sync = null;
     state.add(
         new LeaderlessEffect.Log(
-            new LogRecord.CaughtUp(under.had()), new Continuation.Fetched(id)));
+            new LogRecord.CaughtUp(current.position().target()), new Continuation.Fetched(id)));
   }
 }

@@ -79,6 +79,11 @@ final class PeerState {
     forgotten = true;
   }
 
+  /// Tries a fetch again before the next full sync.
+  void retryFetch() {
+    forgotten = false;
+  }
+
   boolean isLackedFor(long nanos, Now now) {
     return !lacked.isEmpty() && now.monotonicNanos() - lackedSinceNanos >= nanos;
   }

@@ -42,7 +42,10 @@ public record ApplyResult(
           coordinated(mint, held.apply(mint.encodedKey()), seen, rules);
       case LogRecord.ReplicatedWrite(Write write) ->
           taken(write, held.apply(write.encodedKey()), seen, rules);
-      case LogRecord.Merge(List<TransferredItem> items) -> merged(items, held, seen, rules);
+      case LogRecord.Merge(List<TransferredItem> items) ->
+          merged(items, TransferredItem.dotsOf(items), held, seen, rules);
+      case LogRecord.PartialMerge(List<TransferredItem> items, Frontier listed, _) ->
+          merged(items, listed, held, seen, rules);
       case LogRecord.Collect(List<Bytes> encodedKeys, Frontier collected) -> {
         if (!rules.replica()) {
           yield released(encodedKeys, collected, held, seen);
@@ -58,7 +61,7 @@ public record ApplyResult(
       }
       case LogRecord.CaughtUp(Frontier caught) ->
           new ApplyResult(Collections.emptyMap(), seen.join(caught), null);
-      case LogRecord.ClockFloor _, LogRecord.KeepChanges _ ->
+      case LogRecord.ClockFloor _, LogRecord.KeepChanges _, LogRecord.AllListed _ ->
           new ApplyResult(Collections.emptyMap(), seen, null);
       case LogRecord.Conflicts(List<LostValue> lost) ->
           new ApplyResult(Collections.emptyMap(), seen, null, lost);
@@ -121,23 +124,25 @@ public record ApplyResult(
   }
 
   private static ApplyResult merged(
-      List<TransferredItem> items, Function<Bytes, Item> held, Frontier seen, MergeRules rules) {
+      List<TransferredItem> items,
+      Frontier listed,
+      Function<Bytes, Item> held,
+      Frontier seen,
+      MergeRules rules) {
     Map<Bytes, Item> changed = new LinkedHashMap<>();
     List<LostValue> lost = new ArrayList<>();
-    // Joined among themselves first: after half a walk what was seen has thousands of gaps.
-    Frontier came = Frontier.EMPTY;
+    Frontier basesBefore = rules.known(seen);
     for (TransferredItem transferred : items) {
       Item before = changed.getOrDefault(transferred.encodedKey(), Item.NOTHING);
       before =
           changed.containsKey(transferred.encodedKey())
               ? before
               : held.apply(transferred.encodedKey());
-      Item known = before.fill(rules.known(seen)).merge(transferred.item());
+      Item known = before.fill(basesBefore).merge(transferred.item());
       changed.put(transferred.encodedKey(), rules.settle(known));
       lost.addAll(rules.lost(transferred.encodedKey(), before, known));
-      came = came.join(transferred.dots());
     }
-    Frontier after = seen.join(came);
+    Frontier after = seen.join(listed);
     Frontier bases = rules.known(after);
     changed.replaceAll((_, item) -> item.strip(bases));
     return new ApplyResult(changed, after, null, lost);

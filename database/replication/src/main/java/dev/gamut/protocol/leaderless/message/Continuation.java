@@ -45,6 +45,9 @@ public sealed interface Continuation {
   /// Records that this replica was handed on a walk, and where that goes on; null at the end.
   record Walked(long id, @Nullable Bytes next) implements Continuation {}
 
+  /// A page of the scan for unlisted dots, and where the scan continues; null at the end.
+  record Listed(@Nullable Bytes next) implements Continuation {}
+
   /// Two dots of one operation: is one superseded?
   record Twins(long id) implements Continuation {}
 

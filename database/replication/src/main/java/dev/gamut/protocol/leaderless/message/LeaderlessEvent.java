@@ -67,7 +67,9 @@ public sealed interface LeaderlessEvent {
   /// @param coordinated for a [LogRecord.CoordinatedWrite], the write as it goes to the others;
   ///   null when it was not applied because the key has too many siblings, and for other records
   /// @param frontier what this replica has seen since
-  record Applied(Continuation purpose, @Nullable Write coordinated, Frontier frontier)
+  /// @param unlisted see [SyncState#unlisted]
+  record Applied(
+      Continuation purpose, @Nullable Write coordinated, Frontier frontier, Frontier unlisted)
       implements LeaderlessEvent {}
 
   /// The answer to [LeaderlessEffect.ReadItem].

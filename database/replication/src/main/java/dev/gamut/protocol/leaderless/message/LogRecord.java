@@ -43,6 +43,21 @@ public sealed interface LogRecord {
     }
   }
 
+  /// Items from another replica whose dots would fragment the frontier. They are merged as in
+  /// [Merge], but most of their dots remain unlisted; see [SyncState].
+  ///
+  /// @param listed the dots that are added to the frontier
+  /// @param position where a full sync can resume after these items, or null
+  record PartialMerge(List<TransferredItem> items, Frontier listed, @Nullable SyncPosition position)
+      implements LogRecord {
+    public PartialMerge {
+      items = List.copyOf(items);
+    }
+  }
+
+  /// The dot of every stored sibling is in the frontier.
+  record AllListed() implements LogRecord {}
+
   /// Some keys hold what has done its work: a replica's tombstones, whatever a handoff node holds.
   ///
   /// @param collected for a replica, dots that no replica can meet again, and nothing concurrent
@@ -86,9 +101,10 @@ public sealed interface LogRecord {
       case ReplicatedWrite(Write write) -> List.of(write.encodedKey());
       case Merge(List<TransferredItem> items) ->
           items.stream().map(TransferredItem::encodedKey).toList();
+      case PartialMerge merge -> merge.items().stream().map(TransferredItem::encodedKey).toList();
       case Collect(List<Bytes> encodedKeys, _) -> encodedKeys;
       case Expire(List<Bytes> encodedKeys, _, _) -> encodedKeys;
-      case CaughtUp _, ClockFloor _, Conflicts _, KeepChanges _ -> List.of();
+      case CaughtUp _, ClockFloor _, Conflicts _, KeepChanges _, AllListed _ -> List.of();
     };
   }
 
@@ -97,17 +113,21 @@ public sealed interface LogRecord {
     return switch (this) {
       case CoordinatedWrite mint -> mint.sibling().version().time();
       case ReplicatedWrite(Write write) -> write.sibling().version().time();
-      case Merge(List<TransferredItem> items) -> {
-        HybridTime latest = HybridTime.ZERO;
-        for (TransferredItem transferred : items) {
-          HybridTime time = transferred.item().time();
-          latest = time.compareTo(latest) > 0 ? time : latest;
-        }
-        yield latest;
-      }
-      case Collect _, Expire _, CaughtUp _, Conflicts _, KeepChanges _ -> HybridTime.ZERO;
+      case Merge(List<TransferredItem> items) -> latest(items);
+      case PartialMerge merge -> latest(merge.items());
+      case Collect _, Expire _, CaughtUp _, Conflicts _, KeepChanges _, AllListed _ ->
+          HybridTime.ZERO;
       case ClockFloor(HybridTime at) -> at;
     };
+  }
+
+  private static HybridTime latest(List<TransferredItem> items) {
+    HybridTime latest = HybridTime.ZERO;
+    for (TransferredItem transferred : items) {
+      HybridTime time = transferred.item().time();
+      latest = time.compareTo(latest) > 0 ? time : latest;
+    }
+    return latest;
   }
 
   default Bytes encode() {
@@ -135,6 +155,11 @@ public sealed interface LogRecord {
       case ClockFloor(HybridTime at) -> out.u8(5).i64(at.value());
       case Conflicts(List<LostValue> lost) -> out.u8(7).list(lost, value -> value.write(out));
       case KeepChanges(long forMillis) -> out.u8(9).varint(forMillis);
+      case PartialMerge(List<TransferredItem> items, Frontier listed, SyncPosition position) -> {
+        listed.write(out.u8(10).list(items, each -> each.write(out)));
+        out.optional(position, present -> present.write(out));
+      }
+      case AllListed() -> out.u8(11);
     }
   }
 
@@ -160,6 +185,12 @@ public sealed interface LogRecord {
             yield new Expire(of.encodedKeys(), millis, of.collected());
           }
           case 9 -> new KeepChanges(in.varint());
+          case 10 ->
+              new PartialMerge(
+                  in.list(4, TransferredItem::read),
+                  Frontier.read(in),
+                  in.bool() ? SyncPosition.read(in) : null);
+          case 11 -> new AllListed();
           default -> throw new MalformedException("unknown log record " + kind);
         };
     in.finish();

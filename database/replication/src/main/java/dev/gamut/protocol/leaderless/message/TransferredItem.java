@@ -6,6 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.Item;
+import java.util.List;
 
 /// The current state of a key that one replica hands to another.
 ///
@@ -29,6 +30,16 @@ public record TransferredItem(Bytes encodedKey, Item item, Frontier dots) {
   /// Of an item as it is held: what is superseded there is known by its context alone.
   public static TransferredItem of(Bytes encodedKey, Item item) {
     return new TransferredItem(encodedKey, item, Frontier.EMPTY);
+  }
+
+  /// Returns the dots of all the items.
+  public static Frontier dotsOf(List<TransferredItem> items) {
+    if (items.size() <= 1) {
+      return items.isEmpty() ? Frontier.EMPTY : items.getFirst().dots();
+    }
+    // Joining halves copies each range O(log n) times instead of O(n) times.
+    int middle = items.size() / 2;
+    return dotsOf(items.subList(0, middle)).join(dotsOf(items.subList(middle, items.size())));
   }
 
   /// About how many bytes it takes in a message.

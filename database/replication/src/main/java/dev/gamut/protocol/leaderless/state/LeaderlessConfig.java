@@ -100,6 +100,12 @@ public record LeaderlessConfig(
     return Math.clamp(bytesMax, 1, fetchBytesMax);
   }
 
+  /// Returns the number of gaps in a frontier beyond which merged items leave their dots unlisted.
+  /// It is proportional to the page size because every page pays for storing the frontier.
+  public int gapCountMax() {
+    return 2 + fetchBytesMax / 1_024;
+  }
+
   /// When a replica speaks next of what it has seen. The partitions of a node share its clock, so
   /// what they say to one peer leaves as one frame.
   public long nextExchange(long nowNanos) {

@@ -17,6 +17,7 @@ public final class LeaderlessState {
   private final LeaderlessInitialState start;
   private final UnresponsiveReplicas unresponsive = new UnresponsiveReplicas();
   private final HybridClock clock;
+  private final FrontierLimit frontierLimit;
 
   /// When each timer fires, as the node knows it.
   private final long[] setFor = new long[LeaderlessTimer.values().length];
@@ -28,6 +29,7 @@ public final class LeaderlessState {
   public LeaderlessState(LeaderlessInitialState start) {
     this.start = start;
     clock = new HybridClock(start, unresponsive);
+    frontierLimit = new FrontierLimit(start);
     lastId = Defect.REUSE_QUESTION_ID.isPlanted() ? 0 : start.firstId();
     Arrays.fill(setFor, NEVER);
   }
@@ -42,6 +44,10 @@ public final class LeaderlessState {
 
   public HybridClock clock() {
     return clock;
+  }
+
+  public FrontierLimit frontierLimit() {
+    return frontierLimit;
   }
 
   /// Begins a step, which appends what is to be done.

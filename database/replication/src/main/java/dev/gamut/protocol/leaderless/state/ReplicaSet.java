@@ -191,7 +191,12 @@ public final class ReplicaSet {
   /// every near replica but those that have lost what they had; where there is none, the others.
   public List<NodeId> sourceReplicas() {
     List<NodeId> nearby = sourcesAmong(members.siteOf(self));
-    return nearby.isEmpty() ? sourcesAmong(members.replicaSet()) : nearby;
+    return nearby.isEmpty() ? completeReplicas() : nearby;
+  }
+
+  /// Returns the replicas of all sites that are neither lost nor being rebuilt.
+  public List<NodeId> completeReplicas() {
+    return sourcesAmong(members.replicaSet());
   }
 
   private List<NodeId> sourcesAmong(List<NodeId> replicas) {

@@ -128,7 +128,7 @@ final class ConsistencyCheckTest {
   }
 
   private void see(Frontier seen) {
-    step(new LeaderlessEvent.Applied(new Continuation.Housekeeping(), null, seen));
+    step(new LeaderlessEvent.Applied(new Continuation.Housekeeping(), null, seen, Frontier.EMPTY));
   }
 
   /// The looks, in which the other's hashes are those of nothing.

@@ -152,7 +152,7 @@ final class LeaderlessCodecTest {
   }
 
   static LogRecord record(RandomSource entropy) {
-    return switch (entropy.below(7)) {
+    return switch (entropy.below(9)) {
       case 0 ->
           new LogRecord.CoordinatedWrite(
               bytes(entropy),
@@ -162,6 +162,12 @@ final class LeaderlessCodecTest {
       case 2 -> new LogRecord.Merge(List.of(transferred(entropy)));
       case 4 -> new LogRecord.CaughtUp(frontier(entropy));
       case 5 -> new LogRecord.KeepChanges(number(entropy) >>> 1);
+      case 6 ->
+          new LogRecord.PartialMerge(
+              List.of(transferred(entropy)),
+              frontier(entropy),
+              entropy.chance(0.5) ? null : new SyncPosition(frontier(entropy), bytes(entropy)));
+      case 7 -> new LogRecord.AllListed();
       case 3 -> new LogRecord.ClockFloor(new HybridTime(number(entropy)));
       default -> new LogRecord.Collect(List.of(bytes(entropy), bytes(entropy)), frontier(entropy));
     };
@@ -202,6 +208,19 @@ final class LeaderlessCodecTest {
     LogRecord.CoordinatedWrite mint =
         new LogRecord.CoordinatedWrite(Bytes.utf8("k"), sibling, null);
     assertEquals("0101" + fields + "00", mint.encode().toHex());
+  }
+
+  @Test
+  void recordsOfAFullSyncKeepTheirBytes() {
+    SyncPosition position = new SyncPosition(Frontier.ofRange(9, 1, 300), Bytes.utf8("k"));
+    String positionHex = "01" + "01090100ab02" + "016b";
+    assertEquals(
+        "010a0000" + positionHex,
+        new LogRecord.PartialMerge(List.of(), Frontier.EMPTY, position).encode().toHex());
+    assertEquals("010b", new LogRecord.AllListed().encode().toHex());
+    ByteWriter out = new ByteWriter();
+    new SyncState(Frontier.EMPTY, position).write(out);
+    assertEquals("00" + positionHex, out.take().toHex());
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// Some entries of a [DotLog], in arrays instead of an object each: a quarter of the memory, and
 /// keys are copied, since a slice would keep the whole record alive that it is part of.
@@ -27,6 +28,11 @@ final class DotChunk {
   private byte[] encodedKeys = new byte[FIRST_ENTRIES * Long.BYTES];
   private int from;
   private int to;
+  private int unsettledCount;
+  private int collectingCount;
+
+  /// Covers the dots of all entries; computed when a full chunk is first searched.
+  private @Nullable Frontier span;
 
   /// What an entry costs in memory.
   static int sizeOf(int placeLength) {
@@ -98,6 +104,7 @@ final class DotChunk {
     origins[to] = origin;
     sequences[to] = sequence;
     marks[to] = mark;
+    tally(to, 1);
     ends[to] = start + length;
     to++;
   }
@@ -115,7 +122,56 @@ final class DotChunk {
   }
 
   void removeFirst() {
-    from++;
+    tally(from++, -1);
+  }
+
+  private void tally(int at, int change) {
+    unsettledCount += isUnsettled(at) ? change : 0;
+    collectingCount += marks[at] == (UNSETTLED | COLLECTING) ? change : 0;
+  }
+
+  private void mark(int at, int mark) {
+    tally(at, -1);
+    marks[at] = (byte) mark;
+    tally(at, 1);
+  }
+
+  boolean hasUnsettled() {
+    return unsettledCount > 0;
+  }
+
+  /// Returns whether an entry waits for a record that collects it.
+  boolean isCollecting() {
+    return collectingCount > 0;
+  }
+
+  /// Returns false only if no entry is in `dots`. This lets searches skip most of a long log.
+  boolean mayHaveAny(Frontier dots) {
+    if (!isFull()) {
+      return true;
+    }
+    if (span == null) {
+      span = span();
+    }
+    return span.intersects(dots);
+  }
+
+  /// Returns one range per origin, from its lowest to its highest entry.
+  private Frontier span() {
+    Frontier all = Frontier.EMPTY;
+    for (int i = from; i < to; i++) {
+      long origin = origins[i];
+      if (all.last(origin) == 0) {
+        long first = sequences[i];
+        long last = first;
+        for (int j = i + 1; j < to; j++) {
+          first = origins[j] == origin ? Math.min(first, sequences[j]) : first;
+          last = origins[j] == origin ? Math.max(last, sequences[j]) : last;
+        }
+        all = all.join(Frontier.ofRange(origin, first, last));
+      }
+    }
+    return all;
   }
 
   /// Of the log entry that applied it.
@@ -146,11 +202,11 @@ final class DotChunk {
   }
 
   void collecting(int at) {
-    marks[at] |= COLLECTING;
+    mark(at, marks[at] | COLLECTING);
   }
 
   void settle(int at) {
-    marks[at] &= ~UNSETTLED;
+    mark(at, marks[at] & ~UNSETTLED);
   }
 
   /// Whether nobody needs an entry any more once every replica has seen these dots.
@@ -159,6 +215,9 @@ final class DotChunk {
   }
 
   int countGone(Frontier common) {
+    if (unsettledCount == count() || !mayHaveAny(common)) {
+      return 0;
+    }
     int gone = 0;
     for (int i = from; i < to; i++) {
       gone += isGone(i, common) ? 1 : 0;

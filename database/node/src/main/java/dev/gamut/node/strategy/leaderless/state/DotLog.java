@@ -17,6 +17,9 @@ import java.util.Set;
 ///
 /// While a replica is away there is an entry for every write, so they lie in [DotChunk]s, packed.
 public final class DotLog {
+  /// The dots in one result of [#find], which matters if few keys were written many times.
+  private static final int FOUND_DOTS_MAX = 4_096;
+
   private ArrayDeque<DotChunk> chunks = new ArrayDeque<>();
   private int count;
   private long sizeBytes;
@@ -113,13 +116,21 @@ public final class DotLog {
 
   /// The keys of which something is to be collected now that these dots are collectable; none of
   /// them is given twice.
-  public List<Bytes> collect(Frontier collectable) {
+  ///
+  /// @param countMax of keys; the next call returns further ones
+  public List<Bytes> collect(Frontier collectable, int countMax) {
     Set<Bytes> encodedKeys = new LinkedHashSet<>();
     for (DotChunk chunk : chunks) {
+      if (!chunk.hasUnsettled() || !chunk.mayHaveAny(collectable)) {
+        continue;
+      }
       for (int i = chunk.from(); i < chunk.to(); i++) {
         if (chunk.isUncollected(i) && chunk.isIn(collectable, i)) {
           chunk.collecting(i);
           encodedKeys.add(chunk.place(i));
+          if (encodedKeys.size() == countMax) {
+            return List.copyOf(encodedKeys);
+          }
         }
       }
     }
@@ -130,7 +141,7 @@ public final class DotLog {
   /// in here is looked at again.
   void collected(Set<Bytes> encodedKeys, Frontier collected) {
     for (DotChunk chunk : chunks) {
-      for (int i = chunk.from(); i < chunk.to(); i++) {
+      for (int i = chunk.from(); i < chunk.to() && chunk.isCollecting(); i++) {
         if (chunk.isUnsettled(i)
             && chunk.isIn(collected, i)
             && encodedKeys.contains(chunk.place(i))) {
@@ -141,21 +152,25 @@ public final class DotLog {
     forget(collected);
   }
 
-  /// The keys of some dots, each with those of its dots, in the order of the log.
+  /// Returns the keys of the oldest wanted dots, each with those of its dots, in the order of the
+  /// log. No wanted dot is skipped, so that the receiver's frontier grows without new gaps.
   ///
   /// @param countMax of keys
   public SequencedMap<Bytes, Frontier> find(Frontier wanted, int countMax) {
     SequencedMap<Bytes, Frontier> found = new LinkedHashMap<>();
+    int dotCount = 0;
     for (DotChunk chunk : chunks) {
+      if (!chunk.mayHaveAny(wanted)) {
+        continue;
+      }
       for (int i = chunk.from(); i < chunk.to(); i++) {
         if (chunk.isIn(wanted, i)) {
           Bytes encodedKey = chunk.place(i);
-          Frontier dots = found.get(encodedKey);
-          if (dots != null) {
-            found.put(encodedKey, dots.with(chunk.dot(i)));
-          } else if (found.size() < countMax) {
-            found.put(encodedKey, Frontier.of(chunk.dot(i)));
+          Frontier dots = found.getOrDefault(encodedKey, Frontier.EMPTY);
+          if (dotCount++ == FOUND_DOTS_MAX || (dots.isEmpty() && found.size() == countMax)) {
+            return found;
           }
+          found.put(encodedKey, dots.with(chunk.dot(i)));
         }
       }
     }

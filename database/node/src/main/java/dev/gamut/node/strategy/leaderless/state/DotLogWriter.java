@@ -32,10 +32,17 @@ final class DotLogWriter {
       }
       case LogRecord.Merge(List<TransferredItem> handed) ->
           handed.forEach(each -> note(index, each.dots().minus(before), each.encodedKey(), items));
+      case LogRecord.PartialMerge(List<TransferredItem> merged, Frontier listed, _) -> {
+        Frontier added = listed.minus(before);
+        if (!added.isEmpty()) {
+          merged.forEach(each -> note(index, each.dots().meet(added), each.encodedKey(), items));
+        }
+      }
       case LogRecord.Collect(List<Bytes> encodedKeys, Frontier collected) ->
           dotLog.collected(new HashSet<>(encodedKeys), collected);
       case LogRecord.Expire _,
           LogRecord.CaughtUp _,
+          LogRecord.AllListed _,
           LogRecord.ClockFloor _,
           LogRecord.KeepChanges _,
           LogRecord.Conflicts _ -> {}

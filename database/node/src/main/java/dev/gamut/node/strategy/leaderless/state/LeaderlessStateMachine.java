@@ -22,6 +22,7 @@ import dev.gamut.protocol.leaderless.merkle.MerkleTree;
 import dev.gamut.protocol.leaderless.message.ApplyResult;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.MergeRules;
+import dev.gamut.protocol.leaderless.message.SyncState;
 import dev.gamut.protocol.leaderless.message.Write;
 import dev.gamut.protocol.paxos.PaxosMessage;
 import dev.gamut.storage.Store;
@@ -39,11 +40,13 @@ import org.jspecify.annotations.Nullable;
 /// same batch.
 public final class LeaderlessStateMachine implements StateMachine {
   private static final String SEEN = "seen";
+  private static final String SYNC = "sync";
 
   private final Store store;
   private final TableSpec table;
   private final MergeRules rules;
   private final Bytes seenKey;
+  private final Bytes syncKey;
   private final ItemStore held;
   private final LocalIndexes indexes;
   private final DotLog dotLog = new DotLog();
@@ -65,6 +68,8 @@ public final class LeaderlessStateMachine implements StateMachine {
   private final MerkleTree tree;
   private Frontier seen = Frontier.EMPTY;
   private Frontier written = Frontier.EMPTY;
+  private SyncState sync = SyncState.NONE;
+  private SyncState writtenSync = SyncState.NONE;
   private boolean changed;
   private Consumer<Write> watcher = _ -> {};
 
@@ -88,6 +93,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     this.tree =
         new MerkleTree(new MerkleBuckets(table.partitionBy(), descriptor.from(), descriptor.to()));
     this.seenKey = seenKey(descriptor);
+    this.syncKey = StoreKeys.state(descriptor, SYNC);
     ItemWriter writer = new ItemWriter(descriptor.table(), indexes, null);
     this.held = new ItemStore(store, descriptor.table(), writer);
     this.acceptor = new Acceptor(store, descriptor);
@@ -148,6 +154,22 @@ public final class LeaderlessStateMachine implements StateMachine {
   /// The writes that the items in the store reflect.
   public Frontier seen() {
     return written;
+  }
+
+  /// Returns the sync state that belongs to [#seen].
+  public SyncState sync() {
+    return writtenSync;
+  }
+
+  /// Returns [#seen] with the highest unlisted dots. Its bases are those of [#seen], and no stored
+  /// write is later than its last dots.
+  public Frontier applied() {
+    return written.join(writtenSync.unlisted());
+  }
+
+  /// Returns whether the items may contain writes that [#seen] does not list.
+  public boolean hasUnlistedDots() {
+    return !writtenSync.unlisted().isEmpty();
   }
 
   public Acceptor acceptor() {
@@ -238,9 +260,11 @@ public final class LeaderlessStateMachine implements StateMachine {
               put(encodedKey, old, item, batch);
               changes.changed(record, encodedKey, old, item);
             });
-    changes.applied(entry, record, before, batch);
+    changes.applied(entry, record, before.join(sync.unlisted()), batch);
     ledger.add(applied.lost(), !(record instanceof LogRecord.Conflicts), batch);
-    seen = applied.seen();
+    SyncState.Step step = sync.apply(record, applied.seen());
+    seen = step.seen();
+    sync = step.sync();
     changed |= !seen.equals(before);
     Write write = applied.coordinated();
     if (write != null) {
@@ -292,6 +316,7 @@ public final class LeaderlessStateMachine implements StateMachine {
       batch.put(seenKey, out.take());
       changed = false;
     }
+    saveSync(batch);
     refused.save(batch);
     acceptor.save(batch);
     given.save(seen, batch);
@@ -300,12 +325,26 @@ public final class LeaderlessStateMachine implements StateMachine {
     copying.save(batch);
   }
 
+  private void saveSync(Store.Batch batch) {
+    if (sync.equals(writtenSync)) {
+      return;
+    }
+    if (sync.equals(SyncState.NONE)) {
+      batch.delete(syncKey);
+    } else {
+      ByteWriter out = new ByteWriter(64);
+      sync.write(out);
+      batch.put(syncKey, out.take());
+    }
+  }
+
   @Override
   public void written() {
     looks.changing(held.written());
     tree.written();
     acceptor.written();
     written = seen;
+    writtenSync = sync;
   }
 
   @Override
@@ -317,7 +356,21 @@ public final class LeaderlessStateMachine implements StateMachine {
           written = seen;
           Runnable last = () -> identity.load(() -> indexes.load(store, () -> feed.load(done)));
           Runnable others = () -> given.load(() -> ledger.load(last));
-          refused.load(() -> acceptor.load(() -> copying.load(others)));
+          refused.load(() -> acceptor.load(() -> copying.load(() -> loadSync(others))));
+        });
+  }
+
+  private void loadSync(Runnable done) {
+    store.get(
+        syncKey,
+        found -> {
+          try {
+            sync = found == null ? SyncState.NONE : SyncState.read(new ByteReader(found));
+          } catch (MalformedException e) {
+            throw new IllegalStateException("the state of a full sync cannot be read", e);
+          }
+          writtenSync = sync;
+          done.run();
         });
   }
 

@@ -58,8 +58,8 @@ final class DotLogTest {
     log.add(7, new Dot(1, 1), A, true);
     log.forget(upTo(1));
     assertEquals(7, log.firstIndex());
-    assertEquals(List.of(A), log.collect(upTo(1)));
-    assertEquals(List.of(), log.collect(upTo(1)));
+    assertEquals(List.of(A), log.collect(upTo(1), 10));
+    assertEquals(List.of(), log.collect(upTo(1), 10));
     log.forget(upTo(1));
     assertEquals(7, log.firstIndex());
     log.collected(Set.of(B), upTo(1));
@@ -71,8 +71,8 @@ final class DotLogTest {
   @Test
   void collectsNothingThatIsNotCollectable() {
     log.add(7, new Dot(1, 2), A, true);
-    assertEquals(List.of(), log.collect(upTo(1)));
-    assertEquals(List.of(A), log.collect(upTo(2)));
+    assertEquals(List.of(), log.collect(upTo(1), 10));
+    assertEquals(List.of(A), log.collect(upTo(2), 10));
   }
 
   @Test

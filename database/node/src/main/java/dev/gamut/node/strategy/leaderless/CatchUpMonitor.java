@@ -1,0 +1,46 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.protocol.leaderless.antientropy.CatchUp;
+
+/// Reports the anti-entropy of a replica that is far behind as a bulk transfer.
+final class CatchUpMonitor {
+  /// Fetching fewer writes than this is routine and is not reported.
+  private static final long MISSING_WRITES_MIN = 10_000;
+
+  private final ReplicaHost host;
+  private final CatchUp catchUp;
+  private long reportedBytes;
+  private boolean running;
+
+  CatchUpMonitor(ReplicaHost host, CatchUp catchUp) {
+    this.host = host;
+    this.catchUp = catchUp;
+  }
+
+  /// @param isNew whether the replica is joining the partition or being rebuilt
+  void runMaintenance(boolean isNew) {
+    boolean isBehind = catchUp.isBehindBy(MISSING_WRITES_MIN);
+    long bytes = catchUp.receivedBytes() - reportedBytes;
+    reportedBytes += bytes;
+    NodeId source = catchUp.latestSource();
+    if (!running && isBehind && bytes > 0 && source != null) {
+      running = true;
+      host.transfer().start(isNew ? "rebuild" : "catch-up", source, 0);
+    }
+    if (bytes > 0) {
+      host.transfer().received(bytes);
+    }
+    if (running && !isBehind) {
+      running = false;
+      host.transfer().complete();
+    }
+  }
+
+  void close() {
+    if (running) {
+      host.transfer().abort();
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package dev.gamut.protocol.leaderless.antientropy;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.NodeId;
+import dev.gamut.protocol.leaderless.message.SyncPosition;
+import dev.gamut.protocol.leaderless.state.UnresponsiveReplicas;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The position and the source of a full sync: a copy of all of a peer's items in key order.
+///
+/// Any replica can continue a sync that another began. The target then shrinks to the dots that
+/// both had seen. A handoff node or a leaving replica may have discarded writes that it has seen,
+/// so it neither continues another's sync nor has its own continued.
+final class FullSync {
+  private final boolean fromReplica;
+  private SyncPosition position;
+
+  /// Null after a restart or a change of epoch.
+  private @Nullable NodeId source;
+
+  private long advancedNanos;
+
+  /// Starts a sync from the first key.
+  FullSync(NodeId source, PeerState peer, long nowNanos) {
+    this.fromReplica = peer.replica;
+    this.position = new SyncPosition(peer.seen(), Bytes.EMPTY);
+    this.source = source;
+    this.advancedNanos = nowNanos;
+  }
+
+  /// Resumes a sync from whichever replica can continue it.
+  FullSync(SyncPosition position, long nowNanos) {
+    this.fromReplica = true;
+    this.position = position;
+    this.advancedNanos = nowNanos;
+  }
+
+  SyncPosition position() {
+    return position;
+  }
+
+  /// Returns the position at a key, or null if no other source could continue from there.
+  @Nullable SyncPosition resumableAt(@Nullable Bytes next) {
+    return fromReplica && next != null ? new SyncPosition(position.target(), next) : null;
+  }
+
+  void advance(Bytes next, long nowNanos) {
+    position = new SyncPosition(position.target(), next);
+    advancedNanos = nowNanos;
+  }
+
+  long advancedNanos() {
+    return advancedNanos;
+  }
+
+  /// Returns the peer to ask for the next page: the current source unless it is unresponsive and
+  /// another can take over. Returns null if no peer can continue.
+  @Nullable NodeId chooseSource(
+      Map<NodeId, PeerState> peers, Frontier seen, UnresponsiveReplicas unresponsive) {
+    if (!fromReplica || (source != null && !unresponsive.isAway(source))) {
+      return source;
+    }
+    Frontier missing = position.target().minus(seen);
+    // A peer with less than half of the missing writes would waste most of the progress.
+    long most = (missing.dotCount() - 1) / 2;
+    Frontier target = position.target();
+    for (Map.Entry<NodeId, PeerState> entry : peers.entrySet()) {
+      PeerState peer = entry.getValue();
+      long count = missing.meet(peer.seen()).dotCount();
+      if (peer.replica && !unresponsive.isAway(entry.getKey()) && count > most) {
+        most = count;
+        source = entry.getKey();
+        target = position.target().meet(peer.seen());
+      }
+    }
+    position = new SyncPosition(target, position.next());
+    return source;
+  }
+}
