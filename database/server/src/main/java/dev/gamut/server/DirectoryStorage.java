@@ -27,8 +27,6 @@ public record DirectoryStorage(
   /// times.
   private static final int MEMORY_MEBIBYTES_SMALL = 2048;
 
-  private static final long WRITE_BUFFER_BYTES_MAX = 1024 * MEBIBYTE;
-
   /// With stores that are sized for the node's memory and the host's cores.
   public DirectoryStorage(NodeConfig config, JournalConfig journal, long flushBytes) {
     this(config, journal, flushBytes, rocksConfig(config, journal));
@@ -37,10 +35,10 @@ public record DirectoryStorage(
   private static RocksConfig rocksConfig(NodeConfig config, JournalConfig journal) {
     MemoryPlan memory = MemoryPlan.of(config);
     return RocksConfig.small()
-        .withCores(Runtime.getRuntime().availableProcessors())
+        .withCores(memory.cores(Runtime.getRuntime().availableProcessors()))
         .withOpenFiles(FileDescriptorPlan.of(config, journal).filesPerStore())
         .withBlockCacheBytes(memory.blockCacheBytes())
-        .withWriteBufferBytes(Math.min(WRITE_BUFFER_BYTES_MAX, memory.writeBufferBytes()));
+        .withWriteBufferBytes(memory.writeBufferBytes());
   }
 
   /// As a node of a process of its own keeps it.

@@ -1,19 +1,58 @@
 package dev.gamut.server.config;
 
-/// How a node's memory is divided: every bound is a part of the one figure that it was given. Heap,
-/// buffers of the network, RocksDB and what the process takes for itself add up to the whole, and
-/// the parts of the heap to less than that.
+/// Divides a node's memory limit among everything that counts toward the resident memory of its
+/// process. The parts add up to the limit even if all are full at once.
+///
+///     JVM       libraries, compiled code, stacks, classes, and working memory for each core
+///     heap      with the collector's tables; holds requests, replicas and recently read values
+///     buffers   direct buffers for sockets and files
+///     stores    the rest: memtables, and the block cache with its fragmentation
+///
+/// The stores stay within their part only with the allocator settings that the node's command line
+/// makes. See `docs/internals/decisions/0059-memory-limit.md`.
 ///
 /// @param loops event loops, each with a RocksDB of its own
-/// @param totalBytes what the process may take: what it was given, or as little as it can run with
+/// @param totalBytes the configured limit, or the minimum for that many loops if it is larger
 public record MemoryPlan(int loops, long totalBytes) {
   private static final long MEBIBYTE = 1 << 20;
 
-  /// Classes, compiled code, stacks and the collector's tables.
-  private static final long PROCESS_BYTES = 96 * MEBIBYTE;
+  /// The smallest limit that a node with one loop can keep.
+  private static final long TOTAL_BYTES_MIN = 400 * MEBIBYTE;
 
-  private static final long TOTAL_BYTES_MIN = 240 * MEBIBYTE;
   private static final long LOOP_BYTES_MIN = 96 * MEBIBYTE;
+
+  /// Native libraries (32 MiB), the code cache (40), compiler arenas (24) and thread stacks (6).
+  private static final long RUNTIME_BYTES = 102 * MEBIBYTE;
+
+  /// The stacks and buffers of one loop's threads.
+  private static final long LOOP_THREADS_BYTES = 2 * MEBIBYTE;
+
+  /// Metaspace and symbols of a JVM that loads its classes from the jar files.
+  private static final long CLASSES_BYTES_MIN = 72 * MEBIBYTE;
+
+  /// The same with the AOT cache, nearly all of which becomes resident.
+  private static final long CLASSES_BYTES_MAX = 128 * MEBIBYTE;
+
+  /// Metaspace for the classes that the AOT cache lacks.
+  private static final long UNCACHED_CLASSES_BYTES = 8 * MEBIBYTE;
+
+  /// The working memory of the flush, compaction or further compiler thread that a core adds.
+  private static final long CORE_BYTES = 6 * MEBIBYTE;
+
+  private static final long TOTAL_BYTES_PER_CORE = 256 * MEBIBYTE;
+
+  /// A larger heap would only lengthen full collections; the block cache uses the memory better.
+  private static final long HEAP_BYTES_MAX = 512 * MEBIBYTE;
+
+  private static final long HEAP_BYTES_MAX_PER_LOOP = 128 * MEBIBYTE;
+  private static final long HEAP_BYTES_MIN = 112 * MEBIBYTE;
+
+  /// The card table and the mark bitmap take about 4% of the heap's size.
+  private static final int HEAP_BYTES_PER_COLLECTOR_BYTE = 25;
+
+  private static final long BUFFER_BYTES_MIN = 56 * MEBIBYTE;
+  private static final long BUFFER_BYTES_MAX = 128 * MEBIBYTE;
+  private static final long BUFFER_BYTES_MAX_PER_LOOP = 32 * MEBIBYTE;
 
   /// The journal's and the readers' buffers.
   private static final long FILE_BUFFERS_BYTES = 16 * MEBIBYTE;
@@ -30,12 +69,23 @@ public record MemoryPlan(int loops, long totalBytes) {
   /// Memtables of one RocksDB.
   private static final int WRITE_BUFFERS = 3;
 
+  private static final long WRITE_BUFFER_BYTES_MIN = 4 * MEBIBYTE;
+
+  /// Of all loops together. Stores are flushed after this much journal, so more would stay empty.
+  private static final long WRITE_BUFFER_BYTES_MAX = 128 * MEBIBYTE;
+
+  /// One loop may receive most of the writes, so its memtable may exceed an even share.
+  private static final long BUSY_WRITE_BUFFER_BYTES = 32 * MEBIBYTE;
+
+  /// The allocator holds about 11 bytes for every 10 in the block cache.
+  private static final int CACHE_BYTES_PER_WASTED_BYTE = 10;
+
   /// Of heap, when it is idle.
   private static final long REPLICA_BYTES = 10 << 10;
 
   /// A node that is given less than it needs takes what it needs.
   public static MemoryPlan of(int memoryMebibytes, int loops) {
-    long least = TOTAL_BYTES_MIN + loops * LOOP_BYTES_MIN;
+    long least = TOTAL_BYTES_MIN + (loops - 1) * LOOP_BYTES_MIN;
     return new MemoryPlan(loops, Math.max(least, memoryMebibytes * MEBIBYTE));
   }
 
@@ -43,13 +93,45 @@ public record MemoryPlan(int loops, long totalBytes) {
     return of(config.memoryMebibytes(), config.loops());
   }
 
+  /// Returns how many of the host's cores the node sizes its thread pools for. Every compiler,
+  /// collector and compaction thread needs memory, so a small node on a large host uses fewer.
+  public int cores(int hostCores) {
+    return Math.min(hostCores, coresMax());
+  }
+
+  private int coresMax() {
+    return Math.clamp(totalBytes / TOTAL_BYTES_PER_CORE, 2, 2 * NodeConfig.LOOPS_MAX);
+  }
+
+  /// Returns the number of garbage collector threads, which work while all loops are paused.
+  public int collectorThreads(int hostCores) {
+    return Math.min(cores(hostCores), 2 * loops - 1);
+  }
+
+  /// Returns the size of the largest AOT cache that fits. The smallest nodes start without one.
+  public long aotCacheBytesMax() {
+    return classesBytes() - UNCACHED_CLASSES_BYTES;
+  }
+
+  private long classesBytes() {
+    return Math.min(CLASSES_BYTES_MAX, CLASSES_BYTES_MIN + (totalBytes - TOTAL_BYTES_MIN) / 2);
+  }
+
+  private long jvmBytes() {
+    return RUNTIME_BYTES + classesBytes() + loops * LOOP_THREADS_BYTES + coresMax() * CORE_BYTES;
+  }
+
   public long heapBytes() {
-    return totalBytes / 3;
+    long share = Math.min(totalBytes / 3, (totalBytes - jvmBytes()) / 2);
+    return Math.clamp(share, HEAP_BYTES_MIN, HEAP_BYTES_MAX + loops * HEAP_BYTES_MAX_PER_LOOP);
   }
 
   /// All buffers outside of the heap: the JVM counts those of files and network together.
   public long bufferBytes() {
-    return totalBytes / 6;
+    return Math.clamp(
+        (totalBytes - jvmBytes()) / 6,
+        BUFFER_BYTES_MIN,
+        BUFFER_BYTES_MAX + loops * BUFFER_BYTES_MAX_PER_LOOP);
   }
 
   /// The bytes that are on their way from and to sockets, outside of the heap.
@@ -59,17 +141,20 @@ public record MemoryPlan(int loops, long totalBytes) {
 
   /// Of all RocksDBs.
   private long storeBytes() {
-    return totalBytes - PROCESS_BYTES - heapBytes() - bufferBytes();
+    long collector = heapBytes() / HEAP_BYTES_PER_COLLECTOR_BYTE;
+    return totalBytes - jvmBytes() - heapBytes() - collector - bufferBytes();
   }
 
   /// Shared by all RocksDBs.
   public long blockCacheBytes() {
-    return storeBytes() / 8 * 5;
+    long left = storeBytes() - writeBufferBytes() * WRITE_BUFFERS * loops;
+    return left / (CACHE_BYTES_PER_WASTED_BYTE + 1) * CACHE_BYTES_PER_WASTED_BYTE;
   }
 
   /// The size of one of the three memtables of one RocksDB.
   public long writeBufferBytes() {
-    return storeBytes() / loops / 8;
+    long most = Math.max(BUSY_WRITE_BUFFER_BYTES, WRITE_BUFFER_BYTES_MAX / loops);
+    return Math.clamp(storeBytes() / 7 / loops, WRITE_BUFFER_BYTES_MIN, most);
   }
 
   /// Of the heap: requests over HTTP, gRPC and Redis together.
@@ -90,12 +175,6 @@ public record MemoryPlan(int loops, long totalBytes) {
   /// Replicas for which the heap has room beside the rest.
   public int replicasMax() {
     return (int) Math.min(Integer.MAX_VALUE, heapBytes() / 5 / REPLICA_BYTES);
-  }
-
-  /// All that the process takes when every part is full.
-  long sumBytes() {
-    long stores = blockCacheBytes() + writeBufferBytes() * WRITE_BUFFERS * loops;
-    return PROCESS_BYTES + heapBytes() + bufferBytes() + stores;
   }
 
   /// What is bounded within the heap.

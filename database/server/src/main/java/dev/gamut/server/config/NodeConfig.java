@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param loops event loops, each of which keeps one core busy under load; more than there are
 ///   cores make every loop slower
 /// @param memoryMebibytes the one budget that every bound of the node is a part of: caches, write
-///   buffers, requests under way. Heap and native memory of the process together stay near it
+///   buffers, requests under way. The resident memory of the process stays within it
 /// @param log where it logs; null for standard output, or wherever the program around it logs
 /// @param allowedOrigins web pages that may use its HTTP port
 /// @param tls null for connections that are not encrypted, on which callers are not known

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -33,9 +34,11 @@ import tools.jackson.databind.node.ObjectNode;
 /// Only these may be left out: `site`, when the cluster has none; `log`, when the node logs to its
 /// standard output; `allowedOrigins`, when no web page uses it; and `tls`, when connections are not
 /// encrypted, or its `acceptPlain`, when no others are taken; `redis`, when no Redis client uses
-/// it, or its `databases`. Relative paths are relative to the
-/// file.
+/// it, or its `databases`. Without `memoryMebibytes` and `loops`, the node is sized for its [Host],
+/// except that an existing data directory keeps its loops. Relative paths are relative to the file.
 public final class NodeConfigFile {
+  private static final String LOOPS = "loops";
+  private static final String MEMORY = "memoryMebibytes";
   private static final String LOG = "log";
   private static final String SITE = "site";
   private static final String ORIGINS = "allowedOrigins";
@@ -47,6 +50,11 @@ public final class NodeConfigFile {
   private NodeConfigFile() {}
 
   public static NodeConfig read(Path file) throws IOException {
+    return read(file, Host::current);
+  }
+
+  /// @param host is asked only if the file omits a setting
+  static NodeConfig read(Path file, Supplier<Host> host) throws IOException {
     Fields fields = Fields.read(file);
     fields.allow(
         List.of(
@@ -54,8 +62,8 @@ public final class NodeConfigFile {
             "nodeId",
             "nodes",
             "dataDirectory",
-            "loops",
-            "memoryMebibytes",
+            LOOPS,
+            MEMORY,
             LOG,
             ORIGINS,
             TLS,
@@ -66,13 +74,22 @@ public final class NodeConfigFile {
       for (Fields node : fields.list("nodes")) {
         members.add(readMember(node));
       }
+      long clusterId = clusterId(fields);
+      NodeId nodeId = new NodeId(fields.integer("nodeId"));
+      Path data = beside(folder, fields.text("dataDirectory"));
+      int memory =
+          fields.has(MEMORY) ? fields.integer(MEMORY) : host.get().defaultMemoryMebibytes();
+      int loops =
+          fields.has(LOOPS)
+              ? fields.integer(LOOPS)
+              : StoredLoops.read(data).orElseGet(() -> host.get().defaultLoops(memory));
       return new NodeConfig(
-          clusterId(fields),
-          new NodeId(fields.integer("nodeId")),
+          clusterId,
+          nodeId,
           members,
-          beside(folder, fields.text("dataDirectory")),
-          fields.integer("loops"),
-          fields.integer("memoryMebibytes"),
+          data,
+          loops,
+          memory,
           fields.has(LOG) ? readLog(fields.object(LOG), folder) : null,
           fields.has(ORIGINS) ? new AllowedOrigins(fields.texts(ORIGINS)) : AllowedOrigins.NONE,
           fields.has(TLS) ? readTls(fields.object(TLS), folder) : null,
@@ -129,8 +146,8 @@ public final class NodeConfigFile {
       }
     }
     root.put("dataDirectory", named(config.dataDirectory(), folder));
-    root.put("loops", config.loops());
-    root.put("memoryMebibytes", config.memoryMebibytes());
+    root.put(LOOPS, config.loops());
+    root.put(MEMORY, config.memoryMebibytes());
     LogConfig log = config.log();
     if (log != null) {
       ObjectNode written = root.putObject(LOG);

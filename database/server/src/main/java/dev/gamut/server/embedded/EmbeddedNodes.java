@@ -29,7 +29,7 @@ import java.util.function.ToLongFunction;
 /// The nodes of an embedded cluster. They speak over the loopback, as nodes of processes do: what
 /// works here works there.
 final class EmbeddedNodes implements EmbeddedCluster {
-  private static final int MEMORY_MEBIBYTES = 128;
+  private static final int MEMORY_MEBIBYTES = 480;
   private static final int ATTEMPTS = 5;
   private static final long CATALOG_SECONDS_MAX = 30;
   private static final long LIFETIME_MILLIS = 10_000;

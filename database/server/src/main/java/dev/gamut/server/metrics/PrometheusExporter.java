@@ -11,6 +11,7 @@ import dev.gamut.rocksdb.StoreMetrics;
 import dev.gamut.server.ServerMetrics;
 import dev.gamut.server.ServerNode;
 import dev.gamut.server.config.FileDescriptorPlan;
+import dev.gamut.server.config.MemoryPlan;
 import dev.gamut.server.diagnosis.ConsumerLag;
 import dev.gamut.server.diagnosis.Consumers;
 import dev.gamut.server.gateway.ConsumerLagCache;
@@ -93,6 +94,7 @@ public final class PrometheusExporter implements AutoCloseable {
         Release.CURRENT);
     families.fraction("gamut_certificate_remaining_seconds", certificateSeconds());
     NodeMetricsExporter.add(metrics.node(), families);
+    memory(families);
     disk(metrics, families);
     network(metrics, families);
     consumers.all().forEach(each -> consumer(each, families));
@@ -106,6 +108,13 @@ public final class PrometheusExporter implements AutoCloseable {
       throw new UncheckedIOException(impossible);
     }
     return new Page(writer.getContentType(), Bytes.wrap(out.toByteArray()));
+  }
+
+  private void memory(MetricFamilies to) {
+    ResidentMemory resident = ResidentMemory.read();
+    to.fraction("gamut_memory_resident_bytes", resident.bytes());
+    to.fraction("gamut_memory_resident_peak_bytes", resident.peakBytes());
+    to.gauge("gamut_memory_limit_bytes", MemoryPlan.of(node.config()).totalBytes());
   }
 
   private static void consumer(ConsumerLag lag, MetricFamilies to) {

@@ -105,7 +105,7 @@ final class NodeConfigFileTest {
   void everyMistakeIsNamedWithItsPlace() throws IOException {
     List<Mistake> mistakes =
         List.of(
-            new Mistake("\"loops\": 1,", "", "loops is missing"),
+            new Mistake("\"nodeId\"", "\"loops\"", "nodeId is missing"),
             new Mistake(
                 "\"httpPort\": 7401",
                 "\"httpPort\": 7401, \"site\": \"a b\"",

@@ -18,7 +18,7 @@ public final class TestCluster implements AutoCloseable {
   static final int PORTS = 60;
 
   private static final List<String> SITES = List.of("east", "north", "west");
-  private static final int MEMORY_MEBIBYTES = 384;
+  private static final int MEMORY_MEBIBYTES = 512;
 
   private final ScratchCluster scratch;
   private final int firstPort;

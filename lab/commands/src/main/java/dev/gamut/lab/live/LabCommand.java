@@ -54,7 +54,7 @@ public final class LabCommand implements Callable<Integer> {
 
   private static final int PORT = 7480;
   private static final int PORT_MAX = 65_000;
-  private static final int MEMORY_MEBIBYTES = 384;
+  private static final int MEMORY_MEBIBYTES = 512;
 
   @Option(
       names = "--data",

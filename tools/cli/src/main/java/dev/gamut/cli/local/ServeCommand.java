@@ -27,8 +27,10 @@ import picocli.CommandLine.Option;
     description = {
       "Run one node in the foreground, for example under systemd or in a container.",
       "",
-      "The configuration file specifies this node, all other nodes, the data directory and"
-          + " the memory limit; see docs/how-to/operate/deploy.md. The node shuts down gracefully"
+      "The configuration file specifies this node, all other nodes and the data directory; see"
+          + " docs/how-to/operate/deploy.md. Unless it sets the memory limit and the number of"
+          + " event loops, they are derived from the host or container. The node shuts down"
+          + " gracefully"
           + " on SIGTERM and SIGINT. With --output, the command line is printed instead of run."
     },
     footer = {
@@ -127,30 +129,34 @@ public final class ServeCommand implements Callable<Integer> {
       return List.of();
     }
 
-    /// Heap and buffers are parts of the node's memory as its plan divides it. One thread collects,
-    /// because three nodes share this machine; and of the collectors that can do with one, this
-    /// keeps what belongs to one replica together in memory.
+    /// The heap, the direct buffers and the thread pools are sized by the node's memory plan. The
+    /// parallel collector keeps the objects of one replica together. The heap starts at its full
+    /// size, because without adaptive sizing the young generation would never grow.
     ///
     /// Compact object headers are refused by name, so that no variable of the environment asks for
     /// them either: with them the compiler of JDK 25 may lose the first bytes of a copied array
     /// without a word (JDK-8380060).
-    List<String> command(Path config, MemoryPlan memory) {
+    List<String> command(Path config, MemoryPlan memory) throws IOException {
+      int hostCores = Runtime.getRuntime().availableProcessors();
       List<String> command = new ArrayList<>(prefix);
+      command.addAll(allocatorSettings(System.getenv()));
       command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+      command.add("-Xms" + (memory.heapBytes() >> 20) + "m");
       command.add("-Xmx" + (memory.heapBytes() >> 20) + "m");
       command.add("-XX:MaxDirectMemorySize=" + memory.bufferBytes());
       if (isBrief) {
         command.add("-XX:TieredStopAtLevel=1");
       }
       command.add("-XX:+UseParallelGC");
-      command.add("-XX:ParallelGCThreads=1");
+      command.add("-XX:ParallelGCThreads=" + memory.collectorThreads(hostCores));
+      command.add("-XX:ActiveProcessorCount=" + memory.cores(hostCores));
       command.add("-XX:-UseAdaptiveSizePolicy");
       command.add("-XX:-UseCompactObjectHeaders");
       command.add("-XX:+ExitOnOutOfMemoryError");
       command.add("-D" + LogSetup.PROPERTY + "=" + LogSetup.NODE);
       String build = System.getProperty("gamut.build");
       if (build != null) {
-        command.addAll(ofBuild(Path.of(build)));
+        command.addAll(ofBuild(Path.of(build), memory));
       } else {
         command.add("--enable-native-access=ALL-UNNAMED");
         command.add("--sun-misc-unsafe-memory-access=allow");
@@ -163,13 +169,30 @@ public final class ServeCommand implements Callable<Integer> {
       return command;
     }
 
-    /// What the launcher gives its own JVMs. Its cache of classes may be made only later.
-    private static List<String> ofBuild(Path build) {
+    /// Returns the command prefix that keeps glibc's `malloc` from retaining freed memory. With
+    /// several arenas, each grows toward the size of the whole block cache. The fixed threshold
+    /// gives memtables mappings of their own, which are released when they are flushed. Other
+    /// allocators ignore both variables, and values in the caller's environment take precedence.
+    static List<String> allocatorSettings(Map<String, String> environment) {
+      return List.of(
+          "/usr/bin/env",
+          setting(environment, "MALLOC_ARENA_MAX", "1"),
+          setting(environment, "MALLOC_MMAP_THRESHOLD_", "131072"));
+    }
+
+    private static String setting(Map<String, String> environment, String name, String value) {
+      return name + "=" + environment.getOrDefault(name, value);
+    }
+
+    /// What the launcher gives its own JVMs. Its cache of classes may be made only later. A brief
+    /// node always has memory for the cache, because it does not run the optimizing compiler.
+    private List<String> ofBuild(Path build, MemoryPlan memory) throws IOException {
       List<String> options = new ArrayList<>();
       options.add("@" + build.resolve("lib").resolve("jvm.options"));
       options.add("-Djava.library.path=" + build.resolve("native"));
       Path classes = Path.of(System.getProperty("gamut.classes", ""), "node.aot");
-      if (Files.isReadable(classes)) {
+      if (Files.isReadable(classes)
+          && (isBrief || Files.size(classes) <= memory.aotCacheBytesMax())) {
         options.add("-XX:AOTCache=" + classes);
       }
       return options;

@@ -17,6 +17,7 @@ import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.real.tls.TlsEndpoint;
 import dev.gamut.server.config.AllowedOrigins;
+import dev.gamut.server.config.Host;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeConfigFile;
@@ -75,8 +76,6 @@ final class AddCommand implements Callable<Integer> {
   /// configurations name three.
   private static final int FEW_NODES = 3;
 
-  private static final int MEMORY_MEBIBYTES = 768;
-
   /// Of a node that is not known yet.
   private static final NodeId ANY = new NodeId(1);
 
@@ -132,15 +131,15 @@ final class AddCommand implements Callable<Integer> {
   @Option(
       names = "--memory",
       paramLabel = "MIB",
-      description = "The node's memory in MiB. Default: 768.")
-  private int memoryMebibytes = MEMORY_MEBIBYTES;
+      description = "The node's memory in MiB. Default: about half of this host's.")
+  private @Nullable Integer memoryMebibytes;
 
   @Option(
       names = "--loops",
       paramLabel = "N",
       description =
-          "Number of event loops, at most one per core. Cannot be changed later. Default:" + " 1.")
-  private int loops = 1;
+          "Number of event loops, at most one per core. Default: derived from this host's cores.")
+  private @Nullable Integer loops;
 
   @Option(
       names = "--tls",
@@ -219,13 +218,15 @@ final class AddCommand implements Callable<Integer> {
   }
 
   private NodeConfig config(long cluster, NodeId id, List<MemberAddress> members, Path absolute) {
+    Host resources = Host.current();
+    int memory = memoryMebibytes == null ? resources.defaultMemoryMebibytes() : memoryMebibytes;
     return new NodeConfig(
         cluster,
         id,
         members,
         absolute.resolveSibling(dataDirectory),
-        loops,
-        memoryMebibytes,
+        loops == null ? resources.defaultLoops(memory) : loops,
+        memory,
         null,
         AllowedOrigins.NONE,
         tls == null ? null : new TlsConfig(tls.toAbsolutePath().normalize(), false));

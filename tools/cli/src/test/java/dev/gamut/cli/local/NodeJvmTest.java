@@ -1,5 +1,6 @@
 package dev.gamut.cli.local;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class NodeJvmTest {
@@ -25,5 +27,17 @@ class NodeJvmTest {
     // The launcher trains nodes with the same options; a cache made with others is not used.
     String launcher = Files.readString(Path.of("..", "launcher", "gamut"));
     assertTrue(launcher.contains(REFUSED) && !launcher.contains(ASKED_FOR));
+  }
+
+  @Test
+  void aNodeStartsWithOneMallocArenaUnlessTheOperatorChoseOtherwise() throws IOException {
+    List<String> command =
+        new NodeJvm(List.of(), NodeJvm.NODE).command(Path.of("node.json"), MemoryPlan.of(768, 1));
+
+    assertEquals(NodeJvm.allocatorSettings(System.getenv()), command.subList(0, 3));
+    assertTrue(command.containsAll(List.of("-Xms256m", "-Xmx256m")), command::toString);
+    assertTrue(NodeJvm.allocatorSettings(Map.of()).contains("MALLOC_ARENA_MAX=1"));
+    assertTrue(
+        NodeJvm.allocatorSettings(Map.of("MALLOC_ARENA_MAX", "4")).contains("MALLOC_ARENA_MAX=4"));
   }
 }

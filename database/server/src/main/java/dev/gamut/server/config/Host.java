@@ -1,0 +1,41 @@
+package dev.gamut.server.config;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+
+/// The resources of the machine or container, from which a node derives the settings that its
+/// configuration omits.
+public record Host(int cores, long memoryBytes) {
+  /// A host with less than twice this gives its node more than half of its memory.
+  private static final long PREFERRED_MEBIBYTES_MIN = 768;
+
+  /// Up to this many cores, hand-offs between loops cost more than a second loop gains.
+  private static final int ONE_LOOP_CORES_MAX = 4;
+
+  /// The first loop carries all peer traffic, which limits what further loops can gain.
+  private static final int DEFAULT_LOOPS_MAX = 16;
+
+  /// Returns the resources of this process. The JVM applies the CPU and memory limits of its
+  /// control group, in versions 1 and 2.
+  public static Host current() {
+    OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+    return new Host(Runtime.getRuntime().availableProcessors(), system.getTotalMemorySize());
+  }
+
+  /// Returns half of the memory, and up to three quarters of a small one. The rest is for the
+  /// kernel, whose page cache serves the reads that miss the block cache.
+  public int defaultMemoryMebibytes() {
+    long all = memoryBytes >> 20;
+    long share = Math.max(all / 2, Math.min(PREFERRED_MEBIBYTES_MIN, all / 4 * 3));
+    return Math.clamp(share, NodeConfig.MEMORY_MEBIBYTES_MIN, Integer.MAX_VALUE);
+  }
+
+  /// Returns one loop for every two usable cores, which leaves the others for compaction, the
+  /// journal and the gateways. It is a power of two, because the count can only be multiplied.
+  public int defaultLoops(int memoryMebibytes) {
+    int usable = MemoryPlan.of(memoryMebibytes, 1).cores(cores);
+    return usable <= ONE_LOOP_CORES_MAX
+        ? 1
+        : Math.min(DEFAULT_LOOPS_MAX, Integer.highestOneBit(usable / 2));
+  }
+}
