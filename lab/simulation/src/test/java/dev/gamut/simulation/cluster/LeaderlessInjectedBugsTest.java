@@ -25,6 +25,7 @@ import org.junit.jupiter.api.TestFactory;
 @Tag("bug-search")
 final class LeaderlessInjectedBugsTest {
   private static final String STALE_READ = "regular register|no resurrection";
+  private static final String MISSING_ITEMS = "anti-entropy: .* Differs|convergence|" + STALE_READ;
   private static final String NOT_REBUILT = "liveness: the rebuild of .* did not complete";
 
   /// Quorums that promise readers nothing, so that anti-entropy is first to notice a lost write.
@@ -88,6 +89,26 @@ final class LeaderlessInjectedBugsTest {
             .clients(4)
             .load(1, 40, 50)
             .every(1_500, kill(1_000)));
+  }
+
+  /// The runs without the bug interrupt full syncs of many pages, at the receiver or at a source.
+  @TestFactory
+  Stream<DynamicTest> fullSyncBugsAreDetected() {
+    return tests(
+        detect(Defect.END_WALK_EARLY, MISSING_ITEMS)
+            .leaderless()
+            .changeFeed()
+            .load(2, 200, 100)
+            .seconds(8)
+            .fault(DISK_REPLACED, 20)
+            .atCallSite(1_000, powerLoss(200))
+            .atCallSite(6_000, isolate(4_000).onAnotherNode()),
+        detect(Defect.END_WALK_EARLY, MISSING_ITEMS)
+            .multiLeader(1)
+            .load(4, 200, 400)
+            .seconds(10)
+            .every(8_000, isolate(6_000))
+            .atCallSite(2_000, powerLoss(200)));
   }
 
   @TestFactory
