@@ -7,12 +7,13 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
-import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine.PendingItemReads;
+import dev.gamut.node.strategy.leaderless.state.PendingItemReads;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.TransferredItem;
 import dev.gamut.storage.Store;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,26 +71,35 @@ final class ItemTransferReader {
     Frontier wanted = missed.wanted().meet(machine.seen());
     new Reading(
             machine.dotLog().find(wanted, host.limits().page(KEYS_MAX)).entrySet().iterator(),
+            Map.of(),
             missed.bytesMax(),
             answer)
         .run();
   }
 
-  /// Reads items in the order of their places, as many as there is room for. Which keys there are
-  /// is read first, and then each item like any other: it may change meanwhile.
+  /// Reads items in key order, up to a byte limit. As in [#item], an item that changes during the
+  /// scan is read again.
   void readAll(LeaderlessEffect.ReadAll walk, Walked answer) {
     Bytes from =
         walk.from().isEmpty()
             ? StoreKeys.itemsFrom(descriptor)
             : StoreKeys.item(descriptor.table(), walk.from());
+    Frontier bases = machine.rules().known(machine.seen());
+    PendingItemReads.Scan scan = machine.looks().beginScan();
     host.store()
         .scan(
             new Store.Range(
                 from, StoreKeys.itemsTo(descriptor), host.limits().page(KEYS_MAX), walk.bytesMax()),
             page -> {
+              machine.looks().end(scan);
               Map<Bytes, Frontier> encodedKeys = new LinkedHashMap<>();
+              Map<Bytes, Item> unchanged = new HashMap<>();
               for (Store.Entry entry : page.entries()) {
-                encodedKeys.put(StoreKeys.encodedKeyOf(entry.key()), Frontier.EMPTY);
+                Bytes key = StoreKeys.encodedKeyOf(entry.key());
+                encodedKeys.put(key, Frontier.EMPTY);
+                if (!scan.mayHaveChanged(key)) {
+                  unchanged.put(key, ItemWriter.decode(entry.value()).fill(bases));
+                }
               }
               Bytes next = page.next();
               Bytes encodedKey = next == null ? null : StoreKeys.encodedKeyOf(next);
@@ -97,6 +107,7 @@ final class ItemTransferReader {
               Iterator<Map.Entry<Bytes, Frontier>> keys = encodedKeys.entrySet().iterator();
               new Reading(
                       keys,
+                      unchanged,
                       walk.bytesMax(),
                       items ->
                           answer.take(
@@ -122,17 +133,21 @@ final class ItemTransferReader {
   /// An answer on its way.
   private final class Reading {
     private final Iterator<Map.Entry<Bytes, Frontier>> keys;
+    private final Map<Bytes, Item> scanned;
     private final Consumer<List<TransferredItem>> answer;
     private final List<TransferredItem> items = new ArrayList<>();
     private long room;
     private boolean asked;
     private boolean running;
 
+    /// @param scanned the items that need not be read from the store
     Reading(
         Iterator<Map.Entry<Bytes, Frontier>> keys,
+        Map<Bytes, Item> scanned,
         int bytesMax,
         Consumer<List<TransferredItem>> answer) {
       this.keys = keys;
+      this.scanned = scanned;
       this.answer = answer;
       this.room = bytesMax;
     }
@@ -146,9 +161,14 @@ final class ItemTransferReader {
       while (!asked && room > 0 && keys.hasNext()) {
         Map.Entry<Bytes, Frontier> key = keys.next();
         asked = true;
-        item(
-            key.getKey(),
-            item -> handlePage(new TransferredItem(key.getKey(), item, key.getValue())));
+        Consumer<Item> add =
+            item -> handlePage(new TransferredItem(key.getKey(), item, key.getValue()));
+        Item known = scanned.get(key.getKey());
+        if (known == null) {
+          item(key.getKey(), add);
+        } else {
+          add.accept(known);
+        }
       }
       running = false;
       if (!asked) {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine.PendingItemReads;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +22,25 @@ final class PendingItemReadsTest {
     assertTrue(looks.end(first));
     assertFalse(looks.end(other));
     assertFalse(looks.end(second));
+  }
+
+  @Test
+  void aScanKnowsWhichItemsChangedBeforeItEnded() {
+    PendingItemReads.Scan scan = looks.beginScan();
+    looks.changing(Set.of(A));
+    looks.end(scan);
+    looks.changing(Set.of(B));
+    assertTrue(scan.mayHaveChanged(A));
+    assertFalse(scan.mayHaveChanged(B));
+  }
+
+  @Test
+  void aScanTreatsAllItemsAsChangedAfterManyWrites() {
+    PendingItemReads.Scan scan = looks.beginScan();
+    for (int i = 0; i < 5_000; i++) {
+      looks.changing(Set.of(Bytes.utf8("key" + i)));
+    }
+    assertTrue(scan.mayHaveChanged(A));
   }
 
   @Test

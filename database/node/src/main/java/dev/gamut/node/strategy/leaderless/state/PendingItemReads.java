@@ -1,0 +1,78 @@
+package dev.gamut.node.strategy.leaderless.state;
+
+import dev.gamut.base.Bytes;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// The reads of items that are under way, so that one whose item changes meanwhile is known: its
+/// answer may be of before or of after the change.
+public final class PendingItemReads {
+  /// The changed keys that a scan tracks. Beyond them, it treats every key as changed.
+  private static final int SCAN_CHANGES_MAX = 4_096;
+
+  private final List<Look> all = new ArrayList<>();
+  private final List<Scan> scans = new ArrayList<>();
+
+  /// A read of an item, from when it is asked for until it is answered.
+  public static final class Look {
+    private final Bytes encodedKey;
+    private boolean changed;
+
+    private Look(Bytes encodedKey) {
+      this.encodedKey = encodedKey;
+    }
+  }
+
+  /// A read of a range of items, from its request until its response.
+  public static final class Scan {
+    private final Set<Bytes> changed = new HashSet<>();
+    private boolean overflowed;
+
+    private Scan() {}
+
+    /// Returns whether the item of a key may have changed during the scan.
+    public boolean mayHaveChanged(Bytes encodedKey) {
+      return overflowed || changed.contains(encodedKey);
+    }
+  }
+
+  /// Starts to track changes for a scan that is about to be requested.
+  public Scan beginScan() {
+    Scan scan = new Scan();
+    scans.add(scan);
+    return scan;
+  }
+
+  /// Stops tracking changes for a scan.
+  public void end(Scan scan) {
+    scans.remove(scan);
+  }
+
+  /// The item of a place is about to be read from the store.
+  public Look begin(Bytes encodedKey) {
+    Look look = new Look(encodedKey);
+    all.add(look);
+    return look;
+  }
+
+  /// Whether what was read may be of before or after a change; the look is over.
+  public boolean end(Look look) {
+    all.remove(look);
+    return look.changed;
+  }
+
+  /// Items of these places change in the store now.
+  void changing(Set<Bytes> encodedKeys) {
+    for (Look look : all) {
+      look.changed |= encodedKeys.contains(look.encodedKey);
+    }
+    for (Scan scan : scans) {
+      scan.overflowed |= scan.changed.size() + encodedKeys.size() > SCAN_CHANGES_MAX;
+      if (!scan.overflowed) {
+        scan.changed.addAll(encodedKeys);
+      }
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package dev.gamut.node.strategy.leaderless;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.Version;
+import dev.gamut.model.Item;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
+import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.protocol.leaderless.message.Continuation;
+import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
+import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.protocol.leaderless.message.TransferredItem;
+import dev.gamut.storage.Store;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The source of a full sync reads a page with one scan.
+final class ItemTransferReaderTest {
+  private static final Bytes KEY = Bytes.utf8("k");
+  private static final TableSpec TABLE = LoneHome.table(3, 2);
+  private static final PartitionDescriptor PARTITION = LoneHome.partition(TABLE);
+
+  private final LoneHome home = new LoneHome(TABLE);
+  private final List<TransferredItem> page = new ArrayList<>();
+
+  /// Returns the item after a write that supersedes all earlier ones.
+  private static Item item(int sequence) {
+    Version version = new Version(new HybridTime(sequence), new Dot(2, sequence));
+    return Item.of(version, Value.bytes(KEY)).fill(Frontier.ofRange(2, 1, sequence));
+  }
+
+  private void write(int sequence) {
+    LogRecord record = new LogRecord.Merge(List.of(TransferredItem.of(KEY, item(sequence))));
+    Store.Batch batch = new Store.Batch();
+    home.machine.apply(new LogEntry(sequence, 1, record.time(), record.encode()), batch, _ -> {});
+    home.machine.save(batch);
+    home.store.write(batch);
+    home.machine.written();
+  }
+
+  /// Starts a scan that sees the current items and responds in a later turn.
+  private void startScan() {
+    home.store.readsLate(true);
+    new ItemTransferReader(home.host, PARTITION, home.machine)
+        .readAll(
+            new LeaderlessEffect.ReadAll(
+                Bytes.EMPTY, 1_000, new Continuation.Walk(new NodeId(3), 1)),
+            (items, _) -> page.addAll(items));
+    home.store.readsLate(false);
+  }
+
+  @Test
+  void anUnchangedItemIsNotReadASecondTime() {
+    write(1);
+    startScan();
+    home.store.write(new Store.Batch().delete(StoreKeys.item(PARTITION.table(), KEY)));
+    home.endTurn();
+    assertEquals(List.of(TransferredItem.of(KEY, item(1))), page);
+  }
+
+  @Test
+  void anItemThatChangesDuringTheScanIsReadAgain() {
+    write(1);
+    startScan();
+    write(2);
+    home.endTurn();
+    assertEquals(List.of(TransferredItem.of(KEY, item(2))), page);
+  }
+}
