@@ -378,6 +378,8 @@ public enum Defect {
   READ_END_BEFORE_LOCK,
   /// Table copies: what a page has is written over later changes.
   WRITE_PAGE_LATE,
+  /// Table copies: a worker that resumes skips the rest of the partitions that were partly read.
+  FORGET_STARTED_PARTITIONS,
   /// Table copies: the target applies a late request of an earlier step or an earlier worker.
   ACCEPT_STALE_COPY_STEP,
   /// Table copies: a session reads where its writes were before the copy took the place.

@@ -1,6 +1,7 @@
 package dev.gamut.jobs.copy;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
@@ -12,6 +13,7 @@ import dev.gamut.client.core.index.IndexState;
 import dev.gamut.jobs.copy.PartRequests.Answer;
 import dev.gamut.jobs.turn.Backfill;
 import dev.gamut.jobs.turn.BuildProgress;
+import dev.gamut.jobs.turn.TablePages;
 import dev.gamut.jobs.turn.TableReader;
 import dev.gamut.jobs.turn.Turn;
 import dev.gamut.model.Catalog;
@@ -138,7 +140,8 @@ final class CopyTurn implements Backfill.Target {
 
   /// @param noted how far earlier turns have come; empty when none has written anything
   private void goOn(Bytes noted) {
-    Backfill backfill = new Backfill(turn, reader, this::page, this);
+    Backfill backfill =
+        new Backfill(turn, reader, TablePages.parallel(worker.original, this::page), this);
     if (noted.isEmpty()) {
       // Its number says when it began.
       backfill.begin(turn.surroundings().nowMillis());
@@ -146,6 +149,9 @@ final class CopyTurn implements Backfill.Target {
     }
     try {
       BuildProgress found = BuildProgress.of(noted);
+      if (Defect.FORGET_STARTED_PARTITIONS.isPlanted()) {
+        found = found.with(0, found.permille(), found.resume(), List.of());
+      }
       progress = found;
       checkpoint = found.position();
       if (found.permille() == WHOLE_PERMILLE) {
@@ -159,8 +165,7 @@ final class CopyTurn implements Backfill.Target {
     }
   }
 
-  private void page(@Nullable Bytes resume, Consumer<Reply.Page> done) {
-    Bytes from = resume == null ? Bytes.EMPTY : resume;
+  private void page(Bytes from, Consumer<Reply.Page> done) {
     if (leftOver.keyCount() > ItemConversion.LEFT_OVER_COUNT_MAX) {
       turn.pause(() -> done.accept(new Reply.Page(List.of(), from)));
     } else {
@@ -254,7 +259,7 @@ final class CopyTurn implements Backfill.Target {
 
   @Override
   public void finished(BuildProgress last) {
-    progress = last.with(0, WHOLE_PERMILLE, null);
+    progress = last.with(0, WHOLE_PERMILLE, null, List.of());
     noteNow(this::follow);
   }
 

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// [TableCopy]). Every node runs a worker, but only the holder of the migration's lock copies
 /// ([CopyTurn]).
 ///
-///     backfill   copy all items with their versions, page by page, and save the progress
+///     backfill   copy all items with their versions, a few partitions at a time, and save the
+///                progress
 ///     follow     apply the source's change feed until the target is close behind
 ///     prepare    check that a cutover can succeed, and transfer the outcomes of earlier writes
 ///                ([CutoverPreparation])

@@ -12,6 +12,7 @@ import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.index.IndexState;
 import dev.gamut.jobs.turn.Backfill;
 import dev.gamut.jobs.turn.BuildProgress;
+import dev.gamut.jobs.turn.TablePages;
 import dev.gamut.jobs.turn.Turn;
 import dev.gamut.model.PartitionBy;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ final class IndexBuild implements Backfill.Target {
         new Backfill(
             turn.turn,
             turn.reader,
-            (resume, done) -> turn.reader.page(PAGE_COUNT, PAGE_SIZE, resume, done),
+            TablePages.sequential(turn.reader, PAGE_COUNT, PAGE_SIZE),
             this);
   }
 

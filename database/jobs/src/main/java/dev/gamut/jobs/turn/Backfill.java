@@ -1,15 +1,11 @@
 package dev.gamut.jobs.turn;
 
-import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
 import dev.gamut.model.ChangePosition;
-import dev.gamut.model.PartitionBy;
-import dev.gamut.model.Table;
 import java.util.List;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiConsumer;
 
 /// Brings all items of a table elsewhere, while they change.
 ///
@@ -27,8 +23,8 @@ public final class Backfill {
 
   /// How the items are read.
   public interface Pages {
-    /// @param resume of the page before; null for the first
-    void next(@Nullable Bytes resume, Consumer<Reply.Page> done);
+    /// Reads the items that follow a progress, and responds with the progress after them.
+    void next(BuildProgress from, BiConsumer<List<Reply.Row>, BuildProgress> done);
   }
 
   /// Where the items go.
@@ -89,11 +85,8 @@ public final class Backfill {
 
   private void copy(BuildProgress progress) {
     pages.next(
-        progress.resume(),
-        page -> {
-          List<Reply.Row> rows = page.rows();
-          int permille = rows.isEmpty() ? progress.permille() : permille(rows.getLast());
-          BuildProgress next = progress.with(rows.size(), permille, page.resume());
+        progress,
+        (rows, next) -> {
           if (Defect.WRITE_PAGE_LATE.isPlanted()) {
             copied(next);
             target.write(rows, () -> {});
@@ -103,23 +96,11 @@ public final class Backfill {
         });
   }
 
-  /// Which part of the table lies before an item: of its hashes, or of its partitions.
-  private int permille(Reply.Row row) {
-    Table table = reader.table();
-    Bytes place = row.key().place(table.spec().partitionBy());
-    if (table.spec().partitionBy() == PartitionBy.RANGE) {
-      return table.indexOf(place) * 1_000 / table.partitions().size();
-    }
-    return place.length() < 2
-        ? 0
-        : ((((place.get(0) & 0xff) << 8) | (place.get(1) & 0xff)) * 1_000) >> 16;
-  }
-
   private void copied(BuildProgress progress) {
-    if (progress.resume() == null) {
-      target.finished(progress);
-    } else {
+    if (progress.isPartway()) {
       follow(progress, 0);
+    } else {
+      target.finished(progress);
     }
   }
 

@@ -114,8 +114,7 @@ final class BackfillTest {
             1,
             loop.monotonicNanos());
     TableReader reader = new TableReader(turn, this::respond, TABLE, () -> {});
-    new Backfill(turn, reader, (resume, done) -> reader.page(1, 1 << 10, resume, done), target)
-        .begin(1);
+    new Backfill(turn, reader, TablePages.sequential(reader, 1, 1 << 10), target).begin(1);
     letTimePass();
   }
 
