@@ -1,11 +1,13 @@
 package dev.gamut.node.admission;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
 import dev.gamut.model.TableSpec;
+import dev.gamut.node.admission.LoadSampler.RefusalEpisode;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
@@ -37,6 +39,11 @@ public final class Backpressure {
   /// The part of the backlog limit at which pressure starts.
   private static final double BACKLOG_ONSET = 0.25;
 
+  /// A backlog slows writes down, but a burst of large values must not count as a stall.
+  private static final double BACKLOG_PRESSURE_MAX = 0.6;
+
+  private static final long BACKLOG_BYTES_MIN = 4 << 20;
+
   private static final long RETRY_MILLIS = 100;
 
   private static final Result.Refused TOO_SLOW =
@@ -55,17 +62,18 @@ public final class Backpressure {
   private final Clock clock;
   private final DoubleSupplier store;
   private final long backlogBytesMax;
-
-  @SuppressWarnings("UnusedVariable")
   private final Consumer<String> events;
-
   private final StorePressure pressure;
   private final WritePacer pacer;
+  private final RefusalEpisode pacing = new RefusalEpisode();
   private long backlogBytes;
+  private boolean isStalled;
+  private long stalledNanos;
+  private long stalls;
 
   /// @param delayedWrites since the start
-  /// @param delayedNanos the sum of their delays
-  public record Metrics(long delayedWrites, long delayedNanos) {}
+  /// @param stalls how often the pressure of the loop's store has reached 1
+  public record Metrics(long delayedWrites, long stalls) {}
 
   /// @param store returns the pressure of the loop's store
   /// @param backlogBytesMax see [#addBacklog]
@@ -79,7 +87,7 @@ public final class Backpressure {
     this.self = self;
     this.clock = clock;
     this.store = store;
-    this.backlogBytesMax = backlogBytesMax;
+    this.backlogBytesMax = Math.max(BACKLOG_BYTES_MIN, backlogBytesMax);
     this.events = events;
     this.pressure = new StorePressure(self, clock);
     this.pacer = new WritePacer(loop, clock);
@@ -102,7 +110,7 @@ public final class Backpressure {
   /// Returns the current pressure of this loop.
   double measure() {
     double filled = (double) backlogBytes / backlogBytesMax;
-    double backlog = (filled - BACKLOG_ONSET) / (1 - BACKLOG_ONSET);
+    double backlog = Math.min(BACKLOG_PRESSURE_MAX, filled - BACKLOG_ONSET);
     return Math.clamp(Math.max(store.getAsDouble(), backlog), 0, StorePressure.STALLED);
   }
 
@@ -112,6 +120,35 @@ public final class Backpressure {
   void update(double ofLoop, double ofNode) {
     pressure.update(ofNode);
     pacer.removeIdleQueues();
+    long now = clock.monotonicNanos();
+    logStall(ofLoop >= StorePressure.STALLED, now);
+    logPacing(now);
+  }
+
+  private void logStall(boolean isStalledNow, long nowNanos) {
+    if (isStalledNow && !isStalled) {
+      stalls++;
+      stalledNanos = nowNanos;
+      events.accept(
+          LogLine.of(
+              "write-stall-begins",
+              "reason",
+              "flushes or compactions are too far behind: check the disk"));
+    } else if (isStalled && !isStalledNow) {
+      events.accept(LogLine.of("write-stall-ended", "ms", (nowNanos - stalledNanos) / 1_000_000));
+    }
+    isStalled = isStalledNow;
+  }
+
+  private void logPacing(long nowNanos) {
+    switch (pacing.look(nowNanos, pacer.delayedWrites())) {
+      case NONE -> {}
+      case BEGINS ->
+          events.accept(LogLine.of("write-pacing-begins", "pressure", pressure.describe()));
+      case ENDS ->
+          events.accept(
+              LogLine.of("write-pacing-ended", "delayed", pacing.refused(), "ms", pacing.millis()));
+    }
   }
 
   /// Returns whether a request must pass [#pace]. It is cheap while there is no pressure.
@@ -169,15 +206,22 @@ public final class Backpressure {
     }
   }
 
-  /// Runs the next step of a replica's own work, now or within [WritePacer#DELAY_NANOS_MAX].
+  /// Runs the next step of an index build or of expiry, now or within [WritePacer#DELAY_NANOS_MAX].
   ///
-  /// @param bytes that a step writes to this node's store
-  public void paceMaintenance(PartitionId partition, long bytes, Runnable step) {
+  /// @param bytes that a step writes to each replica
+  public void paceMaintenance(PartitionDescriptor partition, long bytes, Runnable step) {
+    double highest = Math.max(pressure.local(), pressure.ofReplicas(partition.replicas()));
+    pacer.submit(partition.id(), Priority.BACKGROUND, highest, bytes, step);
+  }
+
+  /// Runs the next step of a snapshot or another transfer to this node, now or within
+  /// [WritePacer#DELAY_NANOS_MAX]. The steps of a partition run in order.
+  public void paceTransfer(PartitionId partition, long bytes, Runnable step) {
     pacer.submit(partition, Priority.CONTROL, pressure.local(), bytes, step);
   }
 
   Metrics metrics() {
-    return new Metrics(pacer.delayedWrites(), pacer.delayedNanos());
+    return new Metrics(pacer.delayedWrites(), stalls);
   }
 
   void close() {

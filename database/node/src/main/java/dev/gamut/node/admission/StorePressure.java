@@ -19,11 +19,15 @@ public final class StorePressure {
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 8);
 
   /// The pressure at which a store accepts no writes.
-  public static final double STALLED = 1;
+  static final double STALLED = 1;
 
   /// From this pressure on, pacing has failed to relieve a store. Its node gives up leadership, and
   /// the other replicas no longer slow down for it.
-  public static final double LAGGING = 0.75;
+  static final double LAGGING = 0.75;
+
+  /// Below this pressure, a node may be given leadership. The gap to [#LAGGING] keeps leadership
+  /// from moving back and forth.
+  private static final double KEEPING_UP = 0.65;
 
   private static final long REPORT_LIFETIME_NANOS = 2_000_000_000L;
 
@@ -79,7 +83,17 @@ public final class StorePressure {
     return local;
   }
 
-  public double of(NodeId node) {
+  /// Returns whether this node should give up leadership.
+  public boolean isLagging() {
+    return local >= LAGGING;
+  }
+
+  /// Returns whether a node's stores are fit to serve a leader.
+  public boolean isKeepingUp(NodeId node) {
+    return of(node) < KEEPING_UP;
+  }
+
+  private double of(NodeId node) {
     if (node.equals(self)) {
       return local;
     }

@@ -36,7 +36,6 @@ final class WritePacer {
   private final Clock clock;
   private final Map<QueueId, Queue> queues = new HashMap<>();
   private long delayedWrites;
-  private long delayedNanos;
   private boolean isClosed;
 
   private record QueueId(PartitionId partition, Priority priority) {}
@@ -94,11 +93,6 @@ final class WritePacer {
     return delayedWrites;
   }
 
-  /// The sum of their delays.
-  long delayedNanos() {
-    return delayedNanos;
-  }
-
   void close() {
     isClosed = true;
   }
@@ -120,7 +114,6 @@ final class WritePacer {
         return;
       }
       delayedWrites++;
-      delayedNanos += dueNanos - now;
       waiting.add(new Delayed(dueNanos, write));
       scheduleRelease();
     }

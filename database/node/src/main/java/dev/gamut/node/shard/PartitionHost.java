@@ -8,6 +8,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.statemachine.ReplicaLimits;
@@ -168,8 +169,10 @@ public final class PartitionHost implements ReplicaHost {
   }
 
   @Override
-  public void logEntry(long index, Consumer<ByteWriter> record) {
-    entryBytes += (shard.journal().append(id, index, record) - entryBytes) / 8;
+  public int logEntry(long index, Consumer<ByteWriter> record) {
+    int bytes = shard.journal().append(id, index, record);
+    entryBytes += (bytes - entryBytes) / 8;
+    return bytes;
   }
 
   @Override
@@ -246,7 +249,14 @@ public final class PartitionHost implements ReplicaHost {
 
   @Override
   public boolean hasDiskSpace() {
-    return shard.appender().room() == DiskSpace.OPEN && shard.appender().isKeepingUp();
+    return shard.appender().room() == DiskSpace.OPEN
+        && shard.appender().isKeepingUp()
+        && !backpressure().isBacklogFull();
+  }
+
+  @Override
+  public Backpressure backpressure() {
+    return shard.load().backpressure();
   }
 
   @Override

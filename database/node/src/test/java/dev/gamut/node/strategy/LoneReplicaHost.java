@@ -10,6 +10,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.OperationId;
+import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.strategy.replica.OtherPartitions;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -44,6 +45,7 @@ public final class LoneReplicaHost implements ReplicaHost {
   private final NodeId self;
   private final StepLoop loop;
   private final Store store;
+  private final Backpressure backpressure;
   private final TreeMap<Long, Bytes> log = new TreeMap<>();
   private long firstIndex = 1;
   private Bytes state = Bytes.EMPTY;
@@ -90,6 +92,7 @@ public final class LoneReplicaHost implements ReplicaHost {
     this.self = self;
     this.loop = loop;
     this.store = store;
+    this.backpressure = new Backpressure(self, loop, loop, store::pressure, 0, events::add);
   }
 
   /// As a server has it, but for the smallest of journals and snapshots.
@@ -164,11 +167,13 @@ public final class LoneReplicaHost implements ReplicaHost {
   public void touch() {}
 
   @Override
-  public void logEntry(long index, Consumer<ByteWriter> record) {
+  public int logEntry(long index, Consumer<ByteWriter> record) {
     ByteWriter out = new ByteWriter();
     record.accept(out);
     log.tailMap(index).clear();
-    log.put(index, out.take());
+    Bytes entry = out.take();
+    log.put(index, entry);
+    return entry.length();
   }
 
   @Override
@@ -243,6 +248,11 @@ public final class LoneReplicaHost implements ReplicaHost {
   @Override
   public TransferProgress transfer() {
     return transfer;
+  }
+
+  @Override
+  public Backpressure backpressure() {
+    return backpressure;
   }
 
   @Override

@@ -26,6 +26,7 @@ public record EventLog(Logger log, Path data) {
           "replica-lost",
           "replica-not-rebuilt",
           "replica-quarantined",
+          "write-stall-begins",
           "writes-lost");
 
   /// Those of the audit log.

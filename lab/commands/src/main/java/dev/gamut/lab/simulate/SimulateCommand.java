@@ -153,7 +153,8 @@ public final class SimulateCommand implements Callable<Integer> {
       description =
           "Inject this fault type into every run at its maximum rate, in addition to the"
               + " faults that the seed selects. A campaign's summary lists the types;"
-              + " disk_rolled_back is injected only on request. Can be repeated.")
+              + " compaction_slow and disk_rolled_back are injected only on request. Can be"
+              + " repeated.")
   private List<String> faults = new ArrayList<>();
 
   @Option(

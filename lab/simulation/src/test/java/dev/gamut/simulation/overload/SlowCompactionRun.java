@@ -41,7 +41,7 @@ final class SlowCompactionRun {
   final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
   final ProgramClient client;
   final List<String> events = new ArrayList<>();
-  private final ServerCluster cluster = new ServerCluster(world, 3, ServerCluster.Setup.USUAL);
+  private final ServerCluster cluster;
   private final Value value = Value.bytes(Bytes.copyOf(new byte[VALUE_BYTES]));
   private Results results = new Results();
   private int written;
@@ -56,11 +56,22 @@ final class SlowCompactionRun {
 
   SlowCompactionRun(TableSpec table) {
     world.onNote(events::add);
+    cluster = new ServerCluster(world, 3, setup(table));
     cluster.start();
+    world.runFor(5 * SECOND);
     client = new ProgramClient(world, "c", ClientConfig.of(cluster.addresses()), _ -> {});
     Call create = new Call.CreateTable(table.forNodes(3), 60 * SECOND);
     assertInstanceOf(Reply.Changed.class, client.await(create));
     world.runFor(3 * SECOND);
+  }
+
+  private static ServerCluster.Setup setup(TableSpec table) {
+    return new ServerCluster.Setup() {
+      @Override
+      public String siteOf(NodeId node) {
+        return table.strategy().isOfSites() ? "s" + node.value() : "";
+      }
+    };
   }
 
   void slowCompaction(int node, long bytesPerSecond, long debtBytesMax) {

@@ -5,6 +5,7 @@ import static dev.gamut.simulation.overload.SlowCompactionRun.TABLE;
 import static dev.gamut.simulation.overload.SlowCompactionRun.VALUE_BYTES;
 import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -36,6 +37,7 @@ final class SlowCompactionTest {
         TableSpec.singleLeader(TABLE).with(Acknowledgement.ASYNC).withPartitions(3),
         TableSpec.singleLeader(TABLE).with(Acknowledgement.SYNC).withPartitions(3),
         LEADERLESS,
+        TableSpec.multiLeader(TABLE).withReplicas(1).lastWriterWins().withPartitions(3),
         TableSpec.local(TABLE).withPartitions(1));
   }
 
@@ -59,6 +61,8 @@ final class SlowCompactionTest {
     assertTrue(results.longestNanos < SECOND, "longest write in ns: " + results.longestNanos);
     long bytes = (long) results.applied * itemsPerWrite * VALUE_BYTES;
     assertTrue(bytes > 10 * BYTES_PER_SECOND, "compaction was left idle; bytes written: " + bytes);
+    assertTrue(run.hasLogged("write-pacing-begins"), "pacing is logged");
+    assertFalse(run.hasLogged("write-stall-begins"), "a store stalled");
   }
 
   @Test
@@ -93,6 +97,26 @@ final class SlowCompactionTest {
     SlowCompactionRun run = withSlowNodes(table, 3);
     run.startWriters(run::put);
     assertPaced(run, 1);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("replicated")
+  void oneStalledStoreDoesNotStopTheTable(TableSpec table) {
+    SlowCompactionRun run = new SlowCompactionRun(table);
+    run.slowCompaction(1, 0, 1 << 20);
+    run.startWriters(run::put);
+    run.runFor(5);
+    assertTrue(run.hasLogged("n1: write-stall-begins"), "the stall is logged");
+    Results results = run.runFor(2);
+    assertEquals(List.of(), results.others);
+    assertEquals(0, results.overloaded);
+    assertTrue(results.applied > 500, "writes in 2 s: " + results.applied);
+    assertTrue(
+        table.equals(LEADERLESS)
+            || run.metrics(1).allReplicas().stream()
+                .noneMatch(each -> each.role().equals("leader")),
+        "the stalled node still leads");
   }
 
   @Tag("slow")

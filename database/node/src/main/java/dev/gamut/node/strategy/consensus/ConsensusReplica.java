@@ -117,7 +117,8 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     this.replicaReads = new ReplicaReads(descriptor);
     this.reads = new LinearizableReads(host, descriptor, reader, answeredBy, locks.reads());
     this.compaction = new LogCompaction(host, origin.kept(), origin.tuning().entriesKept());
-    this.rebalancing = new LeaderRebalancing(host.self(), descriptor);
+    this.rebalancing =
+        new LeaderRebalancing(host.self(), descriptor, host.backpressure().pressure());
     this.leaderChanges = new LeaderChangeReporter(host, descriptor.id());
     this.members =
         new GroupMembers(host, descriptor, origin.tuning(), this::step, () -> resignLeadership());

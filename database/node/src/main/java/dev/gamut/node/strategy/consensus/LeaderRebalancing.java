@@ -1,16 +1,20 @@
 package dev.gamut.node.strategy.consensus;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.node.admission.StorePressure;
 import dev.gamut.protocol.raft.FollowerStatus;
 import dev.gamut.protocol.raft.Raft;
 import dev.gamut.protocol.raft.message.RaftEvent;
 import dev.gamut.protocol.raft.message.Role;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when leadership returns to the preferred replica: once that is up and has the log.
+/// Decides when leadership returns to the preferred replica: once that is up and has the log. A
+/// leader whose store is about to stall hands leadership to a replica whose store keeps up.
 ///
 /// One that was asked and did not come to lead may reach this leader and nobody else; asking it at
 /// every turn would depose a healthy leader again and again. So each attempt in vain doubles the
@@ -32,6 +36,7 @@ final class LeaderRebalancing {
   private static final long PAUSE_NANOS_MAX = 64 * PAUSE_NANOS_MIN;
 
   private final NodeId self;
+  private final StorePressure pressure;
   private NodeId preferred;
   private @Nullable NodeId chosen;
   private long chosenNanos;
@@ -46,8 +51,9 @@ final class LeaderRebalancing {
   private long resignPauseNanos = RESIGN_PAUSE_NANOS_MIN;
   private long resignNotBeforeNanos = Long.MIN_VALUE;
 
-  LeaderRebalancing(NodeId self, PartitionDescriptor descriptor) {
+  LeaderRebalancing(NodeId self, PartitionDescriptor descriptor, StorePressure pressure) {
     this.self = self;
+    this.pressure = pressure;
     this.preferred = descriptor.replicas().getFirst();
   }
 
@@ -93,6 +99,10 @@ final class LeaderRebalancing {
 
   /// Returns leadership if that is due.
   void runMaintenance(Raft raft, long nowNanos, Consumer<RaftEvent> step) {
+    if (pressure.isLagging()) {
+      resign(raft, nowNanos, pressure::isKeepingUp, step);
+      return;
+    }
     NodeId target = due(raft, nowNanos);
     if (target != null) {
       step.accept(new RaftEvent.TransferLeadership(target));
@@ -106,6 +116,12 @@ final class LeaderRebalancing {
   ///
   /// @return whether this one leads still, and another could
   boolean resign(Raft raft, long nowNanos, Consumer<RaftEvent> step) {
+    return resign(raft, nowNanos, _ -> true, step);
+  }
+
+  @CanIgnoreReturnValue
+  private boolean resign(
+      Raft raft, long nowNanos, Predicate<NodeId> isEligible, Consumer<RaftEvent> step) {
     if (raft.role() != Role.LEADER) {
       return false;
     }
@@ -113,6 +129,7 @@ final class LeaderRebalancing {
         raft.followers().stream()
             .filter(follower -> follower.voter() && isReady(raft, follower, nowNanos))
             .map(FollowerStatus::node)
+            .filter(isEligible)
             .toList();
     if (ready.isEmpty()) {
       return false;
@@ -135,7 +152,10 @@ final class LeaderRebalancing {
 
   private @Nullable NodeId due(Raft raft, long nowNanos) {
     NodeId wanted = preferred(nowNanos);
-    if (raft.role() != Role.LEADER || wanted.equals(self) || nowNanos < notBeforeNanos) {
+    if (raft.role() != Role.LEADER
+        || wanted.equals(self)
+        || nowNanos < notBeforeNanos
+        || !pressure.isKeepingUp(wanted)) {
       return null;
     }
     for (FollowerStatus follower : raft.followers()) {

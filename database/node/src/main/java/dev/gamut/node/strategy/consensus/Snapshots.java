@@ -167,7 +167,7 @@ final class Snapshots {
 
   private void write(Installing under, RaftEffect.InstallChunk chunk, Steps steps) {
     try {
-      under.installer().chunk(chunk.data(), () -> written(under, chunk, steps));
+      under.installer().chunk(chunk.data(), () -> pace(under, chunk, steps));
     } catch (MalformedException e) {
       host.event(
           LogLine.of("snapshot-refused", "partition", descriptor.id(), "reason", e.getMessage()));
@@ -175,7 +175,16 @@ final class Snapshots {
     }
   }
 
+  /// The sender waits for acknowledgments, so delaying them slows the snapshot down.
+  private void pace(Installing under, RaftEffect.InstallChunk chunk, Steps steps) {
+    host.backpressure()
+        .paceTransfer(descriptor.id(), chunk.data().length(), () -> written(under, chunk, steps));
+  }
+
   private void written(Installing under, RaftEffect.InstallChunk chunk, Steps steps) {
+    if (!isUnderWay(under.installer())) {
+      return;
+    }
     if (chunk.last()) {
       finish(under, chunk, steps);
     } else {

@@ -24,6 +24,9 @@ import java.util.function.LongConsumer;
 /// The log of one replica of a leaderless partition: its own, which nobody else sees. What is
 /// appended in a turn is durable as one batch, then applied, and then whoever appended it goes on.
 final class LeaderlessLog {
+  /// About how much heap an unapplied entry takes in addition to its encoded size.
+  private static final int ENTRY_OVERHEAD_BYTES = 512;
+
   private final ReplicaHost host;
   private final LeaderlessStateMachine machine;
   private final PartitionId partition;
@@ -39,6 +42,7 @@ final class LeaderlessLog {
   private long lastIndex;
   private HybridTime lastTime;
   private long firstIndex;
+  private long backlogBytes;
   private boolean closed;
 
   /// Of the entry whose appender goes on now.
@@ -162,10 +166,22 @@ final class LeaderlessLog {
     if (closed) {
       return;
     }
-    host.logEntry(entry.index(), record);
-    waiting.add(then);
+    long bytes = ENTRY_OVERHEAD_BYTES + (long) host.logEntry(entry.index(), record);
+    addBacklog(bytes);
+    waiting.add(
+        index -> {
+          addBacklog(-bytes);
+          then.accept(index);
+        });
     turn.add(entry);
     host.touch();
+  }
+
+  private void addBacklog(long bytes) {
+    if (!closed) {
+      backlogBytes += bytes;
+      host.backpressure().addBacklog(bytes);
+    }
   }
 
   void endTurn() {
@@ -221,6 +237,7 @@ final class LeaderlessLog {
   }
 
   void close() {
+    addBacklog(-backlogBytes);
     closed = true;
     applier.close();
   }

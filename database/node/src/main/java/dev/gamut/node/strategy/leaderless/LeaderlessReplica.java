@@ -335,12 +335,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       return;
     }
     switch (message.u8()) {
-      case PLAIN -> {
-        LeaderlessMessage plain = LeaderlessCodec.read(message);
-        if (!plain.isLogged() || (host.hasDiskSpace() && !collector.isFull())) {
-          step(new LeaderlessEvent.Received(from, plain));
-        }
-      }
+      case PLAIN -> receivePlain(from, message.remaining(), LeaderlessCodec.read(message));
       case PAXOS -> {
         if (LeaderlessRoles.promises(descriptor, host.self())) {
           paxos.receive(from, message);
@@ -348,6 +343,23 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       }
       case MOVING -> moveTask.receive(from, message);
       default -> throw new MalformedException("a message of neither protocol");
+    }
+  }
+
+  /// The next page of a transfer is requested after this one, so a delay slows the transfer down.
+  private void receivePlain(NodeId from, int bytes, LeaderlessMessage message) {
+    long epoch = epoch();
+    if (message.isTransferPage()) {
+      host.backpressure().paceTransfer(descriptor.id(), bytes, () -> accept(from, epoch, message));
+    } else {
+      accept(from, epoch, message);
+    }
+  }
+
+  private void accept(NodeId from, long epoch, LeaderlessMessage message) {
+    boolean isCurrent = epoch == epoch() && calls.isOpen() && !gate.isBeingFilled();
+    if (isCurrent && (!message.isLogged() || (host.hasDiskSpace() && !collector.isFull()))) {
+      step(new LeaderlessEvent.Received(from, message));
     }
   }
 

@@ -22,6 +22,9 @@ public final class ItemMaintenance {
   private static final int ITEMS_MAX = 256;
   private static final int BYTES_MAX = 256 << 10;
 
+  /// About how much the deletion of an expired item writes.
+  private static final int DELETE_BYTES = 128;
+
   private final ReplicaHost host;
   private final int pageCount;
   private final PartitionDescriptor partition;
@@ -97,7 +100,7 @@ public final class ItemMaintenance {
       indexes.deleteDropped(batch);
       Bytes from = indexes.nextToBuild();
       if (from == null) {
-        write(ItemMaintenance.this::runSoon);
+        write(this::runNext);
         return;
       }
       host.store()
@@ -106,7 +109,7 @@ public final class ItemMaintenance {
               page -> {
                 if (!applier.isClosed()) {
                   indexes.build(page.entries(), page.next(), batch);
-                  write(ItemMaintenance.this::runSoon);
+                  write(this::runNext);
                 }
               });
     }
@@ -150,9 +153,15 @@ public final class ItemMaintenance {
     private void readOne() {
       left--;
       if (left == 0 && !applier.isClosed()) {
-        Runnable more = isMore ? ItemMaintenance.this::runSoon : () -> {};
+        Runnable more = isMore ? this::runNext : () -> {};
         write(due.isEmpty() ? more : () -> expired.delete(due, more));
       }
+    }
+
+    /// Starts the next page once the stores have had time for this one.
+    private void runNext() {
+      long bytes = batch.sizeBytes() + (long) due.size() * DELETE_BYTES;
+      host.backpressure().paceMaintenance(partition, bytes, ItemMaintenance.this::runSoon);
     }
 
     private void write(Runnable then) {

@@ -1,10 +1,12 @@
 package dev.gamut.node.strategy.replica;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
 import dev.gamut.model.Catalog;
+import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.CatalogChange;
@@ -45,7 +47,9 @@ public interface ReplicaHost {
   /// log from there.
   ///
   /// @param record writes the entry, before this returns
-  void logEntry(long index, Consumer<ByteWriter> record);
+  /// @return the size of the entry in bytes
+  @CanIgnoreReturnValue
+  int logEntry(long index, Consumer<ByteWriter> record);
 
   /// Keeps a small record beside the log: the latest wins.
   void logState(Bytes state);
@@ -91,8 +95,11 @@ public interface ReplicaHost {
   boolean isDotLogFull();
 
   /// Whether the journal takes what others can send again; if not, the rest of its room is for what
-  /// frees some.
+  /// frees some. It is also false while too many entries wait for the store.
   boolean hasDiskSpace();
+
+  /// Returns the write pacing of the replica's event loop.
+  Backpressure backpressure();
 
   /// Sends a message to the replica of the same partition on another node, perhaps in vain.
   void send(NodeId to, Consumer<ByteWriter> message);

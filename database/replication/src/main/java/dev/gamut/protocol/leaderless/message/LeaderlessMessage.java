@@ -21,10 +21,12 @@ import org.jspecify.annotations.Nullable;
 public sealed interface LeaderlessMessage {
   /// Whether taking it needs room in the journal; whoever sent it sends it again.
   default boolean isLogged() {
-    return this instanceof WriteRequest
-        || this instanceof Repair
-        || this instanceof Fetched
-        || this instanceof FullSyncResponse;
+    return this instanceof WriteRequest || this instanceof Repair || isTransferPage();
+  }
+
+  /// Returns whether the message carries items that the receiver requested in order to catch up.
+  default boolean isTransferPage() {
+    return this instanceof Fetched || this instanceof FullSyncResponse;
   }
 
   /// Keep this write.
