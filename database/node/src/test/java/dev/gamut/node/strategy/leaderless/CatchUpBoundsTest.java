@@ -200,6 +200,16 @@ final class CatchUpBoundsTest {
   }
 
   @Test
+  void aFullSyncResumesAfterALongOutage() {
+    runHalfway();
+    peers.clear();
+    responses.clear();
+    runSeconds(150);
+    peers.putAll(Map.of(B, ALL, C, ALL));
+    assertCompletesWithoutStartingOver();
+  }
+
+  @Test
   void anotherReplicaContinuesWhenTheSourceFails() {
     runHalfway();
     peers.remove(pageSources.getLast());

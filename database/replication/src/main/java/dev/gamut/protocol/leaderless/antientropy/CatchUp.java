@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// new writes that it misses, because the dot logs may drop them before the sync ends. From a
 /// replica in another site, each origin is fetched by a separate request.
 public final class CatchUp {
-  /// The number of request timeouts without progress after which a full sync is abandoned.
+  /// The number of request timeouts without progress after which a full sync yields to other
+  /// transfers.
   private static final int STALLED_TIMEOUTS_MAX = 30;
 
   private final LeaderlessState state;
@@ -42,6 +43,9 @@ public final class CatchUp {
 
   /// The position of an interrupted full sync, until the next exchange resumes it.
   private @Nullable SyncPosition interrupted;
+
+  /// The position of a full sync that had no source. A later sync may continue from it.
+  private @Nullable SyncPosition suspended;
 
   /// During a full sync, the dots that peers had reported by the previous exchange.
   private Frontier reported = Frontier.EMPTY;
@@ -128,12 +132,15 @@ public final class CatchUp {
     }
   }
 
-  /// Requests the next page after an interruption, or abandons a sync that cannot complete.
+  /// Requests the next page after an interruption, or suspends a sync that has no source.
   private void resume(FullSync current, Frontier seen) {
     long stalledNanos = state.nowNanos() - current.advancedNanos();
-    if (seen.coversAll(current.position().target())
-        || stalledNanos >= STALLED_TIMEOUTS_MAX * requests.timeoutNanos()) {
+    if (seen.coversAll(current.position().target())) {
       sync = null;
+      return;
+    }
+    if (stalledNanos >= STALLED_TIMEOUTS_MAX * requests.timeoutNanos()) {
+      suspend(current);
       return;
     }
     NodeId source = current.chooseSource(peers, seen, state.unresponsive());
@@ -141,8 +148,25 @@ public final class CatchUp {
       DefensiveBranch.FULL_SYNC_RESUMED.taken();
       requestPage(source, current);
     } else if (replicaSet.sourceReplicas().stream().allMatch(this::hasReported)) {
-      sync = null;
+      suspend(current);
     }
+  }
+
+  private void suspend(FullSync current) {
+    SyncPosition position = current.resumableAt(current.position().next());
+    suspended = position == null ? suspended : position;
+    sync = null;
+  }
+
+  private void beginFullSync(NodeId source, PeerState peer, Frontier seen) {
+    DefensiveBranch.FULL_SYNC_STARTED.taken();
+    SyncPosition start = new SyncPosition(peer.seen(), Bytes.EMPTY);
+    if (suspended != null && FullSync.canContinue(suspended, peer, seen)) {
+      start = FullSync.continuedBy(suspended, peer);
+      suspended = null;
+    }
+    sync = new FullSync(source, peer.replica, start, state.nowNanos());
+    requestPage(source, sync);
   }
 
   private boolean hasReported(NodeId replica) {
@@ -186,9 +210,7 @@ public final class CatchUp {
     }
     if (of.isForgotten()) {
       if (!unlistedScan.isRunning()) {
-        DefensiveBranch.FULL_SYNC_STARTED.taken();
-        sync = new FullSync(best, of, state.nowNanos());
-        requestPage(best, sync);
+        beginFullSync(best, of, seen);
       }
     } else {
       Frontier missing = of.missingThere().minus(seen);

@@ -22,10 +22,10 @@ final class FullSync {
 
   private long advancedNanos;
 
-  /// Starts a sync from the first key.
-  FullSync(NodeId source, PeerState peer, long nowNanos) {
-    this.fromReplica = peer.replica;
-    this.position = new SyncPosition(peer.seen(), Bytes.EMPTY);
+  /// Starts a sync from a source that has seen the position's target.
+  FullSync(NodeId source, boolean fromReplica, SyncPosition position, long nowNanos) {
+    this.fromReplica = fromReplica;
+    this.position = position;
     this.source = source;
     this.advancedNanos = nowNanos;
   }
@@ -63,19 +63,33 @@ final class FullSync {
       return source;
     }
     Frontier missing = position.target().minus(seen);
-    // A peer with less than half of the missing writes would waste most of the progress.
-    long most = (missing.dotCount() - 1) / 2;
-    Frontier target = position.target();
+    long most = 0;
+    SyncPosition continued = position;
     for (Map.Entry<NodeId, PeerState> entry : peers.entrySet()) {
       PeerState peer = entry.getValue();
       long count = missing.meet(peer.seen()).dotCount();
-      if (peer.replica && !unresponsive.isAway(entry.getKey()) && count > most) {
+      if (count > most
+          && canContinue(position, peer, seen)
+          && !unresponsive.isAway(entry.getKey())) {
         most = count;
         source = entry.getKey();
-        target = position.target().meet(peer.seen());
+        continued = continuedBy(position, peer);
       }
     }
-    position = new SyncPosition(target, position.next());
+    position = continued;
     return source;
+  }
+
+  /// Returns whether a peer can continue from a position. One with less than half of the missing
+  /// writes would waste most of the progress.
+  static boolean canContinue(SyncPosition position, PeerState peer, Frontier seen) {
+    Frontier missing = position.target().minus(seen);
+    long count = missing.meet(peer.seen()).dotCount();
+    return peer.replica && count > 0 && 2 * count >= missing.dotCount();
+  }
+
+  /// Returns the position with its target reduced to what the new source has seen.
+  static SyncPosition continuedBy(SyncPosition position, PeerState peer) {
+    return new SyncPosition(position.target().meet(peer.seen()), position.next());
   }
 }
