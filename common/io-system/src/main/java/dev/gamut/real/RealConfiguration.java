@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param directory for the node's files; it must hold no other node's
 /// @param loops threads that run replicas and connections; one is best up to four cores, because a
 ///   hand-over between halted cores costs more than most operations
-/// @param readers threads that read from files for the loops
+/// @param readers threads for each loop that run point reads: the depth of its disk queue
 /// @param listen where clients and peers reach this node; port 0 takes a free one
 /// @param wallErrorMillis how far the machine's time of day may be from the true one, either way
 /// @param workerQueueMax jobs waiting for one worker, beyond which jobs fail
@@ -41,13 +41,13 @@ public record RealConfiguration(
     Invariant.require(workerQueueMax > 0, "queue bound not positive: %d", workerQueueMax);
   }
 
-  /// A configuration with one loop, one reader, a second of clock error, and every limit as
+  /// A configuration with one loop, four readers, a second of clock error, and every limit as
   /// documented at its record.
   public static RealConfiguration of(Path directory, InetSocketAddress listen) {
     return new RealConfiguration(
         directory,
         1,
-        1,
+        4,
         listen,
         Transport.preferred(),
         1_000,

@@ -34,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +57,9 @@ public final class RealWorld implements AutoCloseable {
   private final List<NettyLoop> loops;
   private final ThreadWorker journalWorker;
   private final List<ThreadWorker> storeWorkers;
+  private final List<ThreadWorker> scanners;
   private final List<ThreadWorker> readers;
+  private final ThreadWorker journalReader;
 
   private @Nullable NodeIdentity identity;
   private @Nullable PeerNetwork network;
@@ -78,16 +81,17 @@ public final class RealWorld implements AutoCloseable {
     loops = List.copyOf(newLoops);
     int queueMax = configuration.workerQueueMax();
     journalWorker = new ThreadWorker("journal", queueMax, fatalHandler);
-    storeWorkers =
-        IntStream.range(0, configuration.loops())
-            .mapToObj(
-                i -> new ThreadWorker(i == 0 ? "store" : "store-" + i, queueMax, fatalHandler))
-            .toList();
-    List<ThreadWorker> newReaders = new ArrayList<>();
-    for (int i = 0; i < configuration.readers(); i++) {
-      newReaders.add(new ThreadWorker("reader-" + i, queueMax, fatalHandler));
-    }
-    readers = List.copyOf(newReaders);
+    journalReader = new ThreadWorker("journal-reader", queueMax, fatalHandler);
+    storeWorkers = start(loops.size(), i -> i == 0 ? "store" : "store-" + i, fatalHandler);
+    scanners = start(loops.size(), i -> "scanner-" + i, fatalHandler);
+    readers = start(loops.size() * configuration.readers(), i -> "reader-" + i, fatalHandler);
+  }
+
+  private List<ThreadWorker> start(int count, IntFunction<String> name, FatalHandler fatalHandler) {
+    return IntStream.range(0, count)
+        .mapToObj(
+            i -> new ThreadWorker(name.apply(i), configuration.workerQueueMax(), fatalHandler))
+        .toList();
   }
 
   public static RealWorld open(RealConfiguration configuration, FatalHandler fatalHandler)
@@ -125,8 +129,30 @@ public final class RealWorld implements AutoCloseable {
     return storeWorkers;
   }
 
+  /// The thread that reads old entries from the journal.
+  public ThreadWorker journalReader() {
+    return journalReader;
+  }
+
+  /// The thread that reads pages for the scans and views of a loop's store.
+  public ThreadWorker scanner(int loop) {
+    return scanners.get(loop);
+  }
+
   public List<ThreadWorker> readers() {
     return readers;
+  }
+
+  /// The threads that run the point reads of a loop's store.
+  public List<ThreadWorker> readers(int loop) {
+    return readers.subList(loop * configuration.readers(), (loop + 1) * configuration.readers());
+  }
+
+  /// All worker threads, in the order in which they are stopped.
+  public List<ThreadWorker> workers() {
+    return Stream.of(readers, scanners, storeWorkers, List.of(journalReader, journalWorker))
+        .flatMap(List::stream)
+        .toList();
   }
 
   /// A source of randomness for one loop, seeded by the operating system.
@@ -245,9 +271,7 @@ public final class RealWorld implements AutoCloseable {
       listener.close();
     }
     stopNetwork();
-    readers.forEach(ThreadWorker::close);
-    storeWorkers.forEach(ThreadWorker::close);
-    journalWorker.close();
+    workers().forEach(ThreadWorker::close);
     loops.forEach(NettyLoop::close);
     try {
       diskHold.close();

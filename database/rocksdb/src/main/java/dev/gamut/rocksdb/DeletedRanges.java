@@ -1,59 +1,28 @@
 package dev.gamut.rocksdb;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.LogLine;
 import dev.gamut.rocksdb.LostKeys.Span;
 import dev.gamut.storage.Store.Batch;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.SizeApproximationFlag;
-import org.rocksdb.Slice;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Gives back the disk that deleted ranges took, as those of a dropped table. RocksDB only notes
-/// that a range is deleted, and removes what lies there when a compaction passes: never, where
-/// little is written.
+/// Drops the files that lie inside deleted ranges, such as those of a dropped table, which is much
+/// cheaper than compacting them. Thread-safe.
 ///
-/// Files that hold nothing else are deleted, whatever is in them: so only once the deletion would
-/// survive a crash, no view shows what was there before, and nothing was written there since. The
-/// remains are compacted, which costs little then. All of it on a thread of its own, because it may
-/// take seconds.
+/// A file is dropped whatever it contains. That is correct only if the deletion is durable, no view
+/// precedes it, nothing was written to the range since, and no dropped file contains a part of the
+/// range tombstone, which must continue to hide the keys in the remaining files.
 final class DeletedRanges {
-  private static final Logger LOG = LoggerFactory.getLogger(DeletedRanges.class);
-
-  /// A dropped table has many ranges, which are deleted one by one.
-  private static final long GATHER_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-  private static final long BYTES_MIN = 1 << 20;
-
   private final RocksDB database;
-  private final RocksStore store;
-  private final CompactRangeOptions compaction =
-      new CompactRangeOptions().setExclusiveManualCompaction(false).setAllowWriteStall(true);
-  private final Object nativeMemory = new Object();
 
   /// Changed under this object's lock.
   private volatile List<Span> untouched = List.of();
 
-  /// RocksDB's sequence of the last deletion.
-  private volatile long deletedAt;
-
-  /// On the loop.
-  private boolean awaited;
-
-  /// Under the lock of native memory.
-  private boolean closed;
-
-  DeletedRanges(RocksDB database, RocksStore store) {
+  DeletedRanges(RocksDB database) {
     this.database = database;
-    this.store = store;
   }
 
   /// Before a batch is written, on the thread that writes it. Waits if the files of a range that it
@@ -88,78 +57,53 @@ final class DeletedRanges {
     }
   }
 
-  private void add(Span span) {
-    synchronized (this) {
-      List<Span> all = new ArrayList<>(untouched);
-      all.add(span);
-      untouched = LostKeys.union(all);
-      deletedAt = database.getLatestSequenceNumber();
-    }
-    store.later(this::await);
+  private synchronized void add(Span span) {
+    List<Span> all = new ArrayList<>(untouched);
+    all.add(span);
+    untouched = LostKeys.union(all);
   }
 
-  private void await() {
-    if (!awaited && !untouched.isEmpty()) {
-      awaited = true;
-      store.scheduleIn(GATHER_NANOS, () -> store.onWritable(this::begin));
-    }
+  /// Returns the deleted ranges to which nothing was written since.
+  List<Span> untouched() {
+    return untouched;
   }
 
-  private void begin() {
-    List<Span> due = untouched;
-    if (due.isEmpty() || store.hasViewBefore(deletedAt)) {
-      ended();
-      return;
-    }
-    Thread.ofPlatform().name("deleted-ranges").daemon(true).start(() -> run(due));
-  }
-
-  private void ended() {
-    awaited = false;
-    await();
-  }
-
-  private void run(List<Span> due) {
-    synchronized (nativeMemory) {
-      if (closed) {
-        return;
+  /// Drops the files of those ranges that are still untouched, and returns their size. Blocks.
+  ///
+  /// @param due ranges whose deletion precedes every open view
+  long dropFiles(List<Span> due) throws RocksDBException {
+    long bytes = 0;
+    if (!due.isEmpty() && !droppable(due, SstFile.list(database)).isEmpty()) {
+      try (FlushOptions flush = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
+        database.flush(flush);
       }
-      try {
-        if (bytes(due) >= BYTES_MIN) {
-          free(due);
-        }
-        forget(due);
-      } catch (RocksDBException e) {
-        if (!compaction.canceled()) {
-          LOG.warn(LogLine.of("deleted-ranges-kept", "reason", e.getMessage()));
-        }
-      }
+      long before = RocksProperties.sizeBytes(database);
+      deleteFiles(droppable(due, SstFile.list(database)));
+      bytes = Math.max(0, before - RocksProperties.sizeBytes(database));
     }
-    store.later(this::ended);
+    forget(due);
+    return bytes;
   }
 
-  private long bytes(List<Span> spans) {
-    long sum = 0;
+  /// RocksDB drops no level-0 files. A range is left to compaction if its tombstone has reached, or
+  /// may be about to reach, a file inside it.
+  private static List<Span> droppable(List<Span> spans, List<SstFile> files) {
+    List<Span> found = new ArrayList<>();
     for (Span span : spans) {
-      try (Slice from = new Slice(span.from().toByteArray());
-          Slice to = new Slice(span.to().toByteArray())) {
-        Range range = new Range(from, to);
-        sum += database.getApproximateSizes(List.of(range), SizeApproximationFlag.INCLUDE_FILES)[0];
+      boolean hasFiles = false;
+      boolean isSafe = true;
+      for (SstFile file : files) {
+        boolean isDropped = file.level() > 0 && file.isInside(span);
+        hasFiles |= isDropped;
+        if (file.mayHaveRangeDeletions() && file.overlaps(span)) {
+          isSafe &= !isDropped && !file.isBeingCompacted();
+        }
+      }
+      if (hasFiles && isSafe) {
+        found.add(span);
       }
     }
-    return sum;
-  }
-
-  private void free(List<Span> due) throws RocksDBException {
-    try (FlushOptions flush = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
-      database.flush(flush);
-    }
-    deleteFiles(due);
-    for (Span span : due) {
-      byte[] from = span.from().toByteArray();
-      database.compactRange(
-          database.getDefaultColumnFamily(), from, span.to().toByteArray(), compaction);
-    }
+    return found;
   }
 
   private synchronized void deleteFiles(List<Span> due) throws RocksDBException {
@@ -177,15 +121,5 @@ final class DeletedRanges {
 
   private synchronized void forget(List<Span> done) {
     untouched = untouched.stream().filter(span -> !done.contains(span)).toList();
-  }
-
-  /// From the loop: runs `task` once nothing here touches native memory, nor ever will.
-  void close(Runnable task) {
-    compaction.setCanceled(true);
-    synchronized (nativeMemory) {
-      closed = true;
-      compaction.close();
-      task.run();
-    }
   }
 }

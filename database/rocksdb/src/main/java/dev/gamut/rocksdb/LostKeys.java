@@ -31,6 +31,13 @@ final class LostKeys {
       return from.compareTo(otherTo) < 0 && otherFrom.compareTo(to) < 0;
     }
 
+    /// Returns the smallest span that contains both.
+    Span hull(Span other) {
+      return new Span(
+          from.compareTo(other.from) <= 0 ? from : other.from,
+          to.compareTo(other.to) >= 0 ? to : other.to);
+    }
+
     Batch.Change put() {
       return new Batch.Change(key(), to, null);
     }

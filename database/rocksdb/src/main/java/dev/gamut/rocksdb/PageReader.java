@@ -1,55 +1,53 @@
 package dev.gamut.rocksdb;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.storage.PageBuilder;
 import dev.gamut.storage.Store.Page;
 import dev.gamut.storage.Store.Range;
+import dev.gamut.world.Clock;
 import java.nio.ByteBuffer;
-import java.util.function.Consumer;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.DirectSlice;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.Snapshot;
 
-/// Reads pages of entries. The end of a range is told to RocksDB, so that it neither reads a block
-/// behind it nor passes over what was deleted there; by one native slice that is written anew for
-/// every range, because making one would cost as much as a small scan.
-///
-/// For one thread.
+/// Reads pages on the loop, from memory only. RocksDB is given the end of the range, so that it
+/// neither reads a block nor skips tombstones beyond it. One native slice is reused for every
+/// range, because allocating one costs as much as a small scan.
 final class PageReader implements AutoCloseable {
   /// Longer ends, which no key of ours has, are only compared here.
   private static final int END_LENGTH_MAX = 4096;
 
+  private static final long PAGE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
+
   private final RocksDB database;
+  private final Clock clock;
   private final ReadOptions bounded = new ReadOptions();
   private final ReadOptions unbounded = new ReadOptions();
   private final ByteBuffer end = ByteBuffer.allocateDirect(END_LENGTH_MAX);
   private final DirectSlice endSlice = new DirectSlice(end, END_LENGTH_MAX);
 
-  PageReader(RocksDB database, Consumer<ReadOptions> setUp) {
+  PageReader(RocksDB database, Clock clock) {
     this.database = database;
-    setUp.accept(bounded);
-    setUp.accept(unbounded);
+    this.clock = clock;
+    RocksTuning.readInMemory(bounded);
+    RocksTuning.readInMemory(unbounded);
     bounded.setIterateUpperBound(endSlice);
   }
 
-  Page read(Range range, @Nullable Snapshot snapshot) throws RocksDBException {
-    ReadOptions options = optionsFor(range.to());
-    options.setSnapshot(snapshot);
-    try (RocksIterator iterator = database.newIterator(options)) {
-      iterator.seek(range.from().toByteArray());
-      return read(iterator, range);
+  /// Returns the page, or null if it needs the disk or too much of the loop's time.
+  @Nullable Page read(Range range) throws RocksDBException {
+    try (RocksIterator iterator = database.newIterator(optionsFor(range.to()))) {
+      return new PageCursor(iterator, range, clock)
+          .advance(clock.monotonicNanos() + PAGE_NANOS_MAX);
+    } catch (RocksDBException e) {
+      if (RocksErrors.isIncomplete(e)) {
+        return null;
+      }
+      throw e;
     }
-  }
-
-  /// A page that the reader's thread reads; of the newest state when there is no snapshot.
-  Runnable read(Range range, @Nullable Snapshot snapshot, Consumer<Page> answer)
-      throws RocksDBException {
-    Page page = read(range, snapshot);
-    return () -> answer.accept(page);
   }
 
   private ReadOptions optionsFor(@Nullable Bytes to) {
@@ -59,24 +57,6 @@ final class PageReader implements AutoCloseable {
     end.put(0, to.array(), to.offset(), to.length());
     endSlice.setLength(to.length());
     return bounded;
-  }
-
-  private static Page read(RocksIterator iterator, Range range) throws RocksDBException {
-    PageBuilder page = new PageBuilder(range);
-    Bytes to = range.to();
-    for (; iterator.isValid(); iterator.next()) {
-      Bytes key = Bytes.wrap(iterator.key());
-      if (to != null && key.compareTo(to) >= 0) {
-        return page.last();
-      }
-      Bytes value = Bytes.wrap(iterator.value());
-      if (!page.fits(key.length() + value.length())) {
-        return page.upTo(key);
-      }
-      page.add(key, value);
-    }
-    iterator.status();
-    return page.last();
   }
 
   @Override

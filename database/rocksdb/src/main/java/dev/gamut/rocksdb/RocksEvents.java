@@ -22,6 +22,7 @@ final class RocksEvents extends AbstractEventListener {
 
   RocksEvents() {
     super(
+        EnabledEventCallback.ON_FLUSH_BEGIN,
         EnabledEventCallback.ON_FLUSH_COMPLETED,
         EnabledEventCallback.ON_STALL_CONDITIONS_CHANGED,
         EnabledEventCallback.ON_ERROR_RECOVERY_COMPLETED);
@@ -48,6 +49,15 @@ final class RocksEvents extends AbstractEventListener {
     RocksStore receiver = store;
     if (receiver != null) {
       receiver.later(() -> event.accept(receiver));
+    }
+  }
+
+  /// Runs on RocksDB's thread, because it must finish before the flush does.
+  @Override
+  public void onFlushBegin(RocksDB database, FlushJobInfo info) {
+    RocksStore receiver = store;
+    if (receiver != null) {
+      receiver.reclaimer().beforeFlush();
     }
   }
 

@@ -67,7 +67,8 @@ final class RocksProperties {
     }
   }
 
-  static StoreMetrics metrics(RocksDB database, long flushes) {
+  static StoreMetrics metrics(
+      RocksDB database, long flushes, RocksReader reads, Reclaimer reclaimer) {
     return new StoreMetrics(
         number(database, "rocksdb.total-sst-files-size"),
         number(database, "rocksdb.live-sst-files-size"),
@@ -81,6 +82,9 @@ final class RocksProperties {
         number(database, "rocksdb.num-running-compactions"),
         number(database, "rocksdb.background-errors"),
         flushes,
-        number(database, "rocksdb.is-write-stopped") != 0);
+        number(database, "rocksdb.is-write-stopped") != 0,
+        reads.gets().metrics(),
+        reads.scans().metrics(),
+        reclaimer.metrics());
   }
 }

@@ -1,58 +1,122 @@
 package dev.gamut.rocksdb;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.storage.Store.Caller;
 import dev.gamut.storage.Store.Page;
 import dev.gamut.storage.Store.Range;
 import java.util.Arrays;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.Holder;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/// Reads of the newest state: tried on the loop with what is in memory; what is not goes to the
-/// reader's thread.
+/// Reads the latest state: on the loop if the data is in memory, and otherwise through the
+/// [GetQueue] or the [ScanQueue].
+///
+/// The cheapest way to get a key depends on the share of recent lookups that missed memory:
+///
+///     rare        `get`, which is the fastest for a hit but throws an exception for a miss
+///     frequent    `keyMayExist`, which reports a miss without an exception
+///     dominant    no lookup on the loop, except for a sample that keeps the share up to date
 final class RocksReader {
   private static final int READ_BUFFER_INITIAL = 4096;
+  private static final double MISSES_FREQUENT = 0.05;
+  private static final double MISSES_DOMINANT = 0.75;
+
+  /// The weight of one lookup in the miss ratio.
+  private static final double SMOOTHING = 1.0 / 64;
+
+  /// While misses dominate, one in this many keys is looked up on the loop. A prime, so that the
+  /// sample does not follow a caller's pattern of reads.
+  private static final int SAMPLE_INTERVAL = 17;
 
   private final RocksDB database;
-  private final RocksTuning tuning;
-  private final ReadQueue reads;
-  private final BiConsumer<RocksDBException, String> failed;
+  private final StoreHealth health;
+  private final ReadOptions inMemory;
+  private final GetQueue gets;
+  private final ScanQueue scans;
   private final PageReader pagesInMemory;
-  private final PageReader pagesFromDisk;
+  private final LongScans longScans = new LongScans();
   private final byte[] readBuffer = new byte[READ_BUFFER_INITIAL];
+  private double missRatio;
+  private long getCount;
 
-  /// @param failed hears of a read that failed, and during what
   RocksReader(
-      RocksDB database,
+      StoreContext context,
       RocksTuning tuning,
-      ReadQueue reads,
-      BiConsumer<RocksDBException, String> failed) {
-    this.database = database;
-    this.tuning = tuning;
-    this.reads = reads;
-    this.failed = failed;
-    pagesInMemory = new PageReader(database, RocksTuning::readInMemory);
-    pagesFromDisk = new PageReader(database, _ -> {});
+      Reclaimer reclaimer,
+      RocksStore.Dependencies world) {
+    database = context.database();
+    health = context.health();
+    inMemory = tuning.inMemory;
+    gets = new GetQueue(context, tuning.fromDisk, world);
+    scans = new ScanQueue(context, reclaimer, world);
+    pagesInMemory = new PageReader(database, world.clock());
   }
 
-  void get(Bytes key, Consumer<@Nullable Bytes> answer) {
+  GetQueue gets() {
+    return gets;
+  }
+
+  ScanQueue scans() {
+    return scans;
+  }
+
+  void get(Bytes key, Caller caller, Consumer<@Nullable Bytes> answer) {
+    if (missRatio >= MISSES_DOMINANT && ++getCount % SAMPLE_INTERVAL != 0) {
+      gets.add(key, caller, answer);
+    } else if (missRatio >= MISSES_FREQUENT) {
+      getExpectingMiss(key, caller, answer);
+    } else {
+      getExpectingHit(key, caller, answer);
+    }
+  }
+
+  /// Trusts `keyMayExist` only for a value that is not empty: it returns an empty value if an index
+  /// block is not cached, and reports an error as a missing key.
+  private void getExpectingMiss(Bytes key, Caller caller, Consumer<@Nullable Bytes> answer) {
+    Holder<byte[]> holder = new Holder<>();
+    if (!database.keyMayExist(inMemory, key.array(), key.offset(), key.length(), holder)) {
+      getExpectingHit(key, caller, answer);
+      return;
+    }
+    byte[] value = holder.getValue();
+    if (value == null || value.length == 0) {
+      missed(key, caller, answer);
+    } else {
+      hit(Bytes.wrap(value), answer);
+    }
+  }
+
+  private void getExpectingHit(Bytes key, Caller caller, Consumer<@Nullable Bytes> answer) {
     Bytes value;
     try {
-      value = get(key);
+      value = getInMemory(key);
     } catch (RocksDBException e) {
       if (RocksErrors.isIncomplete(e)) {
-        reads.add(() -> getFromDisk(key, answer));
+        missed(key, caller, answer);
       } else {
-        failed.accept(e, "read");
+        health.failed(e, "read");
       }
       return;
     }
+    hit(value, answer);
+  }
+
+  private void hit(@Nullable Bytes value, Consumer<@Nullable Bytes> answer) {
+    // The floor keeps the ratio from decaying to subnormal numbers, which are slow to compute with.
+    missRatio = Math.max(Float.MIN_NORMAL, missRatio * (1 - SMOOTHING));
     answer.accept(value);
   }
 
-  private @Nullable Bytes get(Bytes key) throws RocksDBException {
+  private void missed(Bytes key, Caller caller, Consumer<@Nullable Bytes> answer) {
+    missRatio += (1 - missRatio) * SMOOTHING;
+    gets.add(key, caller, answer);
+  }
+
+  private @Nullable Bytes getInMemory(Bytes key) throws RocksDBException {
     byte[] target = readBuffer;
     int size = getInto(target, key);
     while (size > target.length) {
@@ -68,32 +132,35 @@ final class RocksReader {
 
   private int getInto(byte[] target, Bytes key) throws RocksDBException {
     return database.get(
-        tuning.inMemory, key.array(), key.offset(), key.length(), target, 0, target.length);
+        inMemory, key.array(), key.offset(), key.length(), target, 0, target.length);
   }
 
-  private Runnable getFromDisk(Bytes key, Consumer<@Nullable Bytes> answer)
-      throws RocksDBException {
-    byte[] value = database.get(tuning.fromDisk, key.array(), key.offset(), key.length());
-    return () -> answer.accept(value == null ? null : Bytes.wrap(value));
-  }
-
-  void scan(Range range, Consumer<Page> answer) {
+  /// A long scan stays off the loop and does not fill the block cache, where it would evict the
+  /// blocks that are read often.
+  void scan(Range range, Caller caller, Consumer<Page> answer) {
+    long bytesBefore = longScans.begin(range.from());
+    boolean isShort = bytesBefore < LongScans.BYTES_MIN;
+    Consumer<Page> tracked =
+        page -> {
+          longScans.end(bytesBefore, page);
+          answer.accept(page);
+        };
     Page page;
     try {
-      page = pagesInMemory.read(range, null);
+      page = isShort ? pagesInMemory.read(range) : null;
     } catch (RocksDBException e) {
-      if (RocksErrors.isIncomplete(e)) {
-        reads.add(() -> pagesFromDisk.read(range, null, answer));
-      } else {
-        failed.accept(e, "scan");
-      }
+      health.failed(e, "scan");
       return;
     }
-    answer.accept(page);
+    if (page == null) {
+      scans.add(new ScanQueue.Request(range, null, isShort, caller, tracked));
+    } else {
+      tracked.accept(page);
+    }
   }
 
   void close() {
     pagesInMemory.close();
-    pagesFromDisk.close();
+    scans.close();
   }
 }

@@ -22,18 +22,29 @@ import org.rocksdb.RocksDBException;
 /// The on-disk [Store], implemented with RocksDB. RocksDB's write-ahead log is not used: after a
 /// crash, the node reapplies unflushed changes from its journal. Reads and writes do not block.
 ///
-///     read    is tried on the loop with the data in memory, and otherwise on the reader thread
+///     read    is tried on the loop with the data in memory, and otherwise on a reader or the
+///             scan thread ([RocksReader])
 ///     write   is rejected if it would have to wait, and retried after the stall
 ///             ([StalledWrites]); large batches go to the writer thread
 ///
-/// [Flushes] tracks which writes are durable, and [StoreHealth] turns errors into the store's
-/// condition.
+/// [Flushes] tracks which writes are durable, [StoreHealth] turns errors into the store's
+/// condition, and [Reclaimer] frees the space of deleted keys.
 ///
 /// See `docs/internals/formats/store.md` and `docs/internals/decisions/0011-rocksdb.md`.
 public final class RocksStore implements Store {
   /// The interfaces that the store needs. The workers must end after the store; their jobs may be
-  /// others'. The writer is for large batches.
-  public record Dependencies(Loop loop, Clock clock, Worker reader, Worker writer) {}
+  /// others'.
+  ///
+  /// @param readers run point reads, at least one
+  /// @param scanner reads the pages of scans and views
+  /// @param writer writes large batches
+  public record Dependencies(
+      Loop loop, Clock clock, List<? extends Worker> readers, Worker scanner, Worker writer) {
+    /// With one thread for all reads.
+    public Dependencies(Loop loop, Clock clock, Worker reader, Worker writer) {
+      this(loop, clock, List.of(reader), reader, writer);
+    }
+  }
 
   private final RocksTuning tuning;
   private final RocksDB database;
@@ -42,11 +53,11 @@ public final class RocksStore implements Store {
   private final StalledWrites stalled;
   private final WritePressure pressure;
   private final Flushes flushes;
-  private final ReadQueue reads;
+  private final NativeAccess access = new NativeAccess();
+  private final Reclaimer reclaimer;
   private final BatchWriter writer;
   private final BackgroundWriter beside;
   private final RocksReader reading;
-  private final PageReader pagesOfViews;
   private final List<RocksView> views = new ArrayList<>();
 
   RocksStore(
@@ -62,12 +73,11 @@ public final class RocksStore implements Store {
             database, tuning.options.writeBufferSize(), world.clock()::monotonicNanos);
     flushes = new Flushes(database, tuning.flush, health, stalled, tasks);
     health.onRecovered(this::proceed);
-    reads = new ReadQueue(world.reader(), world.loop(), e -> health.failed(e, "read"));
-    DeletedRanges deleted = new DeletedRanges(database, this);
-    writer = new BatchWriter(database, tuning.write, LostKeys.of(database), deleted);
-    beside = new BackgroundWriter(writer, world.writer(), world.loop());
-    reading = new RocksReader(database, tuning, reads, health::failed);
-    pagesOfViews = new PageReader(database, RocksTuning::readForView);
+    StoreContext context = new StoreContext(database, access, tasks, health);
+    reclaimer = new Reclaimer(path, context, this, world.clock());
+    writer = new BatchWriter(database, tuning.write, LostKeys.of(database), reclaimer);
+    beside = new BackgroundWriter(writer, world.writer(), world.loop(), access);
+    reading = new RocksReader(context, tuning, reclaimer, world);
   }
 
   /// Opens the store in a directory, or makes one when the directory is empty or missing; one that
@@ -82,14 +92,24 @@ public final class RocksStore implements Store {
 
   @Override
   public void get(Bytes key, Consumer<@Nullable Bytes> answer) {
+    get(key, Caller.PATIENT, answer);
+  }
+
+  @Override
+  public void get(Bytes key, Caller caller, Consumer<@Nullable Bytes> answer) {
     checkOpen();
-    reading.get(key, answer);
+    reading.get(key, caller, answer);
   }
 
   @Override
   public void scan(Range range, Consumer<Page> answer) {
+    scan(range, Caller.PATIENT, answer);
+  }
+
+  @Override
+  public void scan(Range range, Caller caller, Consumer<Page> answer) {
     checkOpen();
-    reading.scan(range, answer);
+    reading.scan(range, caller, answer);
   }
 
   @Override
@@ -158,8 +178,8 @@ public final class RocksStore implements Store {
     stalled.resumeIfWritable();
   }
 
-  void scheduleIn(long nanos, Runnable task) {
-    tasks.scheduleIn(nanos, task);
+  Reclaimer reclaimer() {
+    return reclaimer;
   }
 
   @Override
@@ -202,7 +222,9 @@ public final class RocksStore implements Store {
 
   /// How the store is, or null when it has ended; on its loop, in well under a millisecond.
   public @Nullable StoreMetrics metrics() {
-    return tasks.isClosed() ? null : RocksProperties.metrics(database, flushes.count());
+    return tasks.isClosed()
+        ? null
+        : RocksProperties.metrics(database, flushes.count(), reading, reclaimer);
   }
 
   @Override
@@ -218,7 +240,7 @@ public final class RocksStore implements Store {
   @Override
   public View view() {
     checkOpen();
-    RocksView view = new RocksView(database, pagesOfViews, reads, views::remove);
+    RocksView view = new RocksView(database, reading.scans(), views::remove);
     views.add(view);
     return view;
   }
@@ -242,14 +264,15 @@ public final class RocksStore implements Store {
     tasks.close();
     stalled.cancelTimer();
     flushes.cancelTimer();
-    writer.deleted().close(() -> beside.close(() -> reads.close(this::closeNative)));
+    reclaimer.cancel();
+    access.close(this::closeNative);
   }
 
   /// First what uses the database, then the database, then what it uses.
   private void closeNative() {
-    views.forEach(RocksView::release);
     reading.close();
-    pagesOfViews.close();
+    views.forEach(RocksView::release);
+    reclaimer.close();
     database.close();
     tuning.close();
   }

@@ -81,11 +81,6 @@ final class RocksTuning implements AutoCloseable {
     options.setReadTier(ReadTier.BLOCK_CACHE_TIER).setMaxSkippableInternalKeys(DELETED_ENTRIES_MAX);
   }
 
-  /// A view reads everything once: it must not push out of the cache what is read often.
-  static void readForView(ReadOptions options) {
-    options.setFillCache(false);
-  }
-
   private <T extends AutoCloseable> T own(T object) {
     made.push(object);
     return object;

@@ -2,6 +2,7 @@ package dev.gamut.rocksdb;
 
 import static dev.gamut.base.Invariant.check;
 
+import dev.gamut.storage.Store.Caller;
 import dev.gamut.storage.Store.Page;
 import dev.gamut.storage.Store.Range;
 import dev.gamut.storage.Store.View;
@@ -9,51 +10,64 @@ import java.util.function.Consumer;
 import org.rocksdb.RocksDB;
 import org.rocksdb.Snapshot;
 
-/// A snapshot of RocksDB. It is released behind the reads that were asked of it, in their queue.
+/// A RocksDB snapshot. Its pages do not fill the block cache, because a view reads each block once.
+/// Closing the view drops its queued pages, and releases the snapshot after the running ones.
 final class RocksView implements View {
   private final RocksDB database;
-  private final PageReader pages;
-  private final ReadQueue reads;
+  private final ScanQueue scans;
   private final Consumer<RocksView> onReleased;
   private final Snapshot snapshot;
   private final long sequence;
   private boolean closed;
 
-  /// Touched only where native memory is: on the reader, or when the store closes.
+  /// Accessed on the scan thread, or when the store closes.
   private boolean released;
 
-  RocksView(RocksDB database, PageReader pages, ReadQueue reads, Consumer<RocksView> onReleased) {
+  RocksView(RocksDB database, ScanQueue scans, Consumer<RocksView> onReleased) {
     this.database = database;
-    this.pages = pages;
-    this.reads = reads;
+    this.scans = scans;
     this.onReleased = onReleased;
     snapshot = database.getSnapshot();
     sequence = snapshot.getSequenceNumber();
   }
 
   @Override
-  public void scan(Range range, Consumer<Page> answer) {
+  public void scan(Range range, Caller caller, Consumer<Page> answer) {
     check(!closed, "scan of a closed view");
-    Consumer<Page> whileOpen =
+    Caller whileOpen =
+        new Caller() {
+          @Override
+          public boolean isWaiting() {
+            return !closed && caller.isWaiting();
+          }
+
+          @Override
+          public void dropped() {
+            if (!closed) {
+              caller.dropped();
+            }
+          }
+        };
+    Consumer<Page> answerIfOpen =
         page -> {
           if (!closed) {
             answer.accept(page);
           }
         };
-    reads.add(() -> pages.read(range, snapshot, whileOpen));
+    scans.add(new ScanQueue.Request(range, snapshot, false, whileOpen, answerIfOpen));
+  }
+
+  @Override
+  public void scan(Range range, Consumer<Page> answer) {
+    scan(range, Caller.PATIENT, answer);
   }
 
   @Override
   public void close() {
-    if (closed) {
-      return;
+    if (!closed) {
+      closed = true;
+      scans.afterRunningSlices(this::release, () -> onReleased.accept(this));
     }
-    closed = true;
-    reads.add(
-        () -> {
-          release();
-          return () -> onReleased.accept(this);
-        });
   }
 
   /// It shows what was written up to this one of RocksDB.

@@ -47,7 +47,7 @@ final class StoreHealth {
     this.writeOptions = writeOptions;
     this.reserve = reserve;
     this.loop = world.loop();
-    this.worker = world.reader();
+    this.worker = world.scanner();
     this.tasks = tasks;
   }
 

@@ -24,4 +24,17 @@ public record StoreMetrics(
     long runningCompactions,
     long backgroundErrors,
     long flushes,
-    boolean writeStopped) {}
+    boolean writeStopped,
+    ReadQueue gets,
+    ReadQueue scans,
+    Reclaimed reclaimed) {
+
+  /// Reads of one kind that were not served from memory.
+  ///
+  /// @param queued waiting or running now
+  /// @param dropped because their callers no longer waited
+  public record ReadQueue(long queued, long completed, long dropped) {}
+
+  /// The work that was started to free the space of deleted keys.
+  public record Reclaimed(long compactions, long bytes) {}
+}

@@ -20,7 +20,8 @@ final class RocksSubject implements AutoCloseable {
 
   private final Path parent;
   private final RocksStore.Dependencies dependencies;
-  private final ThreadWorker reader;
+  private final List<ThreadWorker> readers = List.of(worker("reader-0"), worker("reader-1"));
+  final ThreadWorker scanner = worker("scanner");
   private final ThreadWorker writer;
   private Path directory;
   private int crashes;
@@ -28,9 +29,9 @@ final class RocksSubject implements AutoCloseable {
   RocksSubject(Path parent, TestLoop loop) {
     this.parent = parent;
     directory = parent.resolve("store");
-    reader = worker("reader");
     writer = worker("writer");
-    dependencies = new RocksStore.Dependencies(loop, (Clock) loop, reader, writer);
+    dependencies =
+        new RocksStore.Dependencies(loop, (Clock) loop, List.copyOf(readers), scanner, writer);
   }
 
   private static ThreadWorker worker(String name) {
@@ -103,7 +104,8 @@ final class RocksSubject implements AutoCloseable {
 
   @Override
   public void close() {
-    reader.close();
+    readers.forEach(ThreadWorker::close);
+    scanner.close();
     writer.close();
   }
 }

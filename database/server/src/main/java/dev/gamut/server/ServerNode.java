@@ -122,7 +122,7 @@ public final class ServerNode implements AutoCloseable {
             new Journal.Dependencies(
                 world.disk(),
                 world.journalWorker(),
-                world.readers().getFirst(),
+                world.journalReader(),
                 world.clock(),
                 world.newEntropy()),
             setup.storage().journal(),
@@ -384,10 +384,7 @@ public final class ServerNode implements AutoCloseable {
       clients.add(part.join().clients());
       all.addAll(part.join().store());
     }
-    List<ServerMetrics.Queue> workers = new ArrayList<>();
-    workers.add(queue(world.journalWorker()));
-    world.storeWorkers().forEach(writer -> workers.add(queue(writer)));
-    world.readers().forEach(reader -> workers.add(queue(reader)));
+    List<ServerMetrics.Queue> workers = world.workers().stream().map(ServerNode::queue).toList();
     return new ServerMetrics(
         metrics,
         journal,

@@ -57,6 +57,11 @@ public final class BufferingStore implements Store {
 
   @Override
   public void get(Bytes key, Consumer<@Nullable Bytes> answer) {
+    get(key, Caller.PATIENT, answer);
+  }
+
+  @Override
+  public void get(Bytes key, Caller caller, Consumer<@Nullable Bytes> answer) {
     Batch.Change gatheredLast = gathered.find(key);
     Batch.Change change = gatheredLast != null ? gatheredLast : handingOn.find(key);
     if (change != null) {
@@ -71,6 +76,7 @@ public final class BufferingStore implements Store {
     long asked = sequence;
     store.get(
         key,
+        caller,
         value -> {
           // A late answer may be older than what was written since.
           if (asked == sequence) {
@@ -248,8 +254,13 @@ public final class BufferingStore implements Store {
 
   @Override
   public void scan(Range range, Consumer<Page> answer) {
+    scan(range, Caller.PATIENT, answer);
+  }
+
+  @Override
+  public void scan(Range range, Caller caller, Consumer<Page> answer) {
     if (isBehindUpToDate()) {
-      store.scan(range, answer);
+      store.scan(range, caller, answer);
       return;
     }
     if (stopped) {
@@ -258,11 +269,16 @@ public final class BufferingStore implements Store {
     // A view, because a late page of the store could hold a part of what is written after this.
     View view = overlaid(range.from(), range.to());
     scanned.add(view);
-    view.scan(
-        range,
-        page -> {
+    Runnable release =
+        () -> {
           scanned.remove(view);
           view.close();
+        };
+    view.scan(
+        range,
+        caller.onDropped(release),
+        page -> {
+          release.run();
           answer.accept(page);
         });
   }

@@ -2,6 +2,7 @@ package dev.gamut.storage;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.storage.Store.Batch;
+import dev.gamut.storage.Store.Caller;
 import dev.gamut.storage.Store.Entry;
 import dev.gamut.storage.Store.Page;
 import dev.gamut.storage.Store.Range;
@@ -40,13 +41,19 @@ final class OverlaidView implements Store.View {
 
   @Override
   public void scan(Range range, Consumer<Page> answer) {
-    fill(new PageBuilder(range), range, answer);
+    scan(range, Caller.PATIENT, answer);
+  }
+
+  @Override
+  public void scan(Range range, Caller caller, Consumer<Page> answer) {
+    fill(new PageBuilder(range), range, caller, answer);
   }
 
   /// Goes on with a page that has room for more, from the start of `rest` on.
-  private void fill(PageBuilder builder, Range rest, Consumer<Page> answer) {
+  private void fill(PageBuilder builder, Range rest, Caller caller, Consumer<Page> answer) {
     below.scan(
         rest,
+        caller,
         page -> {
           Bytes full = addTo(builder, rest, page);
           Bytes next = page.next();
@@ -56,7 +63,7 @@ final class OverlaidView implements Store.View {
             answer.accept(builder.last());
           } else {
             Range left = new Range(next, rest.to(), rest.countMax(), rest.bytesMax());
-            fill(builder, left, answer);
+            fill(builder, left, caller, answer);
           }
         });
   }

@@ -27,6 +27,11 @@ public interface Store extends AutoCloseable {
   /// Asks for the value of a key: null when there is none.
   void get(Bytes key, Consumer<@Nullable Bytes> answer);
 
+  /// Reads a key like [#get(Bytes,Consumer)], but may drop the read if the caller stops waiting.
+  default void get(Bytes key, Caller caller, Consumer<@Nullable Bytes> answer) {
+    get(key, answer);
+  }
+
   /// Whether the store has everything that was written to the keys in [from, to). After damage to
   /// its files it may have lost some, or hold old values again: those who own the keys must build
   /// them anew, and until they are deleted or written the store goes on saying so.
@@ -36,6 +41,11 @@ public interface Store extends AutoCloseable {
 
   /// Asks for the entries from `range.from()` on, in key order, within the range's limits.
   void scan(Range range, Consumer<Page> answer);
+
+  /// Reads a page like [#scan(Range,Consumer)], but may drop the read if the caller stops waiting.
+  default void scan(Range range, Caller caller, Consumer<Page> answer) {
+    scan(range, answer);
+  }
 
   /// About how many bytes it takes to keep what the store has; 0 for a store that does not know.
   default long sizeBytes() {
@@ -137,9 +147,53 @@ public interface Store extends AutoCloseable {
 
   record Entry(Bytes key, Bytes value) {}
 
+  /// The party that waits for a read. Called on the store's loop.
+  interface Caller {
+    /// Waits for as long as a read takes.
+    Caller PATIENT =
+        new Caller() {
+          @Override
+          public boolean isWaiting() {
+            return true;
+          }
+
+          @Override
+          public void dropped() {}
+        };
+
+    /// Returns whether the result is still needed. Checked before the read uses the disk.
+    boolean isWaiting();
+
+    /// Called instead of the read's callback, after [#isWaiting] has returned false.
+    void dropped();
+
+    /// Returns a caller that runs `cleanup` before this one is notified of a dropped read.
+    default Caller onDropped(Runnable cleanup) {
+      Caller caller = this;
+      return new Caller() {
+        @Override
+        public boolean isWaiting() {
+          return caller.isWaiting();
+        }
+
+        @Override
+        public void dropped() {
+          cleanup.run();
+          caller.dropped();
+        }
+      };
+    }
+  }
+
   /// A consistent reading of the whole store; pages come from a reader, never at once.
   interface View extends AutoCloseable {
     void scan(Range range, Consumer<Page> answer);
+
+    /// Reads a page like [#scan(Range,Consumer)], but may drop the read if the caller stops
+    /// waiting.
+    default void scan(Range range, Caller caller, Consumer<Page> answer) {
+      scan(range, answer);
+    }
 
     /// Pages not yet answered never are.
     @Override

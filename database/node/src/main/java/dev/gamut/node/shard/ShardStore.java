@@ -37,6 +37,16 @@ final class ShardStore implements Store {
   }
 
   @Override
+  public void get(Bytes key, Caller caller, Consumer<@Nullable Bytes> answer) {
+    store.get(key, caller, value -> here(() -> answer.accept(value)));
+  }
+
+  @Override
+  public void scan(Range range, Caller caller, Consumer<Page> answer) {
+    store.scan(range, caller, page -> here(() -> answer.accept(page)));
+  }
+
+  @Override
   public boolean isWhole(Bytes from, Bytes to) {
     return store.isWhole(from, to);
   }

@@ -188,6 +188,16 @@ public final class PrometheusExporter implements AutoCloseable {
     to.gauge("gamut_store_running_compactions", store.runningCompactions(), of);
     to.counter("gamut_store_background_errors", store.backgroundErrors(), of);
     to.gauge("gamut_store_write_stopped", store.writeStopped() ? 1 : 0, of);
+    to.counter("gamut_store_reclaim_compactions", store.reclaimed().compactions(), of);
+    to.counter("gamut_store_reclaimed_bytes", store.reclaimed().bytes(), of);
+    reads(store.gets(), to, "loop", loop, "kind", "get");
+    reads(store.scans(), to, "loop", loop, "kind", "scan");
+  }
+
+  private static void reads(StoreMetrics.ReadQueue reads, MetricFamilies to, Object... labels) {
+    to.gauge("gamut_store_queued_reads", reads.queued(), labels);
+    to.counter("gamut_store_background_reads", reads.completed(), labels);
+    to.counter("gamut_store_dropped_reads", reads.dropped(), labels);
   }
 
   /// What the connections and the queues tell.

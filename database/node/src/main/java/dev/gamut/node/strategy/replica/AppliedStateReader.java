@@ -192,6 +192,7 @@ public final class AppliedStateReader {
     } else {
       reader.read(
           query,
+          new ReadDeadline(host, call),
           found -> answer(call, given, filled(found.matches(), given.known()), found.expired()));
     }
   }
@@ -239,6 +240,7 @@ public final class AppliedStateReader {
     host.store()
         .get(
             StoreKeys.item(descriptor.table(), encodedKey),
+            new ReadDeadline(host, call),
             found -> {
               Item held = found == null ? null : ItemWriter.decode(found);
               if (held == null) {
@@ -268,6 +270,7 @@ public final class AppliedStateReader {
                 end,
                 Math.min(countMax, Limits.PAGE_COUNT_MAX),
                 Math.min(scan.sizeMax(), Limits.PAGE_SIZE_MAX)),
+            new ReadDeadline(host, call),
             page -> page(call, scan, given, page));
   }
 
@@ -275,6 +278,7 @@ public final class AppliedStateReader {
     host.store()
         .scan(
             range(scan.from(), scan.countMax(), scan.sizeMax()),
+            new ReadDeadline(host, call),
             page -> answer(call, given, decoded(page, this::liveOrNothing), null));
   }
 
@@ -288,6 +292,7 @@ public final class AppliedStateReader {
     host.store()
         .scan(
             range(scan.from(), scan.countMax(), scan.sizeMax()),
+            new ReadDeadline(host, call),
             page -> {
               Result.Page items = decoded(page, item -> item.at(now));
               answer(call, given, new Result.ReplicaPage(items, given.known(), false), null);

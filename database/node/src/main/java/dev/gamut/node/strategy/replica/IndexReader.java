@@ -71,12 +71,12 @@ final class IndexReader {
     return new Result.Refused(Result.Reason.RECOVERING, why, RETRY_MILLIS, null);
   }
 
-  void read(Operation.Query query, Consumer<Found> answer) {
+  void read(Operation.Query query, Store.Caller caller, Consumer<Found> answer) {
     DerivedEntries index = indexes.find(query.index());
     if (index == null) {
       throw new IllegalStateException("no index " + query.index());
     }
-    new Reading(query, index, answer).run();
+    new Reading(query, index, caller, answer).run();
   }
 
   /// The matches that were found.
@@ -89,6 +89,7 @@ final class IndexReader {
   private final class Reading {
     private final Operation.Query query;
     private final DerivedEntries index;
+    private final Store.Caller caller;
     private final Consumer<Found> answer;
     private final List<Result.Match> matches = new ArrayList<>();
     private final int countMax;
@@ -104,7 +105,9 @@ final class IndexReader {
     private boolean asked;
     private boolean running;
 
-    Reading(Operation.Query query, DerivedEntries index, Consumer<Found> answer) {
+    Reading(
+        Operation.Query query, DerivedEntries index, Store.Caller caller, Consumer<Found> answer) {
+      this.caller = caller;
       this.query = query;
       this.index = index;
       this.answer = answer;
@@ -141,6 +144,7 @@ final class IndexReader {
       entriesLeft -= count;
       store.scan(
           indexes.entries(query.index(), from, query.to(), count),
+          caller,
           page -> {
             asked = false;
             entries = page.entries().iterator();
@@ -162,6 +166,7 @@ final class IndexReader {
       asked = true;
       store.get(
           StoreKeys.item(partition.table(), encodedKey),
+          caller,
           item -> {
             asked = false;
             examined++;

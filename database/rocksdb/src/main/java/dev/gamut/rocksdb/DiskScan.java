@@ -1,0 +1,68 @@
+package dev.gamut.rocksdb;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.rocksdb.LostKeys.Span;
+import dev.gamut.storage.Store.Page;
+import dev.gamut.storage.Store.Range;
+import dev.gamut.world.Clock;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
+
+/// The native resources of one page that is being read on the scan thread.
+final class DiskScan implements AutoCloseable {
+  /// Tombstones and old versions that one slice skips in a row: a few milliseconds of work.
+  static final int SKIPPED_ENTRIES_MAX = 10_000;
+
+  private final ReadOptions options = new ReadOptions();
+  private final @Nullable Slice end;
+  private final RocksIterator iterator;
+  private final PageCursor cursor;
+  private @Nullable Span skipped;
+
+  /// @param snapshot null for the latest state
+  DiskScan(
+      RocksDB database, Range range, @Nullable Snapshot snapshot, boolean fillCache, Clock clock) {
+    options.setSnapshot(snapshot).setFillCache(fillCache);
+    options.setMaxSkippableInternalKeys(SKIPPED_ENTRIES_MAX);
+    Bytes to = range.to();
+    end = to == null ? null : new Slice(to.toByteArray());
+    if (end != null) {
+      options.setIterateUpperBound(end);
+    }
+    iterator = database.newIterator(options);
+    cursor = new PageCursor(iterator, range, clock);
+  }
+
+  /// Reads one slice. Returns the page, or null if another slice is needed.
+  @Nullable Page advance(long untilNanos) throws RocksDBException {
+    skipped = null;
+    try {
+      return cursor.advance(untilNanos);
+    } catch (RocksDBException e) {
+      if (!RocksErrors.isIncomplete(e)) {
+        throw e;
+      }
+      skipped = cursor.resumeAfterSkipLimit();
+      return null;
+    }
+  }
+
+  /// Returns the span without live keys in which the last slice reached its limit, if it did.
+  @Nullable Span skipped() {
+    return skipped;
+  }
+
+  @Override
+  public void close() {
+    iterator.close();
+    options.close();
+    if (end != null) {
+      end.close();
+    }
+  }
+}
