@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Release;
+import dev.gamut.base.Text;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
@@ -30,6 +31,18 @@ final class NodeNotesTest {
     Catalog catalog =
         Catalog.first(new UUID(1, 1), members.stream().map(Reply.MemberStatus::member).toList());
     return new NodeNotes(new ObservedCluster(catalog, List.of(), members));
+  }
+
+  @Test
+  void aNodeThatReceivesReplicasShowsItsProgress() {
+    Map<String, Long> figures =
+        Map.of(
+            NodeStatus.TRANSFERS_RUNNING, 2L,
+            NodeStatus.TRANSFERS_RUNNING_BYTES, 3L << 20,
+            NodeStatus.TRANSFERS_WAITING, 5L);
+    assertEquals(
+        ", receiving 2 replicas (" + Text.size(3 << 20) + " so far; 5 more waiting)",
+        notes(node(1, Member.State.ACTIVE, figures)).toText(new NodeId(1)));
   }
 
   @Test

@@ -7,6 +7,9 @@ import dev.gamut.cli.local.LogsCommand.LogTailReader;
 import dev.gamut.server.config.MemberAddress;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Waits until nodes serve. A node that makes progress is waited for, however long it takes: a
 /// large journal is read whole, and a busy machine is slow. A node that ended or stands still is an
@@ -23,6 +27,9 @@ import java.util.function.Consumer;
 final class Startup {
   /// The first time that whoever waits is told for what; then after twice that time, and so on.
   private static final long REPORT_SECONDS = 5;
+
+  /// The longest interval between reports while a node receives replicas.
+  private static final long TRANSFER_REPORT_SECONDS = 10;
 
   private static final long LOOK_MILLIS = 20;
 
@@ -94,18 +101,37 @@ final class Startup {
     return since != null && line.compareTo(since.toString()) < 0 ? "(nothing)" : line;
   }
 
+  /// Reads the transfers of the node's current process from its log.
+  private static TransferSummary transfers(LocalNode node) throws IOException {
+    TransferSummary summary = new TransferSummary();
+    Instant since = node.since();
+    String start = since == null ? "" : since.toString();
+    try (Stream<String> lines = Files.lines(node.log(), StandardCharsets.ISO_8859_1)) {
+      lines.filter(line -> line.compareTo(start) >= 0).forEach(summary::add);
+    } catch (NoSuchFileException _) {
+      // The node has not created its log yet, or is rotating it.
+    }
+    return summary;
+  }
+
   private void report(long now) throws IOException {
     if (now - begin < TimeUnit.SECONDS.toNanos(reportSeconds)) {
       return;
     }
     List<String> nodes = new ArrayList<>();
+    boolean isReceiving = false;
     for (LocalNode node : waiting.keySet()) {
-      nodes.add(waitedFor(node.name(), health(node), lastLine(node)));
+      TransferSummary transfers = transfers(node);
+      isReceiving |= transfers.isRunning();
+      nodes.add(
+          transfers.isRunning()
+              ? node.name() + ", which is " + transfers.toText()
+              : waitedFor(node.name(), health(node), lastLine(node)));
     }
     progress.accept(
         Text.format(
             "after %d s still waiting for %s", reportSeconds, String.join("\n  and ", nodes)));
-    reportSeconds *= 2;
+    reportSeconds += isReceiving ? Math.min(reportSeconds, TRANSFER_REPORT_SECONDS) : reportSeconds;
   }
 
   /// Whether a node that does not serve yet makes progress, as far as that shows from outside.

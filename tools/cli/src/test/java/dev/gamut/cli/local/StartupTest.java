@@ -1,8 +1,11 @@
 package dev.gamut.cli.local;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.base.Text;
 import dev.gamut.cli.certificate.NodeSockets;
 import dev.gamut.cli.local.Startup.Health;
 import dev.gamut.server.config.MemberAddress;
@@ -12,6 +15,27 @@ import java.net.ServerSocket;
 import org.junit.jupiter.api.Test;
 
 final class StartupTest {
+  @Test
+  void theProgressOfARebuildIsSummarizedFromTheLog() {
+    TransferSummary summary = new TransferSummary();
+    assertFalse(summary.isRunning());
+    """
+    transfer-start partition=p1 from=n1 bytes=0 estimatedBytes=9 kind=snapshot
+    transfer-start partition=p2 from=n2 bytes=0 estimatedBytes=unknown kind=rebuild
+    transfer-wait partition=p3
+    transfer-end partition=p1 from=n1 bytes=1048576 estimatedBytes=9 outcome=complete
+    transfer-start partition=p3 from=n1 bytes=0 estimatedBytes=9 kind=snapshot
+    transfer-end partition=p3 from=n1 bytes=5000000 estimatedBytes=9 outcome=aborted
+    transfer-progress partition=p2 from=n2 bytes=2097152 estimatedBytes=unknown millis=5000
+    """
+        .lines()
+        .forEach(line -> summary.add("2026-01-01T00:00:00Z INFO " + line));
+    assertTrue(summary.isRunning());
+    assertEquals(
+        "receiving 1 replica (1 complete, " + Text.size(3 << 20) + " in total so far)",
+        summary.toText());
+  }
+
   @Test
   void aNodeThatServesAlreadyIsWaitedForBecauseOfItsHttpPort() throws IOException {
     MemberAddress member;

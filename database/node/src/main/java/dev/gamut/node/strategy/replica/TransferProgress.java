@@ -1,5 +1,7 @@
 package dev.gamut.node.strategy.replica;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -62,7 +64,7 @@ public final class TransferProgress {
     startNanos = clock.getAsLong();
     receivedNanos = startNanos;
     reportedNanos = startNanos;
-    report("transfer-start", "kind", kind);
+    log.accept(LogLine.of("transfer-start", fields("kind", kind)));
   }
 
   /// Counts received data. Does nothing unless a transfer is running.
@@ -74,10 +76,10 @@ public final class TransferProgress {
     bytes += moreBytes;
     byteCounter.accept(moreBytes);
     if (now - receivedNanos >= GAP_NANOS) {
-      report("transfer-resume", "gapMillis", (now - receivedNanos) / MILLI);
+      log.accept(LogLine.of("transfer-resume", fields("gapMillis", (now - receivedNanos) / MILLI)));
       reportedNanos = now;
     } else if (now - reportedNanos >= REPORT_NANOS) {
-      report("transfer-progress", "millis", (now - startNanos) / MILLI);
+      log.accept(LogLine.of("transfer-progress", fields("millis", (now - startNanos) / MILLI)));
       reportedNanos = now;
     }
     receivedNanos = now;
@@ -106,25 +108,25 @@ public final class TransferProgress {
 
   private void end(String outcome) {
     if (source != null) {
-      report("transfer-end", "outcome", outcome);
+      log.accept(LogLine.of("transfer-end", fields("outcome", outcome)));
       source = null;
     }
   }
 
-  private void report(String event, String detail, Object value) {
+  /// Returns the names and values that all events of a running transfer have, and one more.
+  private Object[] fields(String name, Object value) {
     Object estimate = estimatedBytes == 0 ? "unknown" : estimatedBytes;
-    log.accept(
-        LogLine.of(
-            event,
-            "partition",
-            partition,
-            "from",
-            source,
-            "bytes",
-            bytes,
-            "estimatedBytes",
-            estimate,
-            detail,
-            value));
+    return new Object[] {
+      "partition",
+      partition,
+      "from",
+      requireNonNull(source),
+      "bytes",
+      bytes,
+      "estimatedBytes",
+      estimate,
+      name,
+      value
+    };
   }
 }
