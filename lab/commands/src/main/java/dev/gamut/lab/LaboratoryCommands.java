@@ -9,6 +9,7 @@ import dev.gamut.lab.faults.FaultTestCommand;
 import dev.gamut.lab.latency.LatencyCommand;
 import dev.gamut.lab.latency.LatencyCommand.LevelsCommand;
 import dev.gamut.lab.live.LabCommand;
+import dev.gamut.lab.scale.ScaleCommand;
 import dev.gamut.lab.simulate.SimulateCommand;
 import java.util.Map;
 
@@ -21,6 +22,7 @@ public final class LaboratoryCommands implements MoreCommands {
         "lab", LabCommand.class,
         "simulate", SimulateCommand.class,
         "fault-test", FaultTestCommand.class,
+        "scale-test", ScaleCommand.class,
         "check", CheckCommand.class,
         "levels", LevelsCommand.class,
         "latency", LatencyCommand.class,

@@ -145,6 +145,7 @@ public final class Main implements Runnable {
     COMMANDS.put("flag", FlagCommand.class);
     COMMANDS.put("simulate", Absent.class);
     COMMANDS.put("fault-test", Absent.class);
+    COMMANDS.put("scale-test", Absent.class);
     COMMANDS.put("check", Absent.class);
     COMMANDS.put("test", TestCommand.class);
     COMMANDS.put("levels", Absent.class);

@@ -61,11 +61,14 @@ public final class Cli {
 
   private final Path cluster;
   private final Path directory;
+  private final Duration commandTimeout;
 
   /// @param directory receives the log
-  Cli(Path cluster, Path directory) {
+  /// @param commandTimeout how long one process may run before it is killed
+  public Cli(Path cluster, Path directory, Duration commandTimeout) {
     this.cluster = cluster;
     this.directory = directory;
+    this.commandTimeout = commandTimeout;
   }
 
   /// Runs a command until it succeeds, as an operator would after exit code 3 or 4.
@@ -107,7 +110,7 @@ public final class Cli {
     return attempts;
   }
 
-  /// Runs a command once. It is killed if it takes longer than [#TIMEOUT].
+  /// Runs a command once. It is killed if it exceeds the command timeout.
   public Result run(List<String> arguments) throws IOException, InterruptedException {
     return runUntil(arguments, () -> false);
   }
@@ -125,7 +128,7 @@ public final class Cli {
     try {
       process.getOutputStream().close();
       boolean isOver = false;
-      while (!isOver && System.nanoTime() - beganNanos < TIMEOUT.toNanos()) {
+      while (!isOver && System.nanoTime() - beganNanos < commandTimeout.toNanos()) {
         isOver = process.waitFor(POLL_INTERVAL) || kill.holds();
       }
     } finally {

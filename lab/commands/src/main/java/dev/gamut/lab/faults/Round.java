@@ -57,7 +57,7 @@ public final class Round {
     this.progress = progress;
     workloads = FaultTest.workloads(clients, findings);
     tables = new Tables(clients.gamut());
-    cli = new Cli(cluster.local().folder(), directory);
+    cli = new Cli(cluster.local().folder(), directory, Cli.TIMEOUT);
     backups = new BackupRepository(cli, directory.resolve("backups"));
   }
 

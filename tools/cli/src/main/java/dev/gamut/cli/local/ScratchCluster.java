@@ -47,6 +47,18 @@ public final class ScratchCluster implements AutoCloseable {
     return start(folder, ClusterFile.membersFrom(freePorts(2 * nodes), nodes), memoryMebibytes);
   }
 
+  /// Starts one node in each site, on free ports.
+  public static ScratchCluster startSites(Path folder, List<String> sites, int memoryMebibytes)
+      throws IOException, InterruptedException {
+    Files.createDirectories(folder);
+    new SiteLinksFile(List.of()).write(folder);
+    List<MemberAddress> members =
+        ClusterFile.membersFrom(freePorts(2 * sites.size()), sites.size());
+    ScratchCluster scratch = start(folder, MemberAddress.divide(members, sites), memoryMebibytes);
+    scratch.awaitSites();
+    return scratch;
+  }
+
   /// Of three nodes in each site.
   ///
   /// @param links what the network between them is like

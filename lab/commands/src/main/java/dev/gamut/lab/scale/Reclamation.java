@@ -1,0 +1,91 @@
+package dev.gamut.lab.scale;
+
+import dev.gamut.model.StrategyKind;
+import java.io.IOException;
+import java.time.Duration;
+
+/// Fills a table of one partition, empties it by deletes or by expiry, and measures how soon the
+/// idle nodes return the disk space and how long a scan then takes.
+final class Reclamation {
+  private static final double RETURN_SECONDS_MAX = 120;
+  private static final double FIRST_PAGE_MILLIS_MAX = 100;
+
+  /// The share of the table's space that may remain.
+  private static final double REMAINDER = 0.25;
+
+  /// Below this size, growth of the store cannot be told from the effects of compaction.
+  private static final long MEASURABLE_BYTES_MIN = 64L << 20;
+
+  private final Testbed testbed;
+  private final StrategyKind strategy;
+  private final int items;
+  private long bytesBefore;
+  private long bytesFull;
+  private long lastWriteNanos;
+
+  Reclamation(Testbed testbed, StrategyKind strategy, int items) {
+    this.testbed = testbed;
+    this.strategy = strategy;
+    this.items = items;
+  }
+
+  void run() throws IOException, InterruptedException {
+    String deleted = strategy.label() + "-deleted";
+    Duration loading = fill(deleted, "never");
+    testbed.writer(deleted).delete(0, items);
+    measure(deleted);
+
+    // No item may expire before the size of the full table is known.
+    Duration ttl = loading.plus(loading.dividedBy(2)).plusSeconds(10);
+    String expired = strategy.label() + "-expired";
+    fill(expired, ttl.toSeconds() + "s");
+    testbed.report().progress(expired + ": waiting for the last item to expire");
+    Thread.sleep(ttl.minusNanos(System.nanoTime() - lastWriteNanos));
+    measure(expired);
+  }
+
+  /// Returns how long it took to load the table and measure its size.
+  private Duration fill(String table, String ttl) throws IOException, InterruptedException {
+    testbed.createTable(table, strategy, "--partitions", "1", "--ttl", ttl);
+    testbed.usage().awaitIdle();
+    bytesBefore = testbed.usage().storeBytes();
+    long began = System.nanoTime();
+    testbed.writer(table).put(0, items);
+    lastWriteNanos = System.nanoTime();
+    testbed.usage().awaitIdle();
+    bytesFull = testbed.usage().storeBytes();
+    return Duration.ofNanos(System.nanoTime() - began);
+  }
+
+  private void measure(String table) throws IOException, InterruptedException {
+    Report report = testbed.report();
+    long growth = bytesFull - bytesBefore;
+    if (growth < MEASURABLE_BYTES_MIN) {
+      report.progress(table + ": too little data reached the disk to measure its return");
+    } else {
+      report.progress(table + ": waiting for the disk space");
+      long began = System.nanoTime();
+      double seconds = 0;
+      while (testbed.usage().storeBytes() > bytesBefore + growth * REMAINDER
+          && seconds < 2 * RETURN_SECONDS_MAX) {
+        Thread.sleep(1_000);
+        seconds = (System.nanoTime() - began) / 1e9;
+      }
+      report.require(table, "reclaim: space returned after", seconds, "s", RETURN_SECONDS_MAX);
+    }
+    testbed.usage().awaitIdle();
+    // The first scan of a process also loads classes, so the second is measured.
+    firstPageMillis(table);
+    report.require(
+        table, "reclaim: first page", firstPageMillis(table), "ms", FIRST_PAGE_MILLIS_MAX);
+    testbed.gamut().dropTable(table);
+  }
+
+  private double firstPageMillis(String table) throws IOException {
+    long began = System.nanoTime();
+    if (testbed.gamut().table(table).scan().iterator().hasNext()) {
+      throw new IOException(table + " should be empty, but has items");
+    }
+    return (System.nanoTime() - began) / 1e6;
+  }
+}

@@ -1,0 +1,112 @@
+package dev.gamut.lab.scale;
+
+import dev.gamut.base.Text;
+import dev.gamut.cli.local.LocalCluster;
+import dev.gamut.cli.local.ScratchCluster;
+import dev.gamut.client.ClientOptions;
+import dev.gamut.client.Gamut;
+import dev.gamut.client.GamutException;
+import dev.gamut.lab.faults.Cli;
+import dev.gamut.model.StrategyKind;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/// Runs the steps of `gamut scale-test` on a temporary three-node cluster.
+///
+/// @param items the size of each strategy's table
+record ScaleRun(List<StrategyKind> strategies, Set<Step> steps, int items, int memoryMebibytes) {
+  private static final double GROWTH_MAX = 1.5;
+  private static final Duration COMMAND_TIMEOUT = Duration.ofHours(6);
+
+  /// A failed step ends the run, and is recorded in the report.
+  ///
+  /// @throws IOException if the cluster does not start
+  void run(Path directory, Report report) throws IOException, InterruptedException {
+    try (ScratchCluster cluster = start(directory.resolve("cluster"))) {
+      LocalCluster local = cluster.cluster();
+      String[] addresses =
+          local.nodes().stream().map(node -> node.member().frameAddress()).toArray(String[]::new);
+      Cli cli = new Cli(local.folder(), directory, COMMAND_TIMEOUT);
+      try (Gamut gamut = Gamut.connect(ClientOptions.of(addresses))) {
+        run(new Testbed(directory, cluster, gamut, cli, new NodeUsage(local), report));
+      } catch (IOException | GamutException failure) {
+        report.error(Objects.toString(failure.getMessage()));
+      }
+    }
+  }
+
+  private ScratchCluster start(Path directory) throws IOException, InterruptedException {
+    return strategies.contains(StrategyKind.MULTI_LEADER)
+        ? ScratchCluster.startSites(directory, List.of("east", "north", "west"), memoryMebibytes)
+        : ScratchCluster.start(directory, 3, memoryMebibytes);
+  }
+
+  private void run(Testbed testbed) throws IOException, InterruptedException {
+    // The small tables come first, so that their stores contain nothing else.
+    Map<StrategyKind, Map<Step, Double>> baselines = new LinkedHashMap<>();
+    for (StrategyKind strategy : strategies) {
+      runAndDrop(testbed, new Report(_ -> {}), strategy, items / 100);
+      baselines.put(strategy, runAndDrop(testbed, testbed.report(), strategy, items / 10));
+    }
+    Map<String, StrategyKind> tables = new LinkedHashMap<>();
+    for (Map.Entry<StrategyKind, Map<Step, Double>> baseline : baselines.entrySet()) {
+      tables.put(runLarge(testbed, baseline.getKey(), baseline.getValue()), baseline.getKey());
+    }
+    double peakMebibytes = testbed.usage().peakMebibytes();
+    if (steps.contains(Step.REBUILD)) {
+      peakMebibytes = Math.max(peakMebibytes, rebuild(testbed, tables));
+    }
+    testbed
+        .report()
+        .require("cluster", "peak resident memory", peakMebibytes, "MiB", memoryMebibytes);
+  }
+
+  private Map<Step, Double> runAndDrop(
+      Testbed testbed, Report report, StrategyKind strategy, int count)
+      throws IOException, InterruptedException {
+    String table = tableName(strategy, count);
+    Map<Step, Double> costs = new TableJobs(testbed, report, table, count).run(strategy, steps);
+    testbed.gamut().dropTable(table);
+    return costs;
+  }
+
+  private String runLarge(Testbed testbed, StrategyKind strategy, Map<Step, Double> baseline)
+      throws IOException, InterruptedException {
+    String table = tableName(strategy, items);
+    Report report = testbed.report();
+    Map<Step, Double> costs = new TableJobs(testbed, report, table, items).run(strategy, steps);
+    costs.forEach(
+        (step, micros) -> {
+          double growth = micros / Objects.requireNonNull(baseline.get(step));
+          String name = Text.label(step) + ": growth of CPU per item";
+          report.require(table, name, growth, "times", GROWTH_MAX);
+        });
+    if (steps.contains(Step.GET)) {
+      new PointReads(testbed, table, items).run();
+    }
+    if (steps.contains(Step.RECLAIM)) {
+      new Reclamation(testbed, strategy, items / 10).run();
+    }
+    return table;
+  }
+
+  /// A local table has no second replica to rebuild from, so it is dropped first.
+  private double rebuild(Testbed testbed, Map<String, StrategyKind> tables)
+      throws IOException, InterruptedException {
+    String local = tableName(StrategyKind.LOCAL, items);
+    if (tables.remove(local) != null) {
+      testbed.gamut().dropTable(local);
+    }
+    return tables.isEmpty() ? 0 : new Rebuild(testbed, tables, items).run();
+  }
+
+  private static String tableName(StrategyKind strategy, int count) {
+    return strategy.label() + "-" + count;
+  }
+}

@@ -1,0 +1,14 @@
+package dev.gamut.lab.scale;
+
+/// The steps of a scale test, in order.
+enum Step {
+  LOAD,
+  GET,
+  COUNT,
+  BACKUP,
+  RESTORE,
+  INDEX,
+  CONVERT,
+  RECLAIM,
+  REBUILD
+}

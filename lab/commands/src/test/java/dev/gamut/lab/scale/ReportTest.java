@@ -1,0 +1,39 @@
+package dev.gamut.lab.scale;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+class ReportTest {
+  private final Report report = new Report(_ -> {});
+
+  @Test
+  void passesAtTheLimit() {
+    report.require("orders", "longest write", 2, "s", 2);
+    report.add("orders", "duration", 1e9, "s");
+    assertTrue(report.isPassed());
+    assertEquals("passed", report.toLines().getLast());
+  }
+
+  @Test
+  void failsAboveTheLimit() {
+    report.require("orders", "longest write", 2.01, "s", 2);
+    assertEquals(false, report.toMap().get("passed"));
+    assertTrue(report.toLines().getFirst().endsWith("FAILED (limit 2)"));
+  }
+
+  @Test
+  void failsIfAValueIsUndefined() {
+    report.require("orders", "growth", Double.NaN, "times", 1.5);
+    assertFalse(report.isPassed());
+  }
+
+  @Test
+  void failsAfterAnError() {
+    report.error("n3 has exited");
+    assertFalse(report.isPassed());
+    assertEquals("FAILED: n3 has exited", report.toLines().getFirst());
+  }
+}
