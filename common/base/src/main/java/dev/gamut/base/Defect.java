@@ -280,6 +280,8 @@ public enum Defect {
   REJOIN_WITH_OLD_STATE,
   /// Leaderless: a node does not keep that a replica has left it.
   FORGET_DEPARTURE,
+  /// After loops were added, a store deletes the whole table of another loop's partition.
+  REMOVE_TABLE_OF_FOREIGN_PARTITION,
   /// Leaderless: a replica takes a proposal however far ahead it is stamped.
   ACCEPT_ANY_STAMP,
   /// Leaderless: who takes part anew stamps writes before it knows how late others have.

@@ -28,6 +28,7 @@ final class ReplicaRemoval {
   private final @Nullable ReplicaObserver probe;
   private boolean swept;
   private boolean sweptOrdered;
+  private boolean sweptForeign;
 
   /// @param probe hears of each replica that ends; null for nobody
   ReplicaRemoval(
@@ -53,6 +54,16 @@ final class ReplicaRemoval {
         end(partition, partition);
       }
     }
+    if (isNewest && !sweptForeign && describesAll(catalog, wanted)) {
+      sweptForeign = true;
+      ForeignDataRemoval.start(shards, catalog);
+    }
+  }
+
+  /// Returns false while a replica of a forgotten table still uses its store.
+  private static boolean describesAll(Catalog catalog, Set<PartitionId> replicas) {
+    Set<PartitionId> known = catalog.partitionsWithReplicas().keySet();
+    return replicas.stream().allMatch(id -> id.equals(PartitionId.CATALOG) || known.contains(id));
   }
 
   boolean isSwept() {

@@ -13,28 +13,34 @@ final class StoreOpening {
 
   static RocksStore open(Path path, RocksConfig config, RocksStore.Dependencies dependencies)
       throws IOException {
-    RocksEvents.checkReachable();
-    RocksDB.loadLibrary();
-    StoreRepair rescue = new StoreRepair(path, config);
-    rescue.finish();
-    StoreDirectory directory = StoreDirectory.check(path);
-    String damage = directory.damage();
-    if (damage != null) {
-      rescue.run(damage);
-    }
+    boolean wasRepaired = prepare(path, config);
     try {
       return openWhole(path, config, dependencies);
     } catch (RocksDBException e) {
-      if (!isCorruption(e) || damage != null) {
+      if (!isCorruption(e) || wasRepaired) {
         throw unusable(path, e);
       }
-      rescue.run(String.valueOf(e.getMessage()));
+      new StoreRepair(path, config).run(String.valueOf(e.getMessage()));
     }
     try {
       return openWhole(path, config, dependencies);
     } catch (RocksDBException e) {
       throw unusable(path, e);
     }
+  }
+
+  /// Checks the directory and completes any pending repair. Returns whether the store was marked as
+  /// damaged.
+  static boolean prepare(Path path, RocksConfig config) throws IOException {
+    RocksEvents.checkReachable();
+    RocksDB.loadLibrary();
+    StoreRepair rescue = new StoreRepair(path, config);
+    rescue.finish();
+    String damage = StoreDirectory.check(path).damage();
+    if (damage != null) {
+      rescue.run(damage);
+    }
+    return damage != null;
   }
 
   private static boolean isCorruption(RocksDBException e) {

@@ -5,6 +5,7 @@ import dev.gamut.real.RealWorld;
 import dev.gamut.real.loop.FatalHandler;
 import dev.gamut.rocksdb.RocksConfig;
 import dev.gamut.rocksdb.RocksStore;
+import dev.gamut.rocksdb.StoreClone;
 import dev.gamut.server.config.FileDescriptorPlan;
 import dev.gamut.server.config.MemoryPlan;
 import dev.gamut.server.config.NodeConfig;
@@ -51,7 +52,18 @@ public record DirectoryStorage(
   @Override
   public RealWorld open(RealConfiguration configuration, FatalHandler fatal) throws IOException {
     NodeIdentityFile.claim(config);
-    return RealWorld.open(configuration, fatal);
+    RealWorld world = RealWorld.open(configuration, fatal);
+    try {
+      LoopIncrease.run(config, (source, target) -> StoreClone.create(source, target, rocks));
+    } catch (IOException | RuntimeException e) {
+      world.close();
+      throw e;
+    }
+    return world;
+  }
+
+  static Path store(NodeConfig config, int loop) {
+    return config.dataDirectory().resolve("store-" + loop);
   }
 
   @Override
@@ -60,9 +72,10 @@ public record DirectoryStorage(
         new RocksStore.Dependencies(
             world.loops().get(loop),
             world.clock(),
-            world.readers().getFirst(),
+            world.readers(loop),
+            world.scanner(loop),
             world.storeWorkers().get(loop));
-    return RocksStore.open(config.dataDirectory().resolve("store-" + loop), rocks, dependencies);
+    return RocksStore.open(store(config, loop), rocks, dependencies);
   }
 
   @Override

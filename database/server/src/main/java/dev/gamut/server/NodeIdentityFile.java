@@ -3,6 +3,7 @@ package dev.gamut.server;
 import dev.gamut.base.Text;
 import dev.gamut.real.disk.DurableFile;
 import dev.gamut.server.config.NodeConfig;
+import dev.gamut.server.config.StoredLoops;
 import java.io.IOException;
 import java.nio.charset.MalformedInputException;
 import java.nio.file.Files;
@@ -10,15 +11,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 
-/// The identity of a data directory, written once into the file `identity`. A directory of another
+/// The identity of a data directory, in the file `identity`. A directory of another
 /// cluster or node is refused before anything of it is read: its votes and entries are not ours.
+/// Only [LoopIncrease] rewrites the file.
 ///
 ///     gamut data 1
 ///     cluster 0123456789abcdef
 ///     node n1
 ///     loops 1
 final class NodeIdentityFile {
-  private static final String NAME = "identity";
+  private static final String NAME = StoredLoops.FILE;
   private static final String FORMAT_NAME = "gamut data ";
   private static final int FORMAT = 1;
   private static final String RESTORE =
@@ -45,11 +47,12 @@ final class NodeIdentityFile {
     makeDirectory(directory);
     DurableFile.closeToOthers(directory);
     Path file = directory.resolve(NAME);
-    List<String> expected = lines(config);
     if (!Files.exists(file)) {
-      claimNew(directory, file, expected);
+      requireUnused(directory);
+      write(config);
       return;
     }
+    List<String> expected = lines(config, StoredLoops.read(directory).orElse(config.loops()));
     List<String> found = read(file);
     if (found.equals(expected)) {
       return;
@@ -68,6 +71,28 @@ final class NodeIdentityFile {
       }
     }
     throw new IOException(file + " has " + found.size() + " lines, expected 4");
+  }
+
+  /// Returns the number of loops of a claimed directory.
+  ///
+  /// @throws IOException if it cannot be changed to the configured number
+  static int storedLoops(NodeConfig config) throws IOException {
+    Path directory = config.dataDirectory();
+    int stored = StoredLoops.read(directory).orElse(config.loops());
+    if (config.loops() % stored != 0) {
+      throw new IOException(
+          Text.format(
+              "%s has %d event loops, but this node is configured with %d; set loops to %2$d or a"
+                  + " multiple of it",
+              directory, stored, config.loops()));
+    }
+    return stored;
+  }
+
+  /// Atomically replaces the file with the configured identity.
+  static void write(NodeConfig config) throws IOException {
+    String content = String.join("\n", lines(config, config.loops())) + "\n";
+    DurableFile.write(config.dataDirectory().resolve(NAME), content);
   }
 
   private static List<String> read(Path file) throws IOException {
@@ -94,7 +119,7 @@ final class NodeIdentityFile {
             + " changed; start the version that wrote it, or give this node an empty directory");
   }
 
-  private static void claimNew(Path directory, Path file, List<String> lines) throws IOException {
+  private static void requireUnused(Path directory) throws IOException {
     try (var entries = Files.newDirectoryStream(directory)) {
       for (Path entry : entries) {
         String name = String.valueOf(entry.getFileName());
@@ -108,14 +133,13 @@ final class NodeIdentityFile {
         }
       }
     }
-    DurableFile.write(file, String.join("\n", lines) + "\n");
   }
 
-  private static List<String> lines(NodeConfig config) {
+  private static List<String> lines(NodeConfig config, int loops) {
     return List.of(
         FORMAT_NAME + FORMAT,
         "cluster " + config.clusterName(),
         "node " + config.nodeId(),
-        "loops " + config.loops());
+        "loops " + loops);
   }
 }

@@ -119,7 +119,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
       machines.add(world.addNode(node, shape.loops()));
     }
     separateSites(shape);
-    replicas = new StoredReplicas(machines, shape.loops());
+    replicas = new StoredReplicas(machines);
     equality = new ReplicaEquality(replicas);
     preconditions = new Preconditions(world, replicas, Catalog.first(id, members), this::catalogOf);
     invariants = new RaftInvariants(world, writes, preconditions);

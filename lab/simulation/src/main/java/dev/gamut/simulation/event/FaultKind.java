@@ -111,6 +111,8 @@ public enum FaultKind {
   /// The stores of a node compact more slowly than they are written, report pressure, and may
   /// stall.
   COMPACTION_SLOW(Measure.PER_MINUTE, 20, Mixed.WHEN_ASKED),
+  /// A node loses power and restarts with a multiple of its event loops, up to eight.
+  LOOPS_INCREASED(Measure.PER_MINUTE, 20, Mixed.SELDOM),
 
   /// A frame or stream stopped by a cut or partition.
   FRAME_BLOCKED(Measure.CONSEQUENCE, 0),

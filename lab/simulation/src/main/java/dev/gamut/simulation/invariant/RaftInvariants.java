@@ -16,7 +16,6 @@ import dev.gamut.node.strategy.replica.StepObserver;
 import dev.gamut.simulation.invariant.GroupLogs.Applied;
 import dev.gamut.simulation.invariant.GroupLogs.Written;
 import dev.gamut.simulation.world.SimulatedMachine;
-import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.disk.DiskFault;
@@ -317,9 +316,7 @@ public final class RaftInvariants {
     }
 
     private boolean isIncomplete(PartitionId partition) {
-      SimulatedProcess process = machine.process();
-      int loops = process == null ? 1 : process.loops().size();
-      MemoryStore store = machine.store((int) (partition.value() % loops));
+      MemoryStore store = machine.storeOf(partition);
       return store != null && StoredReplicas.get(store, StoreKeys.behind(partition)) != null;
     }
 

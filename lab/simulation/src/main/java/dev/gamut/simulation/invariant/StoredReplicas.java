@@ -16,9 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What the replicas of a simulated cluster have in their stores.
-///
-/// @param loops of each node
-public record StoredReplicas(List<SimulatedMachine> machines, int loops) {
+public record StoredReplicas(List<SimulatedMachine> machines) {
   /// What is said of one replica; null for nothing.
   @FunctionalInterface
   interface Look {
@@ -41,7 +39,7 @@ public record StoredReplicas(List<SimulatedMachine> machines, int loops) {
   /// As the process that runs or ran last left it.
   @Nullable MemoryStore last(NodeId node, PartitionId partition) {
     SimulatedMachine machine = machine(node);
-    return machine == null ? null : machine.store((int) (partition.value() % loops));
+    return machine == null ? null : machine.storeOf(partition);
   }
 
   /// Null while the node is down.

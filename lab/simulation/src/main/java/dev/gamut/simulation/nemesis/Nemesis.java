@@ -149,6 +149,7 @@ public final class Nemesis {
       case PAUSED -> processes.pause(kind, victims.running());
       case LEADER_PAUSED -> processes.pause(kind, victims.leader());
       case LOOP_STALLED -> processes.stallLoop(victims.running());
+      case LOOPS_INCREASED -> processes.increaseLoops(victims.running());
       case STORE_STALLED -> processes.stallStores(victims.running());
       case COMPACTION_SLOW -> processes.slowCompaction(victims.running());
       case REPLICA_LAGGING -> slowNodes.lag();

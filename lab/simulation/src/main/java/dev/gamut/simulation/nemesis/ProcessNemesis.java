@@ -18,6 +18,7 @@ record ProcessNemesis(
     SimulatedWorld world, TargetSelector victims, SeededRandom draws, ActiveFaults lastings) {
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000 * MILLI;
+  private static final int LOOPS_MAX = 8;
 
   void crash(FaultKind kind, @Nullable SimulatedMachine node) {
     if (node != null && node.isRunning()) {
@@ -80,6 +81,14 @@ record ProcessNemesis(
       world.note(node + " has another disk, with " + image.files().size() + " files");
       node.restore(image);
       restartLater(node);
+    }
+  }
+
+  void increaseLoops(@Nullable SimulatedMachine node) {
+    if (node != null && node.isRunning() && node.loops() * 2 <= LOOPS_MAX) {
+      node.multiplyLoops(2 + draws.below(LOOPS_MAX / node.loops() - 1));
+      node.crash(FaultKind.LOOPS_INCREASED);
+      lastings.add(node::restart, 50 * MILLI, 2 * SECOND);
     }
   }
 

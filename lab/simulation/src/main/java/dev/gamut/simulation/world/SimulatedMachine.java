@@ -2,6 +2,7 @@ package dev.gamut.simulation.world;
 
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.SeededRandom;
 import dev.gamut.simulation.event.TraceEvent;
@@ -28,6 +29,7 @@ public final class SimulatedMachine {
   private final Map<Integer, MemoryStore> stores = new TreeMap<>();
   private @Nullable Boot boot;
   private @Nullable SimulatedProcess process;
+  private int loops;
   private int processes;
   private boolean powered = true;
   private boolean retired;
@@ -38,6 +40,7 @@ public final class SimulatedMachine {
   SimulatedMachine(SimulatedWorld world, Identity identity, SeededRandom draws) {
     this.world = world;
     this.identity = identity;
+    this.loops = identity.loops();
     this.draws = draws;
     this.clock = new SimulatedClock(world, draws.purpose("clock"));
     this.disk = new SimulatedDisk(world, draws.purpose("disk"));
@@ -93,14 +96,33 @@ public final class SimulatedMachine {
     clock.restart();
     world.record(TraceEvent.STARTED, this, 0, processes, 0);
     SimulatedProcess started =
-        new SimulatedProcess(this, identity.loops(), draws.purpose("process").purpose(processes));
+        new SimulatedProcess(this, loops, draws.purpose("process").purpose(processes));
     process = started;
+    cloneStores(started);
     try {
       toRun.boot(started);
     } catch (Exception e) {
       started.exit(e.toString());
     } catch (Error e) {
       world.thrownIn(started, e);
+    }
+  }
+
+  /// Returns the number of loops with which its next process starts.
+  public int loops() {
+    return loops;
+  }
+
+  public void multiplyLoops(int factor) {
+    loops *= factor;
+  }
+
+  /// Gives added loops their stores, as a server does before it opens any.
+  private void cloneStores(SimulatedProcess started) {
+    int previous = stores.size();
+    for (int loop = previous; previous > 0 && id() != null && loop < loops; loop++) {
+      MemoryStore source = Objects.requireNonNull(stores.get(loop % previous));
+      stores.put(loop, StorageImage.copy(source, started.loop(loop)));
     }
   }
 
@@ -165,6 +187,11 @@ public final class SimulatedMachine {
   /// The store of a loop, as the process that runs or ran last left it; null for none.
   public @Nullable MemoryStore store(int loopNumber) {
     return stores.get(loopNumber);
+  }
+
+  /// Returns the store that owns a partition, or null if no store was opened yet.
+  public @Nullable MemoryStore storeOf(PartitionId partition) {
+    return stores.isEmpty() ? null : stores.get((int) (partition.value() % stores.size()));
   }
 
   /// The running process, or null.

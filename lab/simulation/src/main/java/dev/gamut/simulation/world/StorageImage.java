@@ -35,7 +35,7 @@ public record StorageImage(Map<String, byte[]> files, Map<Integer, MemoryStore> 
   }
 
   /// As a store that has ended, for the next process to open.
-  private static MemoryStore copy(MemoryStore store, SimulatedLoop loop) {
+  static MemoryStore copy(MemoryStore store, SimulatedLoop loop) {
     Store.Range all = new Store.Range(Bytes.EMPTY, null, Integer.MAX_VALUE, Integer.MAX_VALUE);
     Store.Batch batch = new Store.Batch();
     store.look(all).entries().forEach(entry -> batch.put(entry.key(), entry.value()));

@@ -37,7 +37,7 @@ final class RaftInvariantsTest {
           new LeaderlessWrites(ConflictPolicy.SIBLINGS),
           new Preconditions(
               world,
-              new StoredReplicas(List.of(), 1),
+              new StoredReplicas(List.of()),
               Catalog.first(new UUID(0, 0), List.of()),
               _ -> null));
   private final RaftInvariants.Watch voter =

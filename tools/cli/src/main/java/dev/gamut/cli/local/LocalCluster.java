@@ -107,11 +107,10 @@ public final class LocalCluster {
     return new LocalCluster(folder, file, jvm);
   }
 
-  /// The same cluster, whose nodes get this much memory from their next start on.
-  LocalCluster withMemory(int mebibytes) throws IOException {
-    ClusterFile changed =
-        new ClusterFile(file.clusterName(), file.members(), file.loops(), mebibytes);
-    return create(folder, changed, jvm);
+  /// The same cluster, whose nodes get these loops and this memory from their next start on.
+  LocalCluster withSize(int loops, int mebibytes) throws IOException {
+    ClusterFile changed = new ClusterFile(file.clusterName(), file.members(), loops, mebibytes);
+    return changed.equals(file) ? this : create(folder, changed, jvm);
   }
 
   /// The same cluster, whose nodes are in these sites from their next start on.

@@ -52,9 +52,9 @@ import picocli.CommandLine.Option;
       "  gamut up --sites eu,us --site-latency eu-us=80ms      six nodes, three in each site",
       "",
       "Exit codes: 0 all nodes are serving; 1 the directory is not a cluster directory, or"
-          + " its cluster has more nodes or a different number of event loops; 2 an option is out"
-          + " of range; 4 a port is in use, the directory is not writable, or a node did not"
-          + " start."
+          + " its cluster has more nodes or --loops is not a multiple of its loops; 2 an option"
+          + " is out of range; 4 a port is in use, the directory is not writable, or a node did"
+          + " not start."
     })
 public final class UpCommand implements Callable<Integer> {
   static final int NODES = 3;
@@ -88,7 +88,9 @@ public final class UpCommand implements Callable<Integer> {
   @Option(
       names = "--loops",
       paramLabel = "N",
-      description = "Event loops per node, at most one per core. Default: 1.")
+      description =
+          "Event loops per node, at most one per core. For an existing cluster, a multiple of the"
+              + " current number, which applies from each node's next start. Default: 1.")
   private @Nullable Integer loops;
 
   @Option(
@@ -351,13 +353,12 @@ public final class UpCommand implements Callable<Integer> {
                   + " then gamut node remove %1$s%2$s",
               last, data.asArgument()));
     }
-    if (loops != null && loops != cluster.file().loops()) {
+    if (loops != null && loops % cluster.file().loops() != 0) {
       throw CommandException.refused(
           Text.format(
-              "the nodes in %s were created with --loops %d, which determines their data"
-                  + " layout",
+              "the nodes in %s have %d event loops, which can only be multiplied",
               folder, cluster.file().loops()),
-          "Omit --loops to start them, or specify another directory with --data.");
+          "Omit --loops, specify a multiple, or specify another directory with --data.");
     }
     List<String> known = cluster.file().sites();
     boolean mayHaveMore = count != null && sites.containsAll(known);
@@ -370,7 +371,9 @@ public final class UpCommand implements Callable<Integer> {
         sites.isEmpty() || !known.isEmpty()
             ? cluster
             : cluster.with(inSites(membersToBe(cluster.file().members())).subList(0, members));
-    return memoryMebibytes == null ? placed : placed.withMemory(memoryMebibytes);
+    return placed.withSize(
+        loops == null ? placed.file().loops() : loops,
+        memoryMebibytes == null ? placed.file().memoryMebibytes() : memoryMebibytes);
   }
 
   private void say(LocalCluster cluster, boolean ran, LocalRedis redis) throws IOException {

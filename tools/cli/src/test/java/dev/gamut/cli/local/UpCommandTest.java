@@ -129,14 +129,12 @@ final class UpCommandTest {
   }
 
   @Test
-  void anotherNumberOfLoopsThanTheDataIsDividedAmongIsRefused() throws IOException {
-    new ClusterFile("00c0ffee00c0ffee", ClusterFile.membersFrom(7400, 3), 1, 256).write(folder);
-    CommandException refused = refused("--loops", "2");
+  void aNumberOfLoopsThatIsNotAMultipleIsRefused() throws IOException {
+    new ClusterFile("00c0ffee00c0ffee", ClusterFile.membersFrom(7400, 3), 2, 256).write(folder);
+    CommandException refused = refused("--loops", "3");
     assertEquals(ExitCode.REFUSED, refused.exit());
     assertEquals(
-        "the nodes in "
-            + folder
-            + " were created with --loops 1, which determines their data layout",
+        "the nodes in " + folder + " have 2 event loops, which can only be multiplied",
         refused.text());
   }
 

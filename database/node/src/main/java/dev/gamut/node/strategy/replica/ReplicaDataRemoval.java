@@ -15,24 +15,30 @@ public final class ReplicaDataRemoval {
   /// @param isWanted asked before each attempt: another replica may have begun in the meantime
   public static void remove(
       Store store, PartitionDescriptor partition, BooleanSupplier isWanted, Runnable done) {
-    Bytes protocol = StoreKeys.protocol(partition);
-    Bytes derived = StoreKeys.derived(partition);
-    Bytes protocolEnd = protocol.prefixEnd();
-    Store.Batch batch =
-        new Store.Batch()
-            .deleteRange(StoreKeys.itemsFrom(partition), StoreKeys.itemsTo(partition))
-            .deleteRange(derived, StoreKeys.behind(derived))
-            .delete(StoreKeys.position(partition.id()))
-            .delete(StoreKeys.installing(partition.id()))
-            .delete(StoreKeys.behind(partition.id()))
-            .delete(StoreKeys.installed(partition.id()));
-    if (protocolEnd != null) {
-      batch.deleteRange(protocol, protocolEnd);
-    }
+    Store.Batch batch = new Store.Batch();
+    addTo(batch, partition);
     write(store, batch, isWanted, done);
   }
 
-  private static void write(
+  /// Adds the deletion of all of a partition's data to a batch.
+  public static void addTo(Store.Batch batch, PartitionDescriptor partition) {
+    Bytes protocol = StoreKeys.protocol(partition);
+    Bytes derived = StoreKeys.derived(partition);
+    Bytes protocolEnd = protocol.prefixEnd();
+    batch
+        .deleteRange(StoreKeys.itemsFrom(partition), StoreKeys.itemsTo(partition))
+        .deleteRange(derived, StoreKeys.behind(derived))
+        .delete(StoreKeys.position(partition.id()))
+        .delete(StoreKeys.installing(partition.id()))
+        .delete(StoreKeys.behind(partition.id()))
+        .delete(StoreKeys.installed(partition.id()));
+    if (protocolEnd != null) {
+      batch.deleteRange(protocol, protocolEnd);
+    }
+  }
+
+  /// Writes a batch, waiting while the store is stalled.
+  public static void write(
       Store store, Store.Batch batch, BooleanSupplier isWanted, Runnable done) {
     if (!isWanted.getAsBoolean()) {
       return;
