@@ -223,6 +223,14 @@ public enum Defect {
   SKIP_READ_QUORUM,
   /// Leaderless: a replica that was away for long says it has everything after a part of it.
   END_WALK_EARLY,
+  /// Leaderless: a full sync adds the dot of every copied item to the frontier.
+  LIST_DOTS_OF_FULL_SYNC,
+  /// Leaderless: a page that is waiting for the store times out and is requested again.
+  REPEAT_UNAPPLIED_TRANSFER,
+  /// Leaderless: a full sync keeps its target when a source that has seen less takes over.
+  KEEP_SYNC_TARGET_OF_OTHER_SOURCE,
+  /// Leaderless: the scan for unlisted dots lists none of them.
+  FORGET_UNLISTED_DOTS,
   /// Leaderless: a write that is sent again is carried out without asking whether it was.
   RETRY_WITHOUT_LOOKING,
   /// Leaderless: a restarted replica says of writes that it has forgotten that they never came.

@@ -1,11 +1,13 @@
 package dev.gamut.node.strategy.leaderless;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
@@ -306,5 +308,25 @@ final class CatchUpBoundsTest {
   @Test
   void writesThatOnlyALostSourceHadSeenAreListedByALocalScan() throws MalformedException {
     assertListsWritesOfLostSource();
+  }
+
+  @Test
+  void injectedBugsAreDetected() {
+    assertDetected(
+        Defect.LIST_DOTS_OF_FULL_SYNC,
+        "the frontier grows with the table",
+        () -> new CatchUpBoundsTest().assertSyncKeepsFrontierSmall());
+    assertDetected(
+        Defect.REPEAT_UNAPPLIED_TRANSFER,
+        "pages pile up in memory",
+        () -> new CatchUpBoundsTest().assertStalledDiskDelaysRequests());
+    assertDetected(
+        Defect.KEEP_SYNC_TARGET_OF_OTHER_SOURCE,
+        "claims writes that it has not received",
+        () -> new CatchUpBoundsTest().assertClaimsOnlyWhatBothSourcesHad());
+    assertDetected(
+        Defect.FORGET_UNLISTED_DOTS,
+        "stored writes are unlisted",
+        () -> new CatchUpBoundsTest().assertListsWritesOfLostSource());
   }
 }

@@ -323,9 +323,13 @@ public final class CatchUp {
       proceed(page.id(), page.next());
       return;
     }
+    Frontier listed =
+        Defect.LIST_DOTS_OF_FULL_SYNC.isPlanted()
+            ? TransferredItem.dotsOf(believed)
+            : Frontier.EMPTY;
     state.add(
         new LeaderlessEffect.Log(
-            new LogRecord.PartialMerge(believed, Frontier.EMPTY, current.resumableAt(page.next())),
+            new LogRecord.PartialMerge(believed, listed, current.resumableAt(page.next())),
             new Continuation.Walked(page.id(), page.next())));
   }
 
