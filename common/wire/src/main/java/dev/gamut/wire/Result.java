@@ -131,16 +131,16 @@ public sealed interface Result {
 
   /// What a partition reports about a view besides its items.
   ///
-  /// @param position the last log entry in the view: two views at one position have the same writes
+  /// @param state equal for two views of a partition only if their stored items are the same
   /// @param homes the coordinators of all transactions that were prepared in the partition at any
   ///   time since the hold started. Unless the cut holds them too, the view is in doubt
-  record ViewDetails(long position, List<PartitionId> homes, FencingTokens fences) {
+  record ViewDetails(long state, List<PartitionId> homes, FencingTokens fences) {
     public ViewDetails {
       homes = List.copyOf(homes);
     }
 
     void write(ByteWriter out) {
-      fences.write(out.varint(position).list(homes, each -> out.varint(each.value())));
+      fences.write(out.varint(state).list(homes, each -> out.varint(each.value())));
     }
 
     static ViewDetails read(ByteReader in) throws MalformedException {

@@ -6,8 +6,11 @@ import dev.gamut.base.Release;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.TcpClient;
+import dev.gamut.cli.backup.KnownPartitions.Known;
 import dev.gamut.cli.backup.Manifest.Region;
+import dev.gamut.cli.backup.Manifest.SavedPartition;
 import dev.gamut.cli.backup.Manifest.TableBackup;
+import dev.gamut.cli.backup.Manifest.Validity;
 import dev.gamut.cli.backup.TableReader.ViewLostException;
 import dev.gamut.cli.data.ItemLines;
 import dev.gamut.cli.data.Replies;
@@ -32,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -47,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 ///                are merged from their replicas ([TableReader])
 ///     save       read a few partitions at a time, and split their items into chunks at keys chosen
 ///                by hash, so that boundaries are stable between backups ([RegionCutter])
+///     skip       reuse the chunks of a partition that has not changed ([KnownPartitions])
 ///     retry      read a table again if part of it was lost to a node restart, a replica move or an
 ///                online migration
 ///     describe   build the manifest, which [BackupWriter] writes after all chunks
@@ -73,8 +76,6 @@ final class BackupRun {
   /// The tables that need no further attempt.
   private final Map<TableId, TableContents> saved = new HashMap<>();
 
-  private final Map<TableReader.Contents, List<Region>> savedParts = new ConcurrentHashMap<>();
-
   /// The transactional tables of the snapshot in use; null before the first.
   private @Nullable List<TableId> inCut;
 
@@ -83,10 +84,16 @@ final class BackupRun {
   /// Tells the readers of an attempt that has ended to stop.
   private volatile boolean isAbandoned;
 
-  private record TableContents(List<Region> regions, List<String> reasons, FencingTokens fences) {}
+  private record TableContents(
+      List<Region> regions,
+      List<SavedPartition> partitions,
+      List<String> reasons,
+      FencingTokens fences) {}
 
   /// @param loss why the part was not read to its end; null if it was
-  private record SavedPart(List<Region> regions, @Nullable String loss) {}
+  /// @param validity null if no later backup can reuse the regions
+  private record SavedPart(
+      List<Region> regions, @Nullable String loss, @Nullable Validity validity) {}
 
   BackupRun(TcpClient client, ConnectionOptions connection, PieceWriter pieces) {
     this.client = client;
@@ -163,17 +170,22 @@ final class BackupRun {
         parts.put(
             table,
             reader.parts(table).stream()
-                .map(part -> readers.submit(() -> save(table, part)))
+                .map(part -> readers.submit(() -> save(reader, table, part)))
                 .toList());
       }
       String firstLoss = null;
       for (Map.Entry<Table, List<Future<SavedPart>>> each : parts.entrySet()) {
         Table table = each.getKey();
         List<Region> regions = new ArrayList<>();
+        List<SavedPartition> partitions = new ArrayList<>();
         List<String> reasons = new ArrayList<>();
         for (Future<SavedPart> future : each.getValue()) {
           SavedPart part = join(future);
+          int start = regions.size();
           regions.addAll(part.regions());
+          if (part.validity() != null) {
+            partitions.add(new SavedPartition(part.validity(), start, regions.size()));
+          }
           if (part.loss() != null) {
             reasons.add(part.loss());
             if (!isLast && isTransactional(table)) {
@@ -183,7 +195,8 @@ final class BackupRun {
         }
         if (reasons.isEmpty() || isLast) {
           reasons.addAll(reader.missing(table.name()));
-          saved.put(table.id(), new TableContents(regions, reasons, reader.fences(table)));
+          saved.put(
+              table.id(), new TableContents(regions, partitions, reasons, reader.fences(table)));
         } else if (firstLoss == null) {
           firstLoss = reasons.getFirst();
         }
@@ -198,15 +211,16 @@ final class BackupRun {
     }
   }
 
-  private SavedPart save(Table table, TableReader.Part part)
+  private SavedPart save(TableReader reader, Table table, TableReader.Part part)
       throws IOException, InterruptedException {
     TableReader.Contents contents = part.contents();
-    List<Region> unchanged = contents == null ? null : savedParts.get(contents);
-    if (unchanged != null) {
-      return new SavedPart(unchanged, null);
+    Known known = contents == null ? null : pieces.partitions().find(table.spec(), contents);
+    if (known != null && pieces.areIntact(known.regions())) {
+      return new SavedPart(known.regions(), null, known.validity());
     }
     RegionCutter cutter = new RegionCutter(pieces, table.name());
     boolean expires = table.spec().ttlMillis() > 0;
+    long[] firstDeadline = {Long.MAX_VALUE};
     try {
       part.read(
           row -> {
@@ -218,16 +232,20 @@ final class BackupRun {
             } catch (IOException e) {
               throw new UncheckedIOException(e);
             }
+            firstDeadline[0] = Math.min(firstDeadline[0], row.item().deadlineMillis());
             long _ = items.incrementAndGet();
           });
     } catch (ViewLostException lost) {
-      return new SavedPart(cutter.finish(), String.valueOf(lost.getMessage()));
+      return new SavedPart(cutter.finish(), String.valueOf(lost.getMessage()), null);
     }
     List<Region> regions = cutter.finish();
-    if (contents != null) {
-      savedParts.put(contents, regions);
+    // Reading stops early, without an exception, if the table is dropped or renamed.
+    if (contents == null || reader.missing(table.name()).contains(TableReader.DROPPED)) {
+      return new SavedPart(regions, null, null);
     }
-    return new SavedPart(regions, null);
+    Validity validity = new Validity(contents.state(), contents.millis(), firstDeadline[0]);
+    pieces.partitions().add(table.spec(), validity, regions);
+    return new SavedPart(regions, null, validity);
   }
 
   private Manifest manifest(TableReader reader, List<Table> tables, boolean isOfCluster)
@@ -242,7 +260,8 @@ final class BackupRun {
           isOfCluster && tables.stream().anyMatch(each -> each.id().equals(earlier.id()));
       if (catalog.table(earlier.name()) == null && !isRenamed) {
         List<String> reasons = List.of(TableReader.DROPPED);
-        backups.add(backup(earlier, new TableContents(List.of(), reasons, FencingTokens.NONE)));
+        backups.add(
+            backup(earlier, new TableContents(List.of(), List.of(), reasons, FencingTokens.NONE)));
       }
     }
     for (String name : reader.incomplete()) {
@@ -269,6 +288,7 @@ final class BackupRun {
         TableCopy.forNew(table.spec()),
         table.indexes().stream().map(BackupRun::saved).toList(),
         contents.regions(),
+        contents.partitions(),
         contents.reasons(),
         before == null
             ? null

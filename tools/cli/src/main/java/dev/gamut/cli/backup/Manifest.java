@@ -79,19 +79,38 @@ record Manifest(
   /// A table and its items.
   ///
   /// @param spec without the options that refer to other tables by id
+  /// @param partitions the ranges of regions that a later backup may reuse without reading them
   /// @param reasons why the table is not complete, without its name; empty if it is
   /// @param conversion the last conversion by `gamut table alter`; null if there was none
   record TableBackup(
       TableSpec spec,
       List<SavedIndex> indexes,
       List<Region> regions,
+      List<SavedPartition> partitions,
       List<String> reasons,
       @Nullable Conversion conversion,
       SavedFences fences) {
     TableBackup {
+      for (SavedPartition each : partitions) {
+        Invariant.require(
+            each.start() >= 0 && each.start() <= each.end() && each.end() <= regions.size(),
+            "a partition refers to regions that do not exist");
+      }
+      partitions = List.copyOf(partitions);
       indexes = List.copyOf(indexes);
       regions = List.copyOf(regions);
       reasons = List.copyOf(reasons);
+    }
+
+    /// Creates a table of which no partition can be reused.
+    TableBackup(
+        TableSpec spec,
+        List<SavedIndex> indexes,
+        List<Region> regions,
+        List<String> reasons,
+        @Nullable Conversion conversion,
+        SavedFences fences) {
+      this(spec, indexes, regions, List.of(), reasons, conversion, fences);
     }
 
     String name() {
@@ -112,7 +131,7 @@ record Manifest(
     }
 
     TableBackup withReasons(List<String> other) {
-      return new TableBackup(spec, indexes, regions, other, conversion, fences);
+      return new TableBackup(spec, indexes, regions, partitions, other, conversion, fences);
     }
 
     private TableBackup outline() {
@@ -129,6 +148,23 @@ record Manifest(
 
     long bytes() {
       return regions.stream().mapToLong(Region::bytes).sum();
+    }
+  }
+
+  /// A partition that was read completely from a snapshot.
+  ///
+  /// @param start the index of its first region in the table
+  /// @param end the index after its last region
+  record SavedPartition(Validity validity, int start, int end) {}
+
+  /// The snapshots that contain exactly the saved items of a partition.
+  ///
+  /// @param state see [TableReader.Contents]
+  /// @param fromMillis the time of the snapshot that was read: an earlier one may have more items
+  /// @param untilMillis when the first item expires; [Long#MAX_VALUE] if none does
+  record Validity(String state, long fromMillis, long untilMillis) {
+    boolean includes(long millis) {
+      return fromMillis <= millis && millis < untilMillis;
     }
   }
 

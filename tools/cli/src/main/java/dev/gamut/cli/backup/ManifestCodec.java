@@ -14,6 +14,7 @@ import dev.gamut.cli.backup.Manifest.Region;
 import dev.gamut.cli.backup.Manifest.SavedFences;
 import dev.gamut.cli.backup.Manifest.SavedFlag;
 import dev.gamut.cli.backup.Manifest.SavedIndex;
+import dev.gamut.cli.backup.Manifest.SavedPartition;
 import dev.gamut.cli.backup.Manifest.SavedUser;
 import dev.gamut.cli.backup.Manifest.TableBackup;
 import dev.gamut.model.TableSpec;
@@ -102,7 +103,17 @@ final class ManifestCodec {
         "converted", conversion == null ? JsonFields.NONE : conversionFields(conversion),
         "fences", JsonFields.of("floor", fences.floor(), "tokens", fences.tokens()),
         "indexes", table.indexes().stream().map(ManifestCodec::indexFields).toList(),
-        "regions", table.regions().stream().map(ManifestCodec::regionFields).toList());
+        "regions", table.regions().stream().map(ManifestCodec::regionFields).toList(),
+        "partitions", table.partitions().stream().map(ManifestCodec::partitionFields).toList());
+  }
+
+  private static Map<String, Object> partitionFields(SavedPartition partition) {
+    return JsonFields.of(
+        "state", partition.validity().state(),
+        "from", partition.validity().fromMillis(),
+        "until", partition.validity().untilMillis(),
+        "start", partition.start(),
+        "end", partition.end());
   }
 
   private static Map<String, Object> conversionFields(Conversion conversion) {
@@ -202,9 +213,20 @@ final class ManifestCodec {
         spec,
         list(table, "indexes", ManifestCodec::index),
         list(table, "regions", ManifestCodec::region),
+        list(table, "partitions", ManifestCodec::partition),
         list(table, "reasons", JsonNode::asString),
         conversion(table.path("converted")),
         fences(table.path("fences")));
+  }
+
+  private static SavedPartition partition(JsonNode partition) {
+    return new SavedPartition(
+        new Manifest.Validity(
+            text(partition, "state"),
+            partition.path("from").asLong(),
+            partition.path("until").asLong()),
+        partition.path("start").asInt(),
+        partition.path("end").asInt());
   }
 
   private static SavedIndex index(JsonNode index) {

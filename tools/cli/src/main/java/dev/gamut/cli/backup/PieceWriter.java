@@ -3,7 +3,6 @@ package dev.gamut.cli.backup;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.backup.Manifest.Piece;
 import dev.gamut.cli.backup.Manifest.Region;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -15,7 +14,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /// Stores the regions of one backup as [Pieces]. An existing piece is reused only after it has been
@@ -43,6 +41,7 @@ final class PieceWriter {
   private final Set<String> condemned;
   private final Map<String, Long> sizes;
   private final Map<String, Map<String, Region>> regionsByTable = new HashMap<>();
+  private final KnownPartitions partitions;
   private final Set<String> intact = ConcurrentHashMap.newKeySet();
   private final Set<String> damaged = ConcurrentHashMap.newKeySet();
   private final AtomicLong storedBytes = new AtomicLong();
@@ -58,6 +57,7 @@ final class PieceWriter {
         table.regions().forEach(region -> regions.putIfAbsent(region.first(), region));
       }
     }
+    this.partitions = new KnownPartitions(earlier);
     this.storage = storage;
     this.reader = new Pieces(storage);
     this.verify = verify;
@@ -80,6 +80,20 @@ final class PieceWriter {
     return regionsByTable.getOrDefault(table, Map.of());
   }
 
+  KnownPartitions partitions() {
+    return partitions;
+  }
+
+  /// Verifies the pieces of regions that are to be reused as they are.
+  boolean areIntact(List<Region> regions) throws IOException {
+    for (Region region : regions) {
+      if (!areListed(region.pieces()) || reuse(region) == null) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /// Stores consecutive lines.
   ///
   /// @param first their first key, as in [Region#first]
@@ -92,8 +106,21 @@ final class PieceWriter {
     if (known != null && areListed(known.pieces())) {
       pieces = known.content().equals(content) ? reuse(known) : extend(known, lines, text.length);
     }
-    return new Region(
-        first, content, lines.size(), text.length, pieces != null ? pieces : List.of(write(text)));
+    if (pieces == null) {
+      pieces = List.of(write(compress(text, known)));
+    }
+    return new Region(first, content, lines.size(), text.length, pieces);
+  }
+
+  /// Reproduces a damaged piece of release 0.4.0 if possible, so that writing it repairs it.
+  private byte[] compress(byte[] text, @Nullable Region known) throws IOException {
+    if (known != null && damaged.contains(known.pieces().getFirst().file())) {
+      byte[] original = Compression.ofFirstRelease(text);
+      if (Manifest.sha256(original).equals(known.pieces().getFirst().digest())) {
+        return original;
+      }
+    }
+    return Compression.fast(text);
   }
 
   private boolean areListed(List<Piece> pieces) {
@@ -138,7 +165,7 @@ final class PieceWriter {
     byte[] changes = Pieces.join(Pieces.changes(before, lines));
     List<Piece> pieces = changes.length < bytes / CHANGED_PARTS_MAX ? reuse(known) : null;
     if (pieces != null) {
-      pieces.add(write(changes));
+      pieces.add(write(Compression.fast(changes)));
     }
     return pieces;
   }
@@ -171,8 +198,7 @@ final class PieceWriter {
   }
 
   /// Overwriting a damaged piece of the same name also repairs the earlier backups that use it.
-  private Piece write(byte[] text) throws IOException {
-    byte[] bytes = compress(text);
+  private Piece write(byte[] bytes) throws IOException {
     Piece piece = new Piece(Manifest.sha256(bytes), bytes.length);
     for (int salt = 1; condemned.contains(piece.file()); salt++) {
       // Another modification time in the gzip header gives the same content another name.
@@ -186,13 +212,5 @@ final class PieceWriter {
       storedBytes.addAndGet(bytes.length);
     }
     return piece;
-  }
-
-  private static byte[] compress(byte[] text) throws IOException {
-    ByteArrayOutputStream compressed = new ByteArrayOutputStream(text.length / 4 + 100);
-    try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
-      out.write(text);
-    }
-    return compressed.toByteArray();
   }
 }

@@ -3,7 +3,6 @@ package dev.gamut.cli.backup;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.PartitionId;
 import dev.gamut.base.Release;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -83,14 +82,17 @@ public final class TableReader implements AutoCloseable {
   public interface Part {
     void read(Consumer<Reply.Row> each) throws IOException, InterruptedException;
 
-    /// Returns a value that is equal for two parts only if they have the same writes, or null.
+    /// Returns what identifies the items of this part, or null if nothing does.
     default @Nullable Contents contents() {
       return null;
     }
   }
 
-  /// A partition after an entry of its log.
-  public record Contents(PartitionId partition, long position) {}
+  /// The items of a partition in a snapshot.
+  ///
+  /// @param state equal for two parts only if their stored items are the same
+  /// @param millis the time by which expired items are omitted
+  public record Contents(String state, long millis) {}
 
   /// @param connection how other clients of the same cluster are made
   public TableReader(TcpClient client, ConnectionOptions connection) {
@@ -254,7 +256,11 @@ public final class TableReader implements AutoCloseable {
     @Override
     public @Nullable Contents contents() {
       Result.ViewDetails details = view.opened().details();
-      return details == null ? null : new Contents(view.partition(), details.position());
+      return details == null
+          ? null
+          : new Contents(
+              Text.format("%d-%x", view.partition().value(), details.state()),
+              view.opened().millis());
     }
 
     @Override

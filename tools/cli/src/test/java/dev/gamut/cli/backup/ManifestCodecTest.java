@@ -12,9 +12,11 @@ import dev.gamut.cli.backup.Manifest.Region;
 import dev.gamut.cli.backup.Manifest.SavedFences;
 import dev.gamut.cli.backup.Manifest.SavedFlag;
 import dev.gamut.cli.backup.Manifest.SavedIndex;
+import dev.gamut.cli.backup.Manifest.SavedPartition;
 import dev.gamut.cli.backup.Manifest.SavedUser;
 import dev.gamut.cli.backup.Manifest.Status;
 import dev.gamut.cli.backup.Manifest.TableBackup;
+import dev.gamut.cli.backup.Manifest.Validity;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -57,6 +59,7 @@ final class ManifestCodecTest {
                 spec("orders"),
                 List.of(new SavedIndex("by-city", List.of("city"), true)),
                 regions,
+                List.of(new SavedPartition(new Validity("7-1f", 1_800, Long.MAX_VALUE), 0, 1)),
                 List.of(),
                 new Conversion(TableSpec.local("orders").forNodes(3), 1_750_000_000_000L),
                 new SavedFences(5, Map.of("mailer", Long.MAX_VALUE, "billing", 17L))),
@@ -140,6 +143,12 @@ final class ManifestCodecTest {
     CommandException failure =
         assertThrows(CommandException.class, () -> decode("{\"format\":3,\"release\":\"0.9.0\"}"));
     assertTrue(String.valueOf(failure.remedy()).contains("0.9.0"));
+  }
+
+  @Test
+  void aPartitionCannotReferToMissingRegions() throws IOException {
+    String json = Files.readString(FORMAT_2).replace("\"end\":1", "\"end\":2");
+    assertThrows(CommandException.class, () -> decode(json));
   }
 
   @Test

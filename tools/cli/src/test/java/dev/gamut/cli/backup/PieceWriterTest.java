@@ -1,20 +1,27 @@
 package dev.gamut.cli.backup;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.backup.Manifest.Piece;
 import dev.gamut.cli.backup.Manifest.Region;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 
 final class PieceWriterTest {
@@ -42,6 +49,36 @@ final class PieceWriterTest {
       assertThrows(CommandException.class, () -> repository.lines(before));
       assertEquals(List.of("1"), repository.lines(repository.backUp("stock=1")));
       assertEquals(List.of("1"), repository.lines(before));
+    }
+  }
+
+  @Test
+  void theNextBackupRepairsAPieceOfAnEarlierRelease() throws IOException {
+    ByteArrayOutputStream original = new ByteArrayOutputStream();
+    byte[] text = Pieces.join(LINES.repeat(50).lines().toList());
+    try (GZIPOutputStream out = new GZIPOutputStream(original)) {
+      out.write(text);
+    }
+    Piece piece = new Piece(Manifest.sha256(original.toByteArray()), original.size());
+    Region lost = new Region("0", Manifest.sha256(text), 5_000, text.length, List.of(piece));
+    new PieceWriter(repository.backups.storage(), PieceWriter.Verify.size, Set.of(), List.of())
+        .store("0", LINES.repeat(50).lines().toList(), Map.of("0", lost));
+    assertArrayEquals(original.toByteArray(), repository.files.get(piece.file()));
+  }
+
+  @Test
+  void bothRandomAndRepetitiveItemsAreCompressed() throws IOException {
+    byte[] random = new byte[200_000];
+    new SplittableRandom(1).nextBytes(random);
+    Map<String, Double> ratios =
+        Map.of(Base64.getEncoder().encodeToString(random), 0.8, LINES.repeat(300), 0.1);
+    for (Map.Entry<String, Double> each : ratios.entrySet()) {
+      TestRepository fresh = new TestRepository();
+      String text = each.getKey().replace("=", "");
+      String id = fresh.backUp("stock=" + text);
+      assertEquals(text.lines().toList(), fresh.lines(id));
+      long bytes = fresh.backups.read(id).pieces().iterator().next().bytes();
+      assertTrue(bytes < each.getValue() * text.length(), bytes + " of " + text.length());
     }
   }
 

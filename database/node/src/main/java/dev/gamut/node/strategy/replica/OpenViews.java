@@ -44,6 +44,11 @@ public final class OpenViews {
   private final Expiry expiry;
   private final LongSupplier position;
   private final Map<Long, OpenView> open = new TreeMap<>();
+
+  /// Random. Another replica, or this one after a restore of its disk, may have other items at the
+  /// same log position, so states are comparable only within one incarnation.
+  private final long incarnation;
+
   private long lastId;
   private Cuts cuts =
       (call, of, view) -> {
@@ -89,7 +94,8 @@ public final class OpenViews {
     this.position = position;
     this.host = host;
     this.expiry = expiry;
-    this.lastId = host.seed();
+    this.incarnation = host.seed();
+    this.lastId = incarnation;
   }
 
   /// The partition has transactions, which such views must not cut apart.
@@ -123,7 +129,7 @@ public final class OpenViews {
       call.answer(new Result.ViewResult(host.self(), id, view.millis, null), null);
       return;
     }
-    long applied = position.getAsLong();
+    long state = (incarnation + position.getAsLong()) & Long.MAX_VALUE;
     view.reading.add(call);
     // The tokens may be newer than the view. They only rise, so they still fence all its writes.
     Fences.read(
@@ -131,7 +137,7 @@ public final class OpenViews {
         partition,
         fences -> {
           if (view.reading.remove(call)) {
-            Result.ViewDetails details = new Result.ViewDetails(applied, homes, fences);
+            Result.ViewDetails details = new Result.ViewDetails(state, homes, fences);
             call.answer(new Result.ViewResult(host.self(), id, view.millis, details), null);
           }
         });
