@@ -37,6 +37,13 @@ public final class LocalIndexes {
   /// No item expires before this.
   private long nextExpiryMillis;
 
+  /// No note is earlier than this. Scans start here, so that they do not iterate over the
+  /// tombstones of all notes that were deleted before.
+  private long firstNoteMillis;
+
+  /// Whether the page that is being read starts with the earliest note.
+  private boolean isReadingFirstNote;
+
   private Runnable onWork = () -> {};
 
   /// @param catalogVersion of the catalog that has these indexes: their ids are such versions, so
@@ -104,6 +111,7 @@ public final class LocalIndexes {
     expiry.put(partition, notes, DerivedEntries.Entries.NONE, encodedKey, batch);
     for (Bytes note : notes.earlier().keySet()) {
       nextExpiryMillis = Math.min(nextExpiryMillis, DerivedEntries.millisOf(note));
+      lowerFirstNote(DerivedEntries.millisOf(note));
     }
     for (int i = 0; i < indexes.size(); i++) {
       DerivedEntries index = indexes.get(i);
@@ -129,6 +137,11 @@ public final class LocalIndexes {
     index.put(partition, next, old, encodedKey, batch);
   }
 
+  private void lowerFirstNote(long millis) {
+    firstNoteMillis = Math.min(firstNoteMillis, millis);
+    isReadingFirstNote = false;
+  }
+
   /// When it is worth looking for items whose time is up.
   public long nextExpiryMillis() {
     return nextExpiryMillis;
@@ -139,8 +152,10 @@ public final class LocalIndexes {
   /// @param from behind those that were looked at; null for the first
   public Store.Range expiryNotes(@Nullable Bytes from, int countMax) {
     Bytes all = StoreKeys.index(partition, DerivedEntries.EXPIRY);
+    Bytes first = Bytes.concat(all, DerivedEntries.noteAt(firstNoteMillis));
+    isReadingFirstNote = from == null;
     return new Store.Range(
-        from == null ? all : from, StoreKeys.behind(all), countMax, Integer.MAX_VALUE);
+        from == null ? first : from, StoreKeys.behind(all), countMax, Integer.MAX_VALUE);
   }
 
   /// Some notes were passed over because their items cannot go yet.
@@ -150,9 +165,14 @@ public final class LocalIndexes {
 
   /// Of a page of the notes, those whose time has come.
   public List<Store.Entry> notesUntil(long millis, Store.Page page) {
+    if (isReadingFirstNote && !page.entries().isEmpty()) {
+      firstNoteMillis = millisOf(page.entries().getFirst());
+    } else if (isReadingFirstNote && page.next() == null) {
+      firstNoteMillis = Long.MAX_VALUE;
+    }
     List<Store.Entry> due = new ArrayList<>();
     for (Store.Entry note : page.entries()) {
-      long at = DerivedEntries.millisOf(StoreKeys.positionOf(note.key()));
+      long at = millisOf(note);
       if (at > millis) {
         nextExpiryMillis = due.isEmpty() ? at : 0;
         return due;
@@ -161,6 +181,10 @@ public final class LocalIndexes {
     }
     nextExpiryMillis = due.isEmpty() ? Long.MAX_VALUE : 0;
     return due;
+  }
+
+  private static long millisOf(Store.Entry note) {
+    return DerivedEntries.millisOf(StoreKeys.positionOf(note.key()));
   }
 
   /// Whose time a note says.
@@ -214,6 +238,9 @@ public final class LocalIndexes {
     if (index == null || !(index.isExpiry() || indexes.contains(index))) {
       return;
     }
+    if (index.isExpiry()) {
+      lowerFirstNote(0);
+    }
     for (Store.Entry entry : items) {
       Bytes encodedKey = StoreKeys.encodedKeyOf(entry.key());
       DerivedEntries.Entries entries = index.entriesOf(ItemWriter.decode(entry.value()));
@@ -232,6 +259,7 @@ public final class LocalIndexes {
     indexes.forEach(index -> index.builtTo(Bytes.EMPTY, 0));
     dropped.clear();
     nextExpiryMillis = 0;
+    lowerFirstNote(0);
     store.scan(
         new Store.Range(from, StoreKeys.behind(from), Integer.MAX_VALUE, Integer.MAX_VALUE),
         page -> {

@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.base.Version;
 import dev.gamut.model.IndexSpec;
+import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableId;
+import dev.gamut.model.Value;
 import dev.gamut.storage.Store;
 import java.util.HashMap;
 import java.util.List;
@@ -54,6 +57,37 @@ final class LocalIndexesTest {
     indexes.define(List.of());
     indexes.changed(Bytes.utf8("k"), null, null, batch);
     assertFalse(isBuilt(batch));
+  }
+
+  @Test
+  void theScanForExpiredItemsStartsAfterDeletedNotesButBeforeNewOnes() {
+    LocalIndexes indexes = new LocalIndexes(PARTITION, List.of(), 5);
+    Bytes deleted = note(indexes, 1_000);
+    Bytes remaining = note(indexes, 9_000);
+    assertTrue(indexes.expiryNotes(null, 1).from().compareTo(deleted) <= 0);
+    indexes.notesUntil(5_000, pageOf(remaining));
+
+    Bytes from = indexes.expiryNotes(null, 1).from();
+    assertTrue(from.compareTo(deleted) > 0, "the scan iterates over deleted notes");
+    assertTrue(from.compareTo(remaining) <= 0, "the scan misses a note");
+
+    Bytes addedDuringScan = note(indexes, 3_000);
+    indexes.notesUntil(5_000, pageOf(remaining));
+    indexes.expiryNotes(addedDuringScan.successor(), 1);
+    indexes.notesUntil(5_000, pageOf(remaining));
+    assertTrue(indexes.expiryNotes(null, 1).from().compareTo(addedDuringScan) <= 0);
+  }
+
+  /// Writes an item that expires, and returns the key of its note.
+  private static Bytes note(LocalIndexes indexes, long ttlMillis) {
+    Store.Batch batch = new Store.Batch();
+    Item item = Item.of(Version.NONE, Value.text("v").withTtl(ttlMillis));
+    indexes.changed(Bytes.utf8("k" + ttlMillis), null, item, batch);
+    return batch.changes().getFirst().key();
+  }
+
+  private static Store.Page pageOf(Bytes note) {
+    return new Store.Page(List.of(new Store.Entry(note, Bytes.EMPTY)), null);
   }
 
   private static boolean isBuilt(Store.Batch batch) {
