@@ -10,6 +10,7 @@ import dev.gamut.real.tls.TlsEndpoint;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.world.ClientWorld;
 import dev.gamut.world.Credentials;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.UUID;
@@ -25,6 +26,8 @@ public final class RealClientWorld implements ClientWorld.Provider {
 
   /// Only nodes stamp writes, so a client's time of day has no say in anything.
   private static final long WALL_ERROR_MILLIS = 0;
+
+  private static final String LOOP_NAME = "gamut-client";
 
   @Override
   public ClientWorld open() {
@@ -59,13 +62,29 @@ public final class RealClientWorld implements ClientWorld.Provider {
 
   /// @param tls null for connections that are not encrypted
   public static ClientWorld openWith(UUID cluster, SiteLinks links, @Nullable TlsEndpoint tls) {
-    RealClock clock = new RealClock(WALL_ERROR_MILLIS);
     LoopAlarm alarm = new LoopAlarm();
-    NettyLoop loop = NettyLoop.inBackground("gamut-client", clock, alarm);
+    NettyLoop loop = NettyLoop.inBackground(LOOP_NAME, new RealClock(WALL_ERROR_MILLIS), alarm);
+    return open(loop, alarm, cluster, links, tls);
+  }
+
+  /// Opens a world on a server's event loop instead of a thread of its own. The client must be
+  /// closed from another thread, before the event loop is shut down.
+  ///
+  /// @param tls null for connections that are not encrypted
+  public static ClientWorld openOn(
+      EventLoop eventLoop, UUID cluster, SiteLinks links, @Nullable TlsEndpoint tls) {
+    LoopAlarm alarm = new LoopAlarm();
+    NettyLoop loop =
+        NettyLoop.sharing(eventLoop, LOOP_NAME, new RealClock(WALL_ERROR_MILLIS), alarm);
+    return open(loop, alarm, cluster, links, tls);
+  }
+
+  private static ClientWorld open(
+      NettyLoop loop, LoopAlarm alarm, UUID cluster, SiteLinks links, @Nullable TlsEndpoint tls) {
     ClientIdentity self = ClientIdentity.of(cluster, "gamut client");
     RandomSource entropy = RandomSource.seeded(new SecureRandom().nextLong());
     NettyDialer dialer = new NettyDialer(loop, self, links, tls);
-    return new ClientWorld(loop, clock, entropy, dialer, alarm, loop);
+    return new ClientWorld(loop, loop.clock(), entropy, dialer, alarm, loop);
   }
 
   /// A client is part of someone else's program, which is not ours to end.

@@ -4,6 +4,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.world.Clock;
 import dev.gamut.world.Loop;
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.FastThreadLocalThread;
@@ -43,8 +44,10 @@ public final class NettyLoop implements Loop, AutoCloseable {
   private final Transport transport;
   private final Clock clock;
   private final FatalHandler fatalHandler;
-  private final MultiThreadIoEventLoopGroup group;
   private final SingleThreadIoEventLoop eventLoop;
+
+  /// False if the event loop belongs to a server, which also stops it.
+  private final boolean ownsThread;
 
   private final Mailbox mailbox = new Mailbox();
   private final TimerHeap timers = new TimerHeap();
@@ -73,12 +76,33 @@ public final class NettyLoop implements Loop, AutoCloseable {
       Clock clock,
       FatalHandler fatalHandler,
       ThreadFactory threadFactory) {
+    this(
+        name,
+        new MultiThreadIoEventLoopGroup(1, threadFactory, transport.ioHandlerFactory()).next(),
+        true,
+        clock,
+        fatalHandler);
+  }
+
+  private NettyLoop(
+      String name,
+      EventLoop eventLoop,
+      boolean ownsThread,
+      Clock clock,
+      FatalHandler fatalHandler) {
     this.name = name;
-    this.transport = transport;
+    this.eventLoop = (SingleThreadIoEventLoop) eventLoop;
+    this.transport = Transport.of(this.eventLoop);
+    this.ownsThread = ownsThread;
     this.clock = clock;
     this.fatalHandler = fatalHandler;
-    group = new MultiThreadIoEventLoopGroup(1, threadFactory, transport.ioHandlerFactory());
-    eventLoop = (SingleThreadIoEventLoop) group.next();
+  }
+
+  /// Returns a loop that shares the thread of a server's event loop. A failure ends only the work
+  /// of the returned loop. Close it before the event loop is shut down.
+  public static NettyLoop sharing(
+      EventLoop eventLoop, String name, Clock clock, FatalHandler fatalHandler) {
+    return new NettyLoop(name, eventLoop, false, clock, fatalHandler);
   }
 
   /// A loop whose thread keeps no program from ending: one that belongs to a guest there.
@@ -273,7 +297,7 @@ public final class NettyLoop implements Loop, AutoCloseable {
     channels.remove(channel);
   }
 
-  /// Closes the channels and ends the thread; bounded in time. Not from the loop itself.
+  /// Closes the channels and ends its own thread; bounded in time. Not from the loop itself.
   @Override
   public void close() {
     if (eventLoop.isShuttingDown()) {
@@ -282,9 +306,12 @@ public final class NettyLoop implements Loop, AutoCloseable {
     // Netty's loop forgets its channels, open as they are, when the order to shut down comes
     // between two of its checks; then the other ends would wait for ever.
     eventLoop.submit(this::closeChannels).awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
-    group
-        .shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
-        .awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+    if (ownsThread) {
+      eventLoop
+          .parent()
+          .shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
+          .awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+    }
   }
 
   private void closeChannels() {

@@ -1,5 +1,6 @@
 package dev.gamut.real.loop;
 
+import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -23,7 +24,18 @@ public enum Transport {
     return Epoll.isAvailable() ? EPOLL : NIO;
   }
 
-  IoHandlerFactory ioHandlerFactory() {
+  /// @throws IllegalArgumentException if the event loop uses another transport
+  static Transport of(IoEventLoop eventLoop) {
+    if (eventLoop.isIoType(NioIoHandler.class)) {
+      return NIO;
+    }
+    if (eventLoop.isIoType(EpollIoHandler.class)) {
+      return EPOLL;
+    }
+    throw new IllegalArgumentException("neither an NIO nor an epoll event loop: " + eventLoop);
+  }
+
+  public IoHandlerFactory ioHandlerFactory() {
     return this == EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
   }
 

@@ -29,6 +29,12 @@ public record FileDescriptorPlan(
   /// Peer connections, and the outgoing connections of the gateways.
   private static final int FILES_PER_NODE = 16;
 
+  /// Each event loop after the first adds a thread with a selector to both gateways.
+  private static final int FILES_PER_LOOP = 6;
+
+  /// The clients of these two threads connect to every node.
+  private static final int FILES_PER_LOOP_AND_NODE = 2;
+
   /// A segment is opened a second time for direct I/O.
   private static final int FILES_PER_SEGMENT = 2;
 
@@ -79,7 +85,9 @@ public record FileDescriptorPlan(
   /// Returns the descriptors that neither connections nor stores may use.
   static long reserved(NodeConfig config, JournalConfig journal) {
     long segments = journal.retainedBytesMax() / journal.segmentBytes();
+    long perLoop = FILES_PER_LOOP + (long) FILES_PER_LOOP_AND_NODE * config.members().size();
     return PROCESS_FILES
+        + perLoop * (config.loops() - 1)
         + (long) FILES_PER_NODE * config.members().size()
         + FILES_PER_SEGMENT * segments;
   }

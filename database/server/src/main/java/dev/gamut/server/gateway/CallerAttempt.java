@@ -36,7 +36,21 @@ public final class CallerAttempt implements DecoratingHttpServiceFunction {
 
   /// A connection was opened.
   public static void opened(ChannelPipeline connection) {
-    connection.channel().attr(QUIET_SINCE).set(System.nanoTime());
+    responded(connection.channel());
+  }
+
+  /// Records that an HTTP/1.1 response was sent, so the next request cannot be older.
+  public static void responded(Channel channel) {
+    channel.attr(QUIET_SINCE).set(System.nanoTime());
+  }
+
+  /// Returns the earliest time at which a request that is read now may have been sent.
+  public static @Nullable Long sentSinceNanos(Channel channel) {
+    return channel.attr(QUIET_SINCE).get();
+  }
+
+  static @Nullable Long sentSinceNanos(ServiceRequestContext context) {
+    return context.attr(SENT_SINCE);
   }
 
   @Override
@@ -44,27 +58,22 @@ public final class CallerAttempt implements DecoratingHttpServiceFunction {
       throws Exception {
     Channel channel = context.log().partial().channel();
     if (channel != null) {
-      context.setAttr(SENT_SINCE, channel.attr(QUIET_SINCE).get());
+      context.setAttr(SENT_SINCE, sentSinceNanos(channel));
       if (!context.sessionProtocol().isMultiplex()) {
-        var _ =
-            context
-                .log()
-                .whenComplete()
-                .thenRun(() -> channel.attr(QUIET_SINCE).set(System.nanoTime()));
+        var _ = context.log().whenComplete().thenRun(() -> responded(channel));
       }
     }
     return service.serve(context, request);
   }
 
   /// The same call with what its caller says, if it has a name.
-  static Call dated(Call call) {
-    ServiceRequestContext context = ServiceRequestContext.currentOrNull();
-    String said = context == null ? null : context.request().headers().get(HEADER);
-    if (context == null || said == null) {
+  static Call dated(GatewayRequest request, Call call) {
+    String said = request.headers().get(HEADER);
+    if (said == null) {
       return call;
     }
     if (call instanceof Call.Named named) {
-      return new Call.Named(named.write(), named.operation(), age(said, transitNanos(context)));
+      return new Call.Named(named.write(), named.operation(), age(said, transitNanos(request)));
     }
     if (call instanceof Call.ItemWrite) {
       throw ApiException.invalid(
@@ -85,8 +94,8 @@ public final class CallerAttempt implements DecoratingHttpServiceFunction {
         : AttemptAge.repeated(TimeUnit.MILLISECONDS.toNanos(millis) + transitNanos);
   }
 
-  private static long transitNanos(ServiceRequestContext context) {
-    @Nullable Long since = context.attr(SENT_SINCE);
+  private static long transitNanos(GatewayRequest request) {
+    Long since = request.sentSinceNanos();
     return since == null
         ? TRANSIT_NANOS_MAX
         : Math.clamp(System.nanoTime() - since, 0, TRANSIT_NANOS_MAX);

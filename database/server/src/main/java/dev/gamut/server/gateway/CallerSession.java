@@ -6,46 +6,37 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionMarks;
 import dev.gamut.model.SessionToken;
-import io.netty.util.AttributeKey;
 import org.jspecify.annotations.Nullable;
 
 /// The session of a call over HTTP or gRPC. A caller names one in the header `gamut-session`: its
 /// token, or `new`. Any other call for items begins one that asks for nothing, so that every answer
 /// has a token to go on with.
 final class CallerSession {
-  private static final String HEADER = "gamut-session";
+  static final String HEADER = "gamut-session";
   private static final String NEW = "new";
 
-  /// A stream of pages is one call, and its pages are of one session.
-  private static final AttributeKey<CallerSession> OF_CALL =
-      AttributeKey.valueOf(CallerSession.class, "OF_CALL");
-
-  private final ServiceRequestContext context;
+  private final GatewayRequest request;
   private final SessionMarks session;
   private final boolean isNamed;
 
-  private CallerSession(ServiceRequestContext context, SessionToken seen, boolean isNamed) {
-    this.context = context;
+  private CallerSession(GatewayRequest request, SessionToken seen, boolean isNamed) {
+    this.request = request;
     this.session = new SessionMarks(seen);
     this.isNamed = isNamed;
   }
 
-  /// That of the request that this thread works on; null for none.
-  static @Nullable CallerSession of(Call call) {
-    ServiceRequestContext context = ServiceRequestContext.currentOrNull();
-    if (context == null) {
-      return null;
-    }
-    CallerSession begun = context.attr(OF_CALL);
+  /// Returns the session of a request, or null if it has none.
+  static @Nullable CallerSession of(GatewayRequest request, Call call) {
+    CallerSession begun = request.session;
     if (begun != null) {
       return begun;
     }
-    String token = context.request().headers().get(HEADER);
+    String token = request.headers().get(HEADER);
     if (token == null && !(call instanceof Call.OfItems)) {
       return null;
     }
-    CallerSession session = new CallerSession(context, seen(token), token != null);
-    context.setAttr(OF_CALL, session);
+    CallerSession session = new CallerSession(request, seen(token), token != null);
+    request.session = session;
     return session;
   }
 
@@ -85,14 +76,13 @@ final class CallerSession {
   /// Tells the caller how to go on; on the client's loop, where nothing of the session is under way
   /// any more.
   Reply told(Reply reply) {
-    String token = session.token().text();
-    context.mutateAdditionalResponseHeaders(headers -> headers.set(HEADER, token));
+    request.setSessionToken(session.token().text());
     return reply;
   }
 
   /// The same behind an answer of several parts, whose headers are on their way since the first.
   static void tellAtEnd(ServiceRequestContext context) {
-    CallerSession begun = context.attr(OF_CALL);
+    CallerSession begun = GatewayRequest.of(context).session;
     if (begun != null) {
       String token = begun.session.token().text();
       context.mutateAdditionalResponseTrailers(trailers -> trailers.set(HEADER, token));

@@ -26,14 +26,15 @@ import dev.gamut.server.ServerNode;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.world.ClientWorld;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.EventLoop;
 import io.netty.util.AttributeKey;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -58,11 +59,22 @@ public final class GatewayClient implements AutoCloseable {
     this.catalog = catalog;
   }
 
-  /// This node is asked first, and the others when it does not answer.
-  public static GatewayClient open(ServerNode node, ClientApi api) {
+  /// Opens a client on the event loop of each worker. This node is asked first, and the others when
+  /// it does not answer. Close the result before the workers, and not from one of them.
+  public static GatewayClient open(
+      ServerNode node, ClientApi api, Iterable<? extends EventExecutor> workers) {
+    NodeConfig config = node.config();
+    UUID cluster = NodeConfig.clusterUuid(config.clusterId());
+    List<PriorityClients.Worker> clients = new ArrayList<>();
+    for (EventExecutor worker : workers) {
+      ClientWorld world =
+          RealClientWorld.openOn((EventLoop) worker, cluster, node.links(), node.tls());
+      Gamut client = connect(config, world, node.tls(), Priority.INTERACTIVE, api);
+      clients.add(new PriorityClients.Worker(client, worker::inEventLoop));
+    }
     return new GatewayClient(
         new PriorityClients(
-            priority -> connect(node.config(), node.links(), node.tls(), priority, api)),
+            clients, priority -> connect(config, node.links(), node.tls(), priority, api)),
         node::catalog);
   }
 
@@ -114,26 +126,49 @@ public final class GatewayClient implements AutoCloseable {
                 level.isEmpty() ? Level.OF_TABLE : Level.parse(level), false, timeoutNanos));
   }
 
+  /// Carries out a call for the Armeria request that this thread works on, if there is one.
+  public CompletableFuture<Reply> ask(Call call) {
+    GatewayRequest request = GatewayRequest.current();
+    if (request != null) {
+      return ask(request, call);
+    }
+    Gamut gamut = clients.of(null, ValueSizes.isLarge(call));
+    return gamut.send(call).thenCompose(reply -> explained(gamut, null, call, named(call, reply)));
+  }
+
   /// Carries out a call, and gives its writes up when the caller goes away: it may have written
-  /// elsewhere since. The future completes on the client's own thread, which must not be kept.
-  public CompletableFuture<Reply> ask(Call asked) {
-    Call call = CallerAttempt.dated(IdempotencyKey.apply(asked, catalog.get()));
-    Gamut gamut = clients.current(ValueSizes.isLarge(call));
-    CallerSession session = CallerSession.of(call);
+  /// elsewhere since. The future completes on the client's event loop, which must not be kept.
+  public CompletableFuture<Reply> ask(GatewayRequest request, Call asked) {
+    Call call =
+        CallerAttempt.dated(request, IdempotencyKey.apply(request.headers(), asked, catalog.get()));
+    Gamut gamut = clients.of(request, ValueSizes.isLarge(call));
+    CallerSession session = CallerSession.of(request, call);
+    String principal = request.principal();
+    CompletionStage<?> gone = call instanceof Call.Get ? null : request.whenGone();
     CompletableFuture<Reply> reply =
         session == null
-            ? sendForCaller(gamut, call)
-            : sendForCaller(gamut, session.in(call)).thenApply(session::told);
-    String principal = Principal.current();
+            ? send(gamut, call, gone, principal)
+            : send(gamut, session.in(call), gone, principal).thenApply(session::told);
     return reply.thenCompose(answered -> explained(gamut, principal, call, named(call, answered)));
+  }
+
+  /// A client on this thread starts a call immediately, and may complete other calls meanwhile.
+  /// Their callbacks must not see the Armeria context of this one, so it starts in a later task.
+  private static CompletableFuture<Reply> send(
+      Gamut gamut, Call call, @Nullable CompletionStage<?> gone, @Nullable String principal) {
+    ServiceRequestContext context = ServiceRequestContext.currentOrNull();
+    if (context == null || !context.eventLoop().inEventLoop()) {
+      return gamut.send(call, gone, principal);
+    }
+    return CompletableFuture.completedFuture(call)
+        .thenComposeAsync(
+            _ -> gamut.send(call, gone, principal), context.eventLoop().withoutContext());
   }
 
   /// Carries out a call for a user whom the caller has identified, outside of any HTTP request. A
   /// collision of a transaction stays one, so that it can be tried again.
   public CompletableFuture<Reply> askInNameOf(String principal, Call call) {
-    return clients
-        .current(ValueSizes.isLarge(call))
-        .send(call, null, principal)
+    return send(clients.of(null, ValueSizes.isLarge(call)), call, null, principal)
         .thenApply(
             reply ->
                 reply instanceof Reply.Written(Outcome.Aborted aborted, _) && aborted.isCollision()
@@ -143,7 +178,7 @@ public final class GatewayClient implements AutoCloseable {
 
   /// Asks for what this node wants to know itself, whoever gave the occasion.
   public CompletableFuture<Reply> askForNode(Call call) {
-    return clients.usual().send(call, null, Principal.NODE);
+    return send(clients.usual(), call, null, Principal.NODE);
   }
 
   /// A refusal of a transaction names the item that it is about.
@@ -184,34 +219,11 @@ public final class GatewayClient implements AutoCloseable {
     return result;
   }
 
-  private static CompletableFuture<Reply> sendForCaller(Gamut gamut, Call call) {
-    ServiceRequestContext context = ServiceRequestContext.currentOrNull();
-    return context == null
-        ? gamut.send(call)
-        : gamut.send(call, whenGone(context), Principal.of(context));
-  }
-
-  /// Completes when the caller has cancelled the request, closed its connection or lost its
-  /// credential, if ever. The server itself cancels what came over HTTP/1.1 only a second after the
-  /// connection has ended.
-  private static CompletableFuture<Void> whenGone(ServiceRequestContext context) {
-    CompletableFuture<Void> gone = new CompletableFuture<>();
-    var _ = context.whenRequestCancelled().thenRun(() -> gone.complete(null));
-    Revocation.whenDetected(context, () -> gone.complete(null));
-    Channel channel = context.log().partial().channel();
-    if (channel != null) {
-      ChannelFutureListener closed = _ -> gone.complete(null);
-      ChannelFuture ended = channel.closeFuture().addListener(closed);
-      var _ = context.log().whenComplete().thenRun(() -> ended.removeListener(closed));
-    }
-    return gone;
-  }
-
   /// Carries out a call whether its caller has gone or not.
   ///
   /// @param context of the caller
   CompletableFuture<Reply> askAnyway(Call call, ServiceRequestContext context) {
-    return clients.current().send(call, null, Principal.of(context));
+    return send(clients.current(), call, null, Principal.of(context));
   }
 
   /// Puts the token of the caller's session behind an answer that was sent in parts, once nothing
@@ -227,8 +239,7 @@ public final class GatewayClient implements AutoCloseable {
   private static CompletableFuture<Reply> explained(
       Gamut gamut, @Nullable String principal, Call call, Reply reply) {
     return QuorumNeed.isUnavailable(reply)
-        ? gamut
-            .send(new Call.GetCatalog(CATALOG_NANOS_MAX), null, principal)
+        ? send(gamut, new Call.GetCatalog(CATALOG_NANOS_MAX), null, principal)
             .thenApply(
                 found ->
                     found instanceof Reply.CatalogIs(Catalog catalog)
@@ -245,8 +256,9 @@ public final class GatewayClient implements AutoCloseable {
     String principal = Principal.current();
     var world =
         new BatchRead.World(
-            call -> gamut.send(call, null, principal), System::nanoTime, place::hold);
-    CallerSession session = CallerSession.of(all);
+            call -> send(gamut, call, null, principal), System::nanoTime, place::hold);
+    GatewayRequest request = GatewayRequest.current();
+    CallerSession session = request == null ? null : CallerSession.of(request, all);
     Call.GetMany asked = session == null ? all : session.in(all);
     return new BatchRead(asked, world)
         .next()

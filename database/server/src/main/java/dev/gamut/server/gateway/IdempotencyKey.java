@@ -1,7 +1,6 @@
 package dev.gamut.server.gateway;
 
 import com.linecorp.armeria.common.RequestHeaders;
-import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.gamut.client.core.Call;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.OperationId;
@@ -56,17 +55,15 @@ public final class IdempotencyKey {
     return ApiFormats.operationId(key.group(2), Long.parseLong(key.group(3)), lowestUnfinished);
   }
 
-  /// Returns the call with the current request's key as its operation id. Calls that write no items
-  /// are returned unchanged.
+  /// Returns the call with the request's key as its operation id. Calls that write no items are
+  /// returned unchanged.
   ///
   /// @throws ApiException if the key cannot be honored
-  static Call apply(Call call, Catalog catalog) {
-    ServiceRequestContext context = ServiceRequestContext.currentOrNull();
+  static Call apply(RequestHeaders headers, Call call, Catalog catalog) {
     Call unnamed = call instanceof Call.Named named ? named.write() : call;
-    if (context == null || !(unnamed instanceof Call.ItemWrite write)) {
+    if (!(unnamed instanceof Call.ItemWrite write)) {
       return call;
     }
-    RequestHeaders headers = context.request().headers();
     OperationId key = parse(headers, 0);
     if (key == null) {
       return call;

@@ -1,40 +1,57 @@
 package dev.gamut.server.gateway;
 
-import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.gamut.channel.ChannelStatus;
 import dev.gamut.client.Gamut;
 import dev.gamut.model.Priority;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A client for each priority that callers ask for with the header `gamut-priority`, of HTTP and
 /// gRPC alike, and another for its large writes: a client has one thread, one connection to a node
-/// and a bound on the bytes under way there, and small calls would wait behind megabytes. The one
-/// for usual calls is there from the start, the others once they are needed.
+/// and a bound on the bytes under way there, and small calls would wait behind megabytes. Each
+/// worker has a client for usual calls on its own event loop. The other clients have their own
+/// threads, are shared by the workers, and are opened when they are first needed.
 final class PriorityClients implements AutoCloseable {
   private static final String HEADER = "gamut-priority";
   private static final Kind USUAL = new Kind(Priority.INTERACTIVE, false);
 
   private final Function<Priority, Gamut> connect;
-  private final Gamut interactive;
+  private final List<Worker> workers;
   private final ReentrantLock lock = new ReentrantLock();
   private final Map<Kind, Gamut> others = new HashMap<>();
   private boolean isClosed;
 
   private record Kind(Priority priority, boolean isLarge) {}
 
-  PriorityClients(Function<Priority, Gamut> connect) {
+  /// A client for usual calls.
+  ///
+  /// @param isCurrent whether the calling thread is the one that the client runs on
+  record Worker(Gamut client, BooleanSupplier isCurrent) {}
+
+  PriorityClients(List<Worker> workers, Function<Priority, Gamut> connect) {
+    this.workers = List.copyOf(workers);
     this.connect = connect;
-    interactive = connect.apply(Priority.INTERACTIVE);
   }
 
-  /// The one for usual calls, whatever this thread works on.
+  /// Creates clients that all have their own threads.
+  PriorityClients(Function<Priority, Gamut> connect) {
+    this(List.of(new Worker(connect.apply(Priority.INTERACTIVE), () -> false)), connect);
+  }
+
+  /// Returns the client for usual calls: this thread's, or the first worker's on other threads.
   Gamut usual() {
-    return interactive;
+    for (Worker worker : workers) {
+      if (worker.isCurrent().getAsBoolean()) {
+        return worker.client();
+      }
+    }
+    return workers.getFirst().client();
   }
 
   /// The one for the call that this thread works on.
@@ -44,10 +61,12 @@ final class PriorityClients implements AutoCloseable {
 
   /// @param isLarge whether the call writes so much that others should not wait for it
   Gamut current(boolean isLarge) {
-    ServiceRequestContext context = ServiceRequestContext.currentOrNull();
-    String wanted = context == null ? null : context.request().headers().get(HEADER);
-    Kind kind = new Kind(parse(wanted), isLarge);
-    return kind.equals(USUAL) ? interactive : other(kind);
+    return of(GatewayRequest.current(), isLarge);
+  }
+
+  Gamut of(@Nullable GatewayRequest request, boolean isLarge) {
+    Kind kind = new Kind(parse(request == null ? null : request.headers().get(HEADER)), isLarge);
+    return kind.equals(USUAL) ? usual() : other(kind);
   }
 
   private static Priority parse(@Nullable String text) {
@@ -65,16 +84,14 @@ final class PriorityClients implements AutoCloseable {
   private Gamut other(Kind kind) {
     lock.lock();
     try {
-      return isClosed
-          ? interactive
-          : others.computeIfAbsent(kind, _ -> connect.apply(kind.priority()));
+      return isClosed ? usual() : others.computeIfAbsent(kind, _ -> connect.apply(kind.priority()));
     } finally {
       lock.unlock();
     }
   }
 
   void onBreakerChange(Consumer<ChannelStatus> listener) {
-    interactive.onBreakerChange(listener);
+    workers.forEach(worker -> worker.client().onBreakerChange(listener));
   }
 
   @Override
@@ -86,6 +103,6 @@ final class PriorityClients implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-    interactive.close();
+    workers.forEach(worker -> worker.client().close());
   }
 }

@@ -55,7 +55,6 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
-import dev.gamut.model.Item;
 import dev.gamut.model.Limit;
 import dev.gamut.model.Limits;
 import dev.gamut.server.gateway.ApiError;
@@ -84,6 +83,9 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
 
   /// The message, and what frames it.
   public static final long BODY_MAX = 10 << 20;
+
+  /// What failed, in the log.
+  static final String CALL = "a gRPC call";
 
   private static final long LIFETIME_MILLIS = 600_000;
 
@@ -157,7 +159,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
               try {
                 response = done.apply(requireDone(asked.join(), place));
               } catch (RuntimeException e) {
-                observer.onError(GrpcErrors.exception(ApiError.of("a gRPC call", e)));
+                observer.onError(GrpcErrors.exception(ApiError.of(CALL, e)));
                 return;
               }
               observer.onNext(response);
@@ -166,7 +168,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
             context.eventLoop());
   }
 
-  private static <A> A requireDone(A answer, RequestMemoryLimiter.Place place) {
+  static <A> A requireDone(A answer, RequestMemoryLimiter.Place place) {
     if (answer instanceof Reply reply) {
       place.answers(reply);
       ApiError error = ApiError.of(reply);
@@ -179,27 +181,16 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
 
   @Override
   public void get(GetRequest request, StreamObserver<GetResponse> observer) {
-    unary(
-        observer,
-        () ->
-            new Call.Get(
-                request.getTable(), Conversions.key(request.getKey()), terms(request.getLevel())),
-        Reply.Read.class,
-        read -> {
-          Item item = read.item();
-          return item == null
-              ? GetResponse.getDefaultInstance()
-              : GetResponse.newBuilder().setItem(Conversions.item(item)).build();
-        });
+    item(ItemMethod.GET, request, observer);
   }
 
   @Override
   public void put(PutRequest request, StreamObserver<WriteResponse> observer) {
-    write(
-        observer,
-        request.hasOperationId(),
-        request.getOperationId(),
-        () -> Conversions.put(request, timeout()));
+    item(ItemMethod.PUT, request, observer);
+  }
+
+  private <Q, A> void item(ItemMethod<Q, A> method, Q request, StreamObserver<A> observer) {
+    answer(observer, () -> client.ask(method.call().apply(request, timeout())), method.response());
   }
 
   /// @param hasId whether the caller names the write
@@ -214,11 +205,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
 
   @Override
   public void delete(DeleteRequest request, StreamObserver<WriteResponse> observer) {
-    write(
-        observer,
-        request.hasOperationId(),
-        request.getOperationId(),
-        () -> Conversions.delete(request, timeout()));
+    item(ItemMethod.DELETE, request, observer);
   }
 
   @Override

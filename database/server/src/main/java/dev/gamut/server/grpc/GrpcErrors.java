@@ -83,18 +83,26 @@ public final class GrpcErrors {
 
   /// The answer to a call that is refused before anything of it is read.
   public static HttpResponse refusal(ApiError error) {
+    ResponseHeaders start =
+        ResponseHeaders.builder(HttpStatus.OK)
+            .contentType(MediaType.parse("application/grpc"))
+            .build();
+    return HttpResponse.of(trailersOnly(start, error));
+  }
+
+  /// Returns a response that consists of the headers of `start` and the trailers of an error.
+  static ResponseHeaders trailersOnly(ResponseHeaders start, ApiError error) {
     Metadata trailers = new Metadata();
     Status status = status(error, trailers);
     ResponseHeadersBuilder headers =
-        ResponseHeaders.builder(HttpStatus.OK)
-            .contentType(MediaType.parse("application/grpc"))
+        start.toBuilder()
             .endOfStream(true)
             .addInt("grpc-status", status.getCode().value())
             .add("grpc-message", percentEncoded(error.reason()));
     for (String name : trailers.keys()) {
       headers.add(name, String.valueOf(trailers.get(key(name))));
     }
-    return HttpResponse.of(headers.build());
+    return headers.build();
   }
 
   private static String percentEncoded(String text) {

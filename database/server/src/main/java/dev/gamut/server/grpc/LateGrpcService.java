@@ -11,6 +11,7 @@ import com.linecorp.armeria.server.grpc.GrpcService;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -41,6 +42,12 @@ public final class LateGrpcService implements HttpServiceWithRoutes {
   @Override
   public Set<Route> routes() {
     return Set.of(Route.builder().glob("/" + name + "/*").build());
+  }
+
+  /// Returns whether the service was made, so that its classes are loaded.
+  public boolean isReady() {
+    Making known = making.get();
+    return known != null && known.ready().state() == Future.State.SUCCESS;
   }
 
   /// Reflection asks all services of the server what they have.

@@ -40,7 +40,7 @@ import tools.jackson.core.json.JsonFactory;
 /// the interface does not know is not kept, for the same reason.
 final class RequestMarshaller<T extends Message> implements MethodDescriptor.Marshaller<T> {
   /// A message below this size does no harm, whatever it holds.
-  private static final int UNCOUNTED_SIZE_MAX = 16 << 10;
+  static final int UNCOUNTED_SIZE_MAX = 16 << 10;
 
   /// In JSON: more than a batch of as many items as are allowed can have.
   private static final int VALUES_MAX = 64 + 16 * Limits.BATCH_COUNT_MAX;

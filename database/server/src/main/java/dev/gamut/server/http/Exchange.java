@@ -1,6 +1,7 @@
 package dev.gamut.server.http;
 
 import com.linecorp.armeria.common.AggregatedHttpRequest;
+import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.server.ServiceRequestContext;
@@ -11,21 +12,28 @@ import dev.gamut.model.Refusal;
 import dev.gamut.server.gateway.ApiException;
 import dev.gamut.server.gateway.ApiFormats;
 import dev.gamut.server.gateway.GatewayClient;
+import dev.gamut.server.gateway.GatewayRequest;
 import dev.gamut.server.gateway.IdempotencyKey;
 import dev.gamut.server.gateway.RequestMemoryLimiter;
 import dev.gamut.server.http.Precondition.EntityTags;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A whole request, and what all routes read of it.
 ///
+/// @param armeriaContext null on the fast path, which serves only [ItemRoutes#fastEndpoints]
+/// @param pathParameters the values of the placeholders in the endpoint's path
 /// @param place what it holds of the memory for all requests
 /// @param endpoint that it asks for; nothing else may be read of it
 record Exchange(
-    ServiceRequestContext context,
-    AggregatedHttpRequest request,
+    GatewayRequest request,
+    @Nullable ServiceRequestContext armeriaContext,
+    Map<String, String> pathParameters,
+    HttpData content,
     RequestMemoryLimiter.Place place,
     Target target,
     Endpoint endpoint) {
@@ -52,7 +60,18 @@ record Exchange(
       AggregatedHttpRequest request,
       RequestMemoryLimiter.Place place,
       Endpoint endpoint) {
-    this(context, request, place, new Target(context.rawPath()), endpoint);
+    this(
+        GatewayRequest.of(context),
+        context,
+        context.pathParams(),
+        request.content(),
+        place,
+        new Target(context.rawPath()),
+        endpoint);
+  }
+
+  ServiceRequestContext context() {
+    return Objects.requireNonNull(armeriaContext, "the fast path has no Armeria context");
   }
 
   String table() {
@@ -61,8 +80,7 @@ record Exchange(
 
   /// What stands in the path in the place of this name.
   String path(String name) {
-    String value = context.pathParam(name);
-    return value == null ? "" : value;
+    return pathParameters.getOrDefault(name, "");
   }
 
   /// The key in the path, with the sort key in the query.
@@ -191,7 +209,7 @@ record Exchange(
       throw ApiException.of(
           Refusal.UNSUPPORTED_ENCODING, "content-encoding %s is not supported", encoding);
     }
-    return request.content().array();
+    return content.array();
   }
 
   /// Time left for a read or write of items or locks.

@@ -18,16 +18,19 @@ import com.linecorp.armeria.server.ServiceConfig;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Refusal;
+import dev.gamut.real.tls.TlsEndpoint;
 import dev.gamut.server.ServerNode;
 import dev.gamut.server.gateway.ApiError;
 import dev.gamut.server.gateway.CallerAttempt;
 import dev.gamut.server.gateway.ConsumerLagCache;
 import dev.gamut.server.gateway.GatewayClient;
 import dev.gamut.server.gateway.RequestMemoryLimiter;
+import dev.gamut.server.grpc.LateGrpcService;
 import dev.gamut.server.http.Routes.LargeBodies;
 import dev.gamut.server.metrics.PrometheusExporter;
 import dev.gamut.wire.ClientApi;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -48,14 +51,18 @@ import org.jspecify.annotations.Nullable;
 /// the node that leads a partition, so every node serves all keys. Its requests pass through the
 /// same request chain as those of any client, which authorizes and admits them.
 ///
+/// There is a worker for each of the node's event loops, and each worker runs its own client.
+/// Armeria serves all requests except the usual item requests, which take the [FastPath].
+///
 /// See `docs/internals/decisions/0020-gateways-are-clients.md`.
 public final class HttpGateway implements AutoCloseable {
-  private static final int WORKERS = 2;
   private static final long BODY_MAX = 64 << 10;
-  private static final Duration IDLE_MAX = Duration.ofMinutes(2);
+
+  /// Two minutes, plus the time for which Armeria may not have noticed a connection's requests.
+  private static final Duration IDLE_MAX = Duration.ofMinutes(2).plus(FastPath.UNNOTICED_MAX);
 
   /// Longer than the longest time of a call, which ends by itself.
-  private static final Duration TIME_MAX = Duration.ofSeconds(310);
+  static final Duration TIME_MAX = Duration.ofSeconds(310);
 
   /// A key of 4 KiB may take three characters a byte in a path.
   private static final int FIRST_LINE_MAX = 32 << 10;
@@ -63,23 +70,40 @@ public final class HttpGateway implements AutoCloseable {
   private static final long CLOSE_SECONDS_MAX = 10;
   private static final long LOOK_NANOS = 1_000_000;
 
-  private final Server server;
   private final EventLoopGroup workers;
-  private final LargeBodies largeBodies;
+  private final LargeBodies largeBodies = new LargeBodies();
   private final GatewayClient client;
   private final PrometheusExporter metrics;
+  private final FastPath fastPath;
+  private final Server server;
 
-  private HttpGateway(
-      Server server,
-      EventLoopGroup workers,
-      LargeBodies largeBodies,
-      GatewayClient client,
-      PrometheusExporter metrics) {
-    this.server = server;
-    this.workers = workers;
-    this.largeBodies = largeBodies;
-    this.client = client;
-    this.metrics = metrics;
+  private HttpGateway(ServerNode node) {
+    workers = EventLoopGroups.newEventLoopGroup(node.config().loops());
+    client = GatewayClient.open(node, ClientApi.GATEWAY, workers);
+    client.onBreakerChange(node::breakerChanged);
+    RequestMemoryLimiter gate = node.gatewayMemory();
+    ConsumerLagCache consumerLag = new ConsumerLagCache(client, node::catalog);
+    metrics = new PrometheusExporter(node, gate, consumerLag);
+    TlsEndpoint endpoint = node.tls();
+    HttpTls tls = endpoint == null ? null : new HttpTls(endpoint);
+    var filters =
+        new FastPath.Filters(
+            tls == null ? null : new SignIn(node::access, tls),
+            new WebPageFilter(node.config()),
+            new RequestsAfterPause(workers));
+    ServerBuilder builder = builder(node, workers, filters, tls);
+    Routes routes = new Routes(client, gate, largeBodies);
+    routes.install(builder, new NodeRoutes(metrics).endpoints());
+    install(builder, routes, node, consumerLag, PeerHistory.of(node, workers));
+    LateGrpcService grpc =
+        routes.installGrpc(builder, () -> node.modeSoon().thenApply(HttpGateway::serves));
+    fastPath = new FastPath(routes, gate, filters, grpc::isReady);
+    server = builder.childChannelPipelineCustomizer(this::opened).build();
+  }
+
+  private void opened(ChannelPipeline connection) {
+    CallerAttempt.opened(connection);
+    connection.addFirst(new FastPathInstaller(fastPath));
   }
 
   /// Loads what the interface is made of, which takes about as long as opening a journal: for a
@@ -94,24 +118,14 @@ public final class HttpGateway implements AutoCloseable {
 
   /// Blocks until the port is open.
   public static HttpGateway open(ServerNode node) throws IOException {
-    GatewayClient client = GatewayClient.open(node, ClientApi.GATEWAY);
-    client.onBreakerChange(node::breakerChanged);
-    var self = node.config().self();
-    RequestMemoryLimiter gate = node.gatewayMemory();
-    ConsumerLagCache consumerLag = new ConsumerLagCache(client, node::catalog);
-    PrometheusExporter metrics = new PrometheusExporter(node, gate, consumerLag);
-    EventLoopGroup workers = EventLoopGroups.newEventLoopGroup(WORKERS);
-    LargeBodies largeBodies = new LargeBodies();
-    Server server =
-        server(node, new Routes(client, gate, largeBodies), workers, metrics, consumerLag);
-    HttpGateway gateway = new HttpGateway(server, workers, largeBodies, client, metrics);
+    HttpGateway gateway = new HttpGateway(node);
     try {
-      server.start().join();
+      gateway.server.start().join();
     } catch (RuntimeException e) {
       gateway.end();
       throw new IOException(
           "cannot open HTTP port "
-              + self.httpPort()
+              + node.config().self().httpPort()
               + ": it may be in use. Choose another with --port",
           e);
     }
@@ -120,12 +134,8 @@ public final class HttpGateway implements AutoCloseable {
 
   /// The registry of each server is its own: one that two share warns of every meter that both
   /// have.
-  private static Server server(
-      ServerNode node,
-      Routes routes,
-      EventLoopGroup workers,
-      PrometheusExporter metrics,
-      ConsumerLagCache consumerLag) {
+  private static ServerBuilder builder(
+      ServerNode node, EventLoopGroup workers, FastPath.Filters filters, @Nullable HttpTls tls) {
     var self = node.config().self();
     ServerBuilder builder =
         Server.builder()
@@ -141,38 +151,46 @@ public final class HttpGateway implements AutoCloseable {
             .setHeaders(StandardHeaders.DEFAULTS)
             .meterRegistry(new CompositeMeterRegistry())
             .errorHandler(new JsonErrors())
-            .decorator(signIn(node))
-            .decorator(new WebPageFilter(node.config()).decorator())
-            .decorator(new RequestsAfterPause(workers))
+            .decorator(signIn(filters.signIn()))
+            .decorator(filters.webPages().decorator())
+            .decorator(filters.pauses())
             .decorator(new CallerAttempt())
-            .childChannelPipelineCustomizer(CallerAttempt::opened)
             .service("/health", (_, _) -> health(node));
-    HttpTls.open(builder, new InetSocketAddress(self.host(), self.httpPort()), node.tls());
-    routes.install(builder, new NodeRoutes(metrics).endpoints());
+    HttpTls.open(builder, new InetSocketAddress(self.host(), self.httpPort()), tls);
+    return builder;
+  }
+
+  private static void install(
+      ServerBuilder builder,
+      Routes routes,
+      ServerNode node,
+      ConsumerLagCache consumerLag,
+      PeerHistory history) {
     routes.install(builder, new ItemRoutes(routes).endpoints());
     routes.install(builder, new ChangeRoutes(routes).endpoints());
     routes.install(builder, new ClusterRoutes(routes).endpoints());
     routes.install(builder, new LedgerRoutes(routes).endpoints());
     routes.install(builder, new UserRoutes(routes).endpoints());
-    PeerHistory history = PeerHistory.of(node, workers);
     routes.install(builder, new OverviewRoutes(routes, node, consumerLag, history).endpoints());
     routes.install(builder, new IndexRoutes(routes).endpoints());
     routes.install(builder, new FlagRoutes(routes).endpoints());
     routes.install(builder, new LockRoutes(routes).endpoints());
     routes.install(builder, new FlagEvaluationRoutes(routes).endpoints());
     ConsoleFiles.install(builder);
-    routes.installGrpc(builder, () -> node.modeSoon().thenApply(HttpGateway::serves));
-    return builder.build();
   }
 
   /// A node that is not encrypted knows nobody, whatever a header says that was meant for others.
-  private static DecoratingHttpServiceFunction signIn(ServerNode node) {
-    return node.tls() == null ? HttpService::serve : new SignIn(node::access);
+  private static DecoratingHttpServiceFunction signIn(@Nullable SignIn signIn) {
+    return signIn == null ? HttpService::serve : signIn;
   }
 
   /// All that the port answers.
   List<ServiceConfig> services() {
     return server.serviceConfigs();
+  }
+
+  FastPath fastPath() {
+    return fastPath;
   }
 
   LargeBodies largeBodies() {
@@ -212,11 +230,11 @@ public final class HttpGateway implements AutoCloseable {
   }
 
   private void end() {
+    client.close();
     workers
         .shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
         .awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
     largeBodies.close();
-    client.close();
     metrics.close();
   }
 

@@ -15,10 +15,8 @@ import dev.gamut.real.tls.CertificateHolder;
 import dev.gamut.real.tls.TlsEndpoint;
 import dev.gamut.real.tls.UntrustedException;
 import dev.gamut.server.gateway.ApiError;
-import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import java.time.Instant;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// the same port, so that they can be told what to do: they are answered only while the cluster
 /// changes over.
 final class HttpTls implements DecoratingHttpServiceFunction {
-  private static final AttributeKey<Supplier<Checked>> CHECKED =
-      AttributeKey.valueOf(HttpTls.class, "CHECKED");
-
   /// The result of checking a connection's certificate, as long as the same authorities are
   /// believed and it has not ended.
   ///
@@ -41,43 +36,45 @@ final class HttpTls implements DecoratingHttpServiceFunction {
 
   private final TlsEndpoint tls;
 
-  private HttpTls(TlsEndpoint tls) {
+  HttpTls(TlsEndpoint tls) {
     this.tls = tls;
   }
 
-  /// @param tls null for a port that is not encrypted
-  static void open(ServerBuilder server, InetSocketAddress address, @Nullable TlsEndpoint tls) {
-    if (tls == null) {
+  /// @param encryption null for a port that is not encrypted
+  static void open(ServerBuilder server, InetSocketAddress address, @Nullable HttpTls encryption) {
+    if (encryption == null) {
       server.http(address);
     } else {
       server
           .port(address, HTTP, HTTPS)
-          .tls(tls.keys())
-          .tlsCustomizer(tls::customize)
-          .decorator(new HttpTls(tls));
+          .tls(encryption.tls.keys())
+          .tlsCustomizer(encryption.tls::customize)
+          .decorator(encryption);
     }
   }
 
-  /// Whether a request came with the administrator's certificate.
-  static boolean isAdministrator(ServiceRequestContext context) {
-    Supplier<Checked> checked = context.attr(CHECKED);
-    return checked != null && checked.get().isAdministrator();
+  /// Whether a connection has shown the administrator's certificate.
+  ///
+  /// @param session null for a connection that is not encrypted
+  boolean isAdministrator(@Nullable SSLSession session) {
+    return session != null && checked(session).isAdministrator();
   }
 
-  /// Why the certificate of a request is not trusted at this moment; null when it is, or none was
-  /// shown.
-  static @Nullable String objection(ServiceRequestContext context) {
-    Supplier<Checked> checked = context.attr(CHECKED);
-    return checked == null ? null : checked.get().objection();
+  /// Why the certificate of a connection is not trusted at this moment; null when it is, or none
+  /// was shown.
+  @Nullable String objection(@Nullable SSLSession session) {
+    return session == null ? null : checked(session).objection();
+  }
+
+  /// Whether requests are accepted on a connection with this session, or without one.
+  boolean accepts(@Nullable SSLSession session) {
+    return session != null || tls.acceptsPlain();
   }
 
   @Override
   public HttpResponse serve(HttpService service, ServiceRequestContext context, HttpRequest request)
       throws Exception {
-    SSLSession session = context.sslSession();
-    if (session != null) {
-      context.setAttr(CHECKED, () -> checked(session));
-    } else if (!tls.acceptsPlain()) {
+    if (!accepts(context.sslSession())) {
       return JsonResponses.refusal(
           request,
           ApiError.of(

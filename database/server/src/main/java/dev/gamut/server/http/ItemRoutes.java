@@ -50,8 +50,8 @@ final class ItemRoutes {
   /// A value, and some room for what surrounds it.
   private static final long BODY_MAX = Limits.VALUE_SIZE_MAX + (64 << 10);
 
-  /// What a read is counted with until its answer is there: most values are smaller, some larger.
-  private static final long READ_BYTES = 128 << 10;
+  /// What a read reserves until its reply arrives. The actual value is counted then.
+  private static final long READ_BYTES = 4 << 10;
 
   /// What the answer to a write takes.
   private static final long WRITTEN_BYTES = 4 << 10;
@@ -124,6 +124,14 @@ final class ItemRoutes {
             .withAnswer(WRITTEN_BYTES));
   }
 
+  /// Returns the endpoints that [FastPath] serves too. Their handlers must not use
+  /// [Exchange#context].
+  List<Endpoint> fastEndpoints() {
+    return endpoints().stream()
+        .filter(endpoint -> endpoint.path().equals(ITEM) && endpoint.method() != HttpMethod.PATCH)
+        .toList();
+  }
+
   private static Endpoint write(HttpMethod method, Routes.Handler handler) {
     return Endpoint.of(method, ITEM, handler)
         .withQuery("sort", "encoding", "fenced-by")
@@ -193,7 +201,7 @@ final class ItemRoutes {
 
   private CompletableFuture<HttpResponse> put(Exchange exchange) {
     exchange.refuseOtherParameters();
-    BodyType type = BodyType.of(exchange.request().contentType());
+    BodyType type = BodyType.of(exchange.request().headers().contentType());
     byte[] body = exchange.body();
     ApiException.require(Limit.VALUE, body.length);
     Value plain = new Value(type.kind(), Bytes.wrap(body));
@@ -210,7 +218,7 @@ final class ItemRoutes {
 
   private CompletableFuture<HttpResponse> change(Exchange exchange) {
     exchange.refuseOtherParameters();
-    BodyType.requireChange(exchange.request().contentType());
+    BodyType.requireChange(exchange.request().headers().contentType());
     DocumentChange change = ChangeJson.read(exchange.body());
     String table = exchange.table();
     Key key = exchange.key();

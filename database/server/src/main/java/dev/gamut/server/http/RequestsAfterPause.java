@@ -43,7 +43,7 @@ final class RequestsAfterPause implements DecoratingHttpServiceFunction {
     beatNanos = now;
   }
 
-  private boolean isAfterPause() {
+  boolean isAfterPause() {
     long now = System.nanoTime();
     return now - beatNanos > PAUSE_NANOS || now - resumedNanos < AFTERMATH_NANOS;
   }

@@ -43,7 +43,7 @@ import java.util.function.ToLongFunction;
 /// nothing waits there.
 final class Routes {
   /// A body is there in parts, and whole, and then as values.
-  private static final int BODY_WEIGHT = 3;
+  static final int BODY_WEIGHT = 3;
 
   private final GatewayClient client;
   private final RequestMemoryLimiter gate;
@@ -86,25 +86,29 @@ final class Routes {
   /// The calls over gRPC, on the same port.
   ///
   /// @param serves whether the node takes requests
-  void installGrpc(ServerBuilder server, Supplier<CompletableFuture<Boolean>> serves) {
-    install(
-        server,
-        GamutGrpc.SERVICE_NAME,
-        () -> forGrpc(GamutGrpcService.service(client), true),
-        GamutGrpcService.BODY_MAX);
+  /// @return Gamut's own service
+  LateGrpcService installGrpc(ServerBuilder server, Supplier<CompletableFuture<Boolean>> serves) {
+    LateGrpcService own =
+        install(
+            server,
+            GamutGrpc.SERVICE_NAME,
+            () -> forGrpc(GamutGrpcService.service(client), true),
+            GamutGrpcService.BODY_MAX);
     StandardServices.of(serves)
         .forEach(
             (name, service) ->
                 install(
                     server, name, () -> forGrpc(service.get(), false), StandardServices.BODY_MAX));
+    return own;
   }
 
-  private static void install(
+  private static LateGrpcService install(
       ServerBuilder server, String name, Supplier<HttpService> maker, long bodyMax) {
     LateGrpcService service = new LateGrpcService(name, maker);
     ServiceBindingBuilder route = server.route();
     service.routes().forEach(route::addRoute);
     route.maxRequestLength(bodyMax).build(service);
+    return service;
   }
 
   /// The same bound for calls over gRPC.
@@ -159,8 +163,13 @@ final class Routes {
   private static CompletableFuture<HttpResponse> handle(Exchange exchange) {
     // A body comes on another thread, which does not know whose it is.
     try (SafeCloseable _ = exchange.context().push()) {
-      return exchange.endpoint().handler().handle(exchange).thenApply(exchange::tellIgnored);
+      return respond(exchange);
     }
+  }
+
+  /// Runs the handler of a request, which may also throw what is wrong with the request.
+  static CompletableFuture<HttpResponse> respond(Exchange exchange) {
+    return exchange.endpoint().handler().handle(exchange).thenApply(exchange::tellIgnored);
   }
 
   /// Gives the place free when the answer is sent or broken off.
@@ -176,7 +185,7 @@ final class Routes {
     return response;
   }
 
-  private static ApiError error(Throwable failure) {
+  static ApiError error(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return switch (cause) {
       case ContentTooLargeException large ->
@@ -206,9 +215,7 @@ final class Routes {
   /// Asks for something that follows from an earlier answer, for the same caller: with the priority
   /// and in the session of the request.
   CompletableFuture<Reply> ask(Exchange exchange, Call call) {
-    try (SafeCloseable _ = exchange.context().push()) {
-      return client.ask(call);
-    }
+    return client.ask(exchange.request(), call);
   }
 
   <R extends Reply> CompletableFuture<HttpResponse> answer(
@@ -218,15 +225,20 @@ final class Routes {
       Function<R, HttpResponse> done) {
     return answer(
         exchange,
-        reply,
+        reply.thenApply(answered -> counted(exchange, answered)),
         ValueSizes::of,
         answered -> {
           ApiError error = ApiError.of(answered);
-          exchange.place().answers(answered);
           return error != null
               ? JsonResponses.error(error)
               : kind.isInstance(answered) ? done.apply(kind.cast(answered)) : unexpected(answered);
         });
+  }
+
+  /// Counts a reply as soon as it arrives, because it may then wait for a thread.
+  private static Reply counted(Exchange exchange, Reply reply) {
+    exchange.place().answers(reply);
+    return reply;
   }
 
   /// On the connection's event loop, or another thread when the answer is very long.
@@ -237,7 +249,7 @@ final class Routes {
       CompletableFuture<T> found,
       ToLongFunction<T> size,
       Function<T, HttpResponse> response) {
-    Executor loop = exchange.context().eventLoop();
+    Executor loop = exchange.request().eventLoop();
     return found.thenCompose(
         each ->
             CompletableFuture.supplyAsync(

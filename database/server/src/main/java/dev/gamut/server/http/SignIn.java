@@ -5,10 +5,10 @@ import static dev.gamut.server.log.EventLog.AUDIT_LOG;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.RepeatFilter;
 import dev.gamut.model.Refusal;
@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out who asks: the user whose token is in the header `Authorization`, over HTTP and gRPC
@@ -45,11 +46,31 @@ final class SignIn implements DecoratingHttpServiceFunction {
       "invalid token: it was deleted or replaced, or belongs to another cluster";
 
   private final Supplier<Access> access;
+  private final HttpTls tls;
   private final ReentrantLock telling = new ReentrantLock();
   private final RepeatFilter refusals = new RepeatFilter();
 
-  SignIn(Supplier<Access> access) {
+  /// An authenticated caller.
+  ///
+  /// @param revocation see [Revocation#attach]; null for a caller without a credential
+  private record Identity(String principal, @Nullable Supplier<@Nullable String> revocation) {}
+
+  SignIn(Supplier<Access> access, HttpTls tls) {
     this.access = access;
+    this.tls = tls;
+  }
+
+  /// Authenticates a request whose body has arrived, for [FastPath].
+  ///
+  /// @return the principal, or null if the request cannot be accepted now
+  @Nullable String principal(
+      RequestHeaders headers, Channel channel, @Nullable SSLSession session) {
+    Identity identity = tls.accepts(session) ? identify(token(headers), session) : null;
+    if (identity == null) {
+      return null;
+    }
+    audit(identity.principal(), channel);
+    return identity.principal();
   }
 
   @Override
@@ -59,43 +80,42 @@ final class SignIn implements DecoratingHttpServiceFunction {
       Principal.set(context, Access.NOBODY);
       return service.serve(context, request);
     }
-    String token = token(request.headers().get(HttpHeaderNames.AUTHORIZATION));
+    String token = token(request.headers());
+    SSLSession session = context.sslSession();
+    Identity identity = identify(token, session);
+    if (identity != null) {
+      return serve(identity, service, context, request);
+    }
     if (token == null) {
-      boolean isAdministrator = HttpTls.isAdministrator(context);
-      if (!isAdministrator && !access.get().isOpen()) {
-        String objection = HttpTls.objection(context);
-        return refuse(context, request, objection == null ? NO_TOKEN : objection);
-      }
-      if (isAdministrator) {
-        Revocation.attach(context, () -> HttpTls.objection(context));
-      }
-      return serve(
-          isAdministrator ? Access.ADMINISTRATOR : Principal.NODE, service, context, request);
+      String objection = tls.objection(session);
+      return refuse(context, request, objection == null ? NO_TOKEN : objection);
     }
-    if (context.sslSession() == null) {
+    if (session == null) {
       return refuse(context, request, IN_THE_OPEN);
-    }
-    Bytes digest = User.digest(token);
-    User user = access.get().user(digest);
-    if (user != null) {
-      return serve(user, service, context, request);
     }
     CompletableFuture<HttpResponse> later = new CompletableFuture<>();
     var _ =
         context
             .eventLoop()
             .schedule(
-                () -> later.complete(lookAgain(digest, service, context, request)),
+                () -> later.complete(lookAgain(token, service, context, request)),
                 SECOND_LOOK_MILLIS,
                 TimeUnit.MILLISECONDS);
     return HttpResponse.of(later);
   }
 
-  private HttpResponse serve(
-      User user, HttpService service, ServiceRequestContext context, HttpRequest request)
-      throws Exception {
-    Revocation.attach(context, () -> hasSameToken(user) ? null : NO_USER);
-    return serve(user.name(), service, context, request);
+  /// Returns null for a caller who is not accepted.
+  private @Nullable Identity identify(@Nullable String token, @Nullable SSLSession session) {
+    if (token != null) {
+      User user = session == null ? null : access.get().user(User.digest(token));
+      return user == null
+          ? null
+          : new Identity(user.name(), () -> hasSameToken(user) ? null : NO_USER);
+    }
+    if (tls.isAdministrator(session)) {
+      return new Identity(Access.ADMINISTRATOR, () -> tls.objection(session));
+    }
+    return access.get().isOpen() ? new Identity(Principal.NODE, null) : null;
   }
 
   private boolean hasSameToken(User authenticated) {
@@ -104,29 +124,38 @@ final class SignIn implements DecoratingHttpServiceFunction {
   }
 
   private static HttpResponse serve(
-      String principal, HttpService service, ServiceRequestContext context, HttpRequest request)
+      Identity identity, HttpService service, ServiceRequestContext context, HttpRequest request)
       throws Exception {
-    Principal.set(context, principal);
+    Supplier<@Nullable String> revocation = identity.revocation();
+    if (revocation != null) {
+      Revocation.attach(context, revocation);
+    }
+    Principal.set(context, identity.principal());
     Channel channel = context.log().partial().channel();
-    // Once for each connection, and whenever it changes hands.
-    if (channel != null
-        && !principal.equals(Principal.NODE)
-        && !principal.equals(channel.attr(TOLD).getAndSet(principal))) {
-      String who =
-          principal.equals(Access.ADMINISTRATOR) ? "(administrator's certificate)" : principal;
-      AUDIT_LOG.info(LogLine.of("signed-in", "user", who, "from", context.remoteAddress()));
+    if (channel != null) {
+      audit(identity.principal(), channel);
     }
     return service.serve(context, request);
   }
 
+  /// Once for each connection, and whenever it changes hands.
+  private static void audit(String principal, Channel channel) {
+    if (!principal.equals(Principal.NODE)
+        && !principal.equals(channel.attr(TOLD).getAndSet(principal))) {
+      String who =
+          principal.equals(Access.ADMINISTRATOR) ? "(administrator's certificate)" : principal;
+      AUDIT_LOG.info(LogLine.of("signed-in", "user", who, "from", channel.remoteAddress()));
+    }
+  }
+
   private HttpResponse lookAgain(
-      Bytes digest, HttpService service, ServiceRequestContext context, HttpRequest request) {
-    User user = access.get().user(digest);
-    if (user == null) {
+      String token, HttpService service, ServiceRequestContext context, HttpRequest request) {
+    Identity identity = identify(token, context.sslSession());
+    if (identity == null) {
       return refuse(context, request, NO_USER);
     }
     try {
-      return serve(user, service, context, request);
+      return serve(identity, service, context, request);
     } catch (Exception e) {
       return HttpResponse.ofFailure(e);
     }
@@ -138,7 +167,8 @@ final class SignIn implements DecoratingHttpServiceFunction {
     return path.equals(HEALTH) || path.startsWith(GRPC_HEALTH);
   }
 
-  private static @Nullable String token(@Nullable String header) {
+  private static @Nullable String token(RequestHeaders headers) {
+    String header = headers.get(HttpHeaderNames.AUTHORIZATION);
     return header != null && header.regionMatches(true, 0, BEARER, 0, BEARER.length())
         ? header.substring(BEARER.length()).strip()
         : null;
@@ -159,7 +189,7 @@ final class SignIn implements DecoratingHttpServiceFunction {
     }
     HttpResponse refusal =
         JsonResponses.refusal(request, ApiError.of(Refusal.UNAUTHENTICATED, reason));
-    if (token(request.headers().get(HttpHeaderNames.AUTHORIZATION)) != null) {
+    if (token(request.headers()) != null) {
       return refusal;
     }
     return refusal.mapHeaders(

@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.common.util.SystemInfo;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.SimpleDecoratingHttpService;
@@ -64,6 +65,9 @@ final class WebPageFilter {
   private final List<String> hosts;
   private final boolean isLoopback;
 
+  /// Saves matching patterns for each request: most requests specify the same authority.
+  private volatile @Nullable String lastOwnAuthority;
+
   WebPageFilter(NodeConfig config) {
     allowed = config.allowedOrigins();
     hosts =
@@ -103,15 +107,23 @@ final class WebPageFilter {
     };
   }
 
+  /// Returns whether a request is accepted and its response needs no CORS headers.
+  boolean isFromProgram(RequestHeaders headers) {
+    return !headers.contains(ORIGIN) && refusal(headers, SystemInfo.hostname(), false) == null;
+  }
+
   /// Why a request is refused; null when it is not.
   ///
   /// @param machine its name, which the server takes for the host when none is named
   /// @param isLink whether a user follows a link to the console
   @Nullable String refusal(RequestHeaders headers, String machine, boolean isLink) {
     String authority = Text.asciiLowerCase(String.valueOf(headers.authority()));
-    String host = authority.replaceFirst(":[0-9]*$", "").replaceFirst("\\.$", "");
-    if (isLoopback && !isOwn(host) && !host.equalsIgnoreCase(machine)) {
-      return "this node listens on loopback, and the request is for the host '" + host + "'";
+    if (isLoopback && !authority.equals(lastOwnAuthority)) {
+      String host = authority.replaceFirst(":[0-9]*$", "").replaceFirst("\\.$", "");
+      if (!isOwn(host) && !host.equalsIgnoreCase(machine)) {
+        return "this node listens on loopback, and the request is for the host '" + host + "'";
+      }
+      lastOwnAuthority = authority;
     }
     String origin = headers.get(ORIGIN);
     String site = headers.get(SITE);

@@ -61,7 +61,7 @@ final class Dispatcher {
                 ? "NOAUTH the token of this connection was replaced, or its user deleted"
                 : "NOAUTH Authentication required.");
       }
-      RedisCommand command = node.commands.named(name);
+      RedisCommand command = node.shared.commands.named(name);
       if (command != null) {
         RedisCommand.requireArity(name, command.arity(), received.words());
         runOnKeys(command, received, done);
@@ -76,7 +76,7 @@ final class Dispatcher {
 
   private void runOnKeys(RedisCommand command, RespReader.Received received, Consumer<Resp> done) {
     List<Bytes> words = received.words();
-    node.commands.prepare(command, words);
+    node.shared.commands.prepare(command, words);
     if (multi.isOpen()) {
       multi.queue(command, received);
       done.accept(QUEUED);

@@ -80,7 +80,7 @@ final class InfoCommand {
   }
 
   private List<Map.Entry<String, String>> sections() {
-    String clients = "connected_clients:" + node.connectionCount() + "\nblocked_clients:0\n";
+    String clients = "connected_clients:" + node.shared.connectionCount() + "\nblocked_clients:0\n";
     return List.of(
         Map.entry("Server", server()),
         Map.entry("Clients", clients),
@@ -101,7 +101,7 @@ final class InfoCommand {
         tcp_port:%d
         uptime_in_seconds:%d
         """,
-        ServerCommands.VERSION, Release.CURRENT, node.config().port(), node.uptimeSeconds());
+        ServerCommands.VERSION, Release.CURRENT, node.config().port(), node.shared.uptimeSeconds());
   }
 
   private static String memory() {

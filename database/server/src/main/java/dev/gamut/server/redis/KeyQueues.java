@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Lets the commands of all connections of a node run side by side, but those for one key in the
-/// order in which they came.
+/// Runs the commands of one event loop's connections concurrently, but those for one key in the
+/// order of their arrival.
 ///
 /// A command runs when it is the first in the queue of each of its keys. Those that have gathered
 /// behind each other for one key run together, with one read and one write: so a key that many want

@@ -73,8 +73,8 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
   /// Bytes of the commands under way, and of answers that are not sent.
   private long pending;
 
-  /// What the node counts for this connection.
-  private long held;
+  /// What the node counts for this connection. Other threads read it to choose one to evict.
+  private volatile long held;
 
   private static final class Answer {
     /// What is left to send; null until it is there.
@@ -87,16 +87,25 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
   RedisConnection(RedisNode node, Channel channel) {
     this.node = node;
     this.channel = channel;
-    this.session = new RedisSession(node, channel, node.opened(this));
+    this.session = new RedisSession(node, channel, node.shared.nextConnectionId());
     this.dispatcher = new Dispatcher(node, session);
+    node.shared.opened(this);
   }
 
   long held() {
     return held;
   }
 
-  /// It holds too much for too long, or most when all together hold too much.
+  /// It holds too much for too long, or most when all together hold too much. May be called from
+  /// any thread.
   void evict() {
+    if (!channel.eventLoop().inEventLoop()) {
+      channel.eventLoop().execute(this::evict);
+      return;
+    }
+    if (isClosed) {
+      return;
+    }
     LOG.warn(
         LogLine.of(
             "redis-client-closed",
@@ -114,8 +123,8 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
     isEnding = true;
     answers.clear();
     input = Unpooled.EMPTY_BUFFER;
-    node.closed(this);
-    node.hold(-held);
+    node.shared.closed(this);
+    node.shared.hold(-held);
     held = 0;
     var _ = channel.close();
   }
@@ -217,7 +226,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
   private void count() {
     long before = held;
     held = !isClosed ? pending + input.capacity() + reader.size() + dispatcher.held() : 0;
-    node.hold(held - before);
+    node.shared.hold(held - before);
     if (!isAlone
         && reader.size() + input.readableBytes() > ANONYMOUS_HELD_MAX
         && !session.isSignedIn()) {

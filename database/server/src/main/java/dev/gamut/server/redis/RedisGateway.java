@@ -2,6 +2,7 @@ package dev.gamut.server.redis;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
+import dev.gamut.real.loop.Transport;
 import dev.gamut.real.tls.TlsEndpoint;
 import dev.gamut.server.ServerNode;
 import dev.gamut.server.config.RedisConfig;
@@ -10,34 +11,43 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The gateway for Redis clients, on its own port. Like the HTTP gateway, it is a client of the
-/// cluster that runs inside a node, so every node serves all keys. One thread owns all connections:
+/// cluster that runs inside a node, so every node serves all keys. It has as many event loops as
+/// the node. Each has its own connections, queues and client; [RedisShared] has the rest.
 ///
 ///     RedisConnection   reads commands, and sends the replies in the same order
 ///     Dispatcher        finds the implementation of a command, and handles MULTI and WATCH
 ///     KeyQueues         orders the commands for each key, and batches them
 ///     KeyTransaction    reads the keys, runs the commands, and writes the result conditionally
 ///
-/// On one node, the commands for a key run in the order of their arrival. Between nodes,
-/// concurrency control is optimistic: if a value changes after it was read, the commands run again.
+/// On one event loop, the commands for a key run in the order of their arrival. Between event loops
+/// and between nodes, concurrency control is optimistic: if a value changes after it was read, the
+/// commands run again.
 ///
 /// See `docs/internals/decisions/0053-redis-commands.md`.
 public final class RedisGateway implements AutoCloseable {
@@ -45,15 +55,22 @@ public final class RedisGateway implements AutoCloseable {
   private static final int FIRST_OF_TLS = 0x16;
   private static final long CLOSE_SECONDS_MAX = 10;
 
-  private final EventLoopGroup loop =
-      new MultiThreadIoEventLoopGroup(
-          1, new DefaultThreadFactory("redis", true), NioIoHandler.newFactory());
-  private final RedisNode shared;
+  private final EventLoopGroup loops;
+  private final Map<EventExecutor, RedisNode> nodes = new LinkedHashMap<>();
+  private final ChannelGroup channels;
+  private final RedisShared shared;
   private final @Nullable TlsEndpoint tls;
   private final int connectionsMax;
 
   private RedisGateway(ServerNode node, RedisConfig config) {
-    this.shared = new RedisNode(node, config, loop);
+    this.loops =
+        new MultiThreadIoEventLoopGroup(
+            node.config().loops(),
+            new DefaultThreadFactory("redis", true),
+            Transport.preferred().ioHandlerFactory());
+    this.channels = new DefaultChannelGroup(loops.next(), true);
+    this.shared = new RedisShared(node.gatewayMemory());
+    loops.forEach(loop -> nodes.put(loop, new RedisNode(node, config, shared, (EventLoop) loop)));
     this.tls = node.tls();
     this.connectionsMax = node.fileDescriptors().redis();
   }
@@ -63,8 +80,8 @@ public final class RedisGateway implements AutoCloseable {
     RedisGateway gateway = new RedisGateway(node, config);
     ChannelFuture bound =
         new ServerBootstrap()
-            .group(gateway.loop)
-            .channel(NioServerSocketChannel.class)
+            .group(gateway.loops)
+            .channelFactory((ChannelFactory<ServerChannel>) Transport.preferred()::newServerSocket)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -86,12 +103,14 @@ public final class RedisGateway implements AutoCloseable {
               + ": it may be in use. Choose another with redis.port in node.json",
           bound.cause());
     }
+    gateway.channels.add(bound.channel());
     return gateway;
   }
 
-  private void accept(Channel channel) {
+  /// Synchronized so that the event loops together do not exceed the connection limit.
+  private synchronized void accept(Channel channel) {
     if (shared.connectionCount() >= connectionsMax) {
-      if (shared.refusals().isNews("connections", System.nanoTime())) {
+      if (shared.isNewRefusal("connections")) {
         LOG.warn(
             LogLine.of(
                 "too-many-connections",
@@ -108,7 +127,9 @@ public final class RedisGateway implements AutoCloseable {
     if (tls != null) {
       channel.pipeline().addLast(new FirstByte(tls));
     }
-    channel.pipeline().addLast(new RedisConnection(shared, channel));
+    RedisNode node = Objects.requireNonNull(nodes.get(channel.eventLoop()));
+    channel.pipeline().addLast(new RedisConnection(node, channel));
+    channels.add(channel);
   }
 
   private static void refuse(Channel channel, String reason) {
@@ -144,8 +165,13 @@ public final class RedisGateway implements AutoCloseable {
 
   @Override
   public void close() {
-    loop.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
+    if (loops.isShuttingDown()) {
+      return;
+    }
+    channels.close().awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+    nodes.values().forEach(node -> node.tables.close());
+    loops
+        .shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
         .awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
-    shared.tables.close();
   }
 }

@@ -145,7 +145,7 @@ final class RedisSession {
 
   private void refused(String reason) {
     InetSocketAddress from = (InetSocketAddress) channel.remoteAddress();
-    if (from != null && node.refusals().isNews(from.getHostString() + reason, System.nanoTime())) {
+    if (from != null && node.shared.isNewRefusal(from.getHostString() + reason)) {
       AUDIT_LOG.info(
           LogLine.of("sign-in-refused", "from", from, "over", "redis", "reason", reason));
     }

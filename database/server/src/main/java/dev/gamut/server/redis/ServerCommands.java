@@ -221,14 +221,15 @@ final class ServerCommands {
   }
 
   private Resp command(Arguments in) {
-    Collection<RedisCommand> all = node.commands.all();
+    Collection<RedisCommand> all = node.shared.commands.all();
     String subcommand = in.hasNext() ? in.nextWord() : "info";
     return switch (subcommand) {
       case "count" -> Resp.of(all.size());
       case "list" -> Resp.array(all.stream().map(each -> Resp.text(each.name())).toList());
       case "info" -> {
         Stream<Resp> named =
-            in.rest().stream().map(name -> describe(node.commands.named(Arguments.word(name))));
+            in.rest().stream()
+                .map(name -> describe(node.shared.commands.named(Arguments.word(name))));
         List<Resp> found = named.toList();
         yield Resp.array(
             found.isEmpty() ? all.stream().map(ServerCommands::describe).toList() : found);

@@ -16,9 +16,9 @@ import dev.gamut.server.redis.command.Resp;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RequestRules;
+import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -26,16 +26,16 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster as the Redis interface asks it. All is called, and answered, on the one thread of
-/// that interface.
+/// The cluster as the Redis interface asks it. All is called, and answered, on one event loop, on
+/// which the client runs too.
 final class Tables implements AutoCloseable {
   static final long TIMEOUT_NANOS = GatewayClient.TIMEOUT_NANOS_DEFAULT;
 
-  private static final long READ_BYTES_MAX = 40 << 20;
   private static final int PAUSE_NANOS = 300_000;
 
   private final ServerNode node;
-  private final ScheduledExecutorService loop;
+  private final RedisShared shared;
+  private final EventLoop loop;
 
   /// Opened for the first command: most nodes never get one.
   private @Nullable GatewayClient client;
@@ -46,9 +46,10 @@ final class Tables implements AutoCloseable {
   /// Whether all nodes accept puts with an expiration time.
   private boolean hasExpirationTimes;
 
-  private long readBytes;
+  private boolean isClosed;
 
-  Tables(ServerNode node, ScheduledExecutorService loop) {
+  Tables(ServerNode node, RedisShared shared, EventLoop loop) {
+    this.shared = shared;
     this.node = node;
     this.loop = loop;
     followClock();
@@ -78,13 +79,9 @@ final class Tables implements AutoCloseable {
         hasExpirationTimes);
   }
 
-  /// Counts what a command with several keys has read, or lets go of.
-  ///
-  /// @return whether all such commands together have room for it
+  /// See [RedisShared#holdRead].
   boolean holdRead(long bytes) {
-    boolean hasRoom = bytes <= 0 || readBytes + bytes <= READ_BYTES_MAX;
-    readBytes += hasRoom ? bytes : 0;
-    return hasRoom;
+    return shared.holdRead(bytes);
   }
 
   /// As this node knows it; null for none.
@@ -112,8 +109,11 @@ final class Tables implements AutoCloseable {
   }
 
   void ask(String principal, Call call, Consumer<Reply> done) {
+    if (isClosed) {
+      return; // The connections are closed, so nothing waits for the reply.
+    }
     if (client == null) {
-      client = GatewayClient.open(node, ClientApi.REDIS);
+      client = GatewayClient.open(node, ClientApi.REDIS, List.of(loop));
     }
     var _ =
         client
@@ -200,8 +200,10 @@ final class Tables implements AutoCloseable {
     return new Resp.Fault(word + " " + error.reason());
   }
 
+  /// Must be called from another thread, while the event loop still runs.
   @Override
   public void close() {
+    loop.submit(() -> isClosed = true).awaitUninterruptibly();
     if (client != null) {
       client.close();
     }

@@ -1,7 +1,12 @@
 package dev.gamut.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.google.protobuf.ByteString;
+import dev.gamut.api.v1.GamutGrpc;
+import dev.gamut.api.v1.PutRequest;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.client.EmbeddedCluster;
@@ -13,6 +18,9 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -21,12 +29,14 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Callers over HTTP who close their connection before they have an answer.
+/// HTTP and gRPC callers that disconnect, cancel or time out before they have a response.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("slow")
 final class GoneCallerTest {
@@ -43,19 +53,58 @@ final class GoneCallerTest {
     try (EmbeddedCluster cluster = Gamut.embedded(three)) {
       cluster.client().createTable(TableSpec.consensus("carts").withPartitions(1));
       cluster.client().table("carts").put("alice", "new");
+      String gateway = cluster.httpAddresses().getFirst();
+      ManagedChannel channel = NettyChannelBuilder.forTarget(gateway).usePlaintext().build();
+      var grpc = GamutGrpc.newFutureStub(channel);
+      grpc.put(grpcPut("first")).get();
       cluster.stop(2);
       cluster.stop(3);
       awaitNoLeader(cluster.client());
-      String gateway = cluster.httpAddresses().getFirst();
+      Future<?> cancelled = grpc.withDeadlineAfter(60, TimeUnit.SECONDS).put(grpcPut("alice"));
       try (Socket _ = sendOnly(gateway, "PUT " + ITEMS + "alice", "old")) {
         // By the time this one is refused, the other has been tried as well.
         assertEquals(503, put(gateway, "bob", 200));
       }
+      cancelled.cancel(true);
+      Future<?> late = grpc.withDeadlineAfter(200, TimeUnit.MILLISECONDS).put(grpcPut("alice"));
+      assertThrows(ExecutionException.class, late::get);
       cluster.start(2);
       // Writes that search for the same leader go on as soon as one has found it.
       assertEquals(200, put(gateway, "carol", 60_000));
       assertEquals("new", cluster.client().table("carts").get("alice").text().orElseThrow());
+      channel.shutdownNow();
     }
+  }
+
+  @Test
+  void stoppingANodeEndsTheRequestsThatWaitOnIt() throws Exception {
+    EmbeddedConfig three = EmbeddedConfig.inMemory().withNodes(3).withHttp();
+    try (EmbeddedCluster cluster = Gamut.embedded(three)) {
+      cluster.client().createTable(TableSpec.consensus("carts").withPartitions(1));
+      String gateway = cluster.httpAddresses().getFirst();
+      ManagedChannel channel = NettyChannelBuilder.forTarget(gateway).usePlaintext().build();
+      var grpc = GamutGrpc.newFutureStub(channel).withDeadlineAfter(90, TimeUnit.SECONDS);
+      grpc.put(grpcPut("first")).get();
+      cluster.stop(2);
+      cluster.stop(3);
+      awaitNoLeader(cluster.client());
+      Future<?> waiting = grpc.put(grpcPut("alice"));
+      try (Socket socket = sendOnly(gateway, "PUT " + ITEMS + "alice", "old")) {
+        assertEquals(503, put(gateway, "bob", 200));
+        cluster.stop(1);
+        assertEquals(-1, socket.getInputStream().read());
+      }
+      Throwable failure = assertThrows(ExecutionException.class, waiting::get);
+      assertNotEquals(Status.Code.DEADLINE_EXCEEDED, Status.fromThrowable(failure).getCode());
+      channel.shutdownNow();
+    }
+  }
+
+  private static PutRequest grpcPut(String key) {
+    PutRequest.Builder request = PutRequest.newBuilder().setTable("carts");
+    request.getKeyBuilder().setPartitionKey(ByteString.copyFromUtf8(key));
+    request.getValueBuilder().setBytes(ByteString.copyFromUtf8("old"));
+    return request.build();
   }
 
   /// Whoever leads on may take a write into its log, which is then part of the next leader's.

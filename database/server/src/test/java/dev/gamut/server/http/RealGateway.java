@@ -48,6 +48,10 @@ record RealGateway(ServerNode node, HttpGateway http, String root, HttpClient cl
   }
 
   static RealGateway start(Path folder, @Nullable TlsConfig tls) throws IOException {
+    return start(folder, tls, 1);
+  }
+
+  static RealGateway start(Path folder, @Nullable TlsConfig tls, int loops) throws IOException {
     MemberAddress member;
     try (ServerSocket frames = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         ServerSocket http = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -55,7 +59,8 @@ record RealGateway(ServerNode node, HttpGateway http, String root, HttpClient cl
           new MemberAddress(new NodeId(1), "127.0.0.1", frames.getLocalPort(), http.getLocalPort());
     }
     NodeConfig config =
-        new NodeConfig(7, member.id(), List.of(member), folder, 1, 128, null, PAGES, tls);
+        new NodeConfig(
+            7, member.id(), List.of(member), folder, loops, 128 * loops, null, PAGES, tls);
     BootstrapFile.allow(folder);
     ServerNode node =
         ServerNode.start(

@@ -38,6 +38,10 @@ record RealRedisNode(ServerNode node, RedisGateway redis, int port, Gamut gamut)
           false);
 
   static RealRedisNode start(Path folder) throws IOException {
+    return start(folder, 1);
+  }
+
+  static RealRedisNode start(Path folder, int loops) throws IOException {
     MemberAddress member;
     try (ServerSocket frames = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -45,7 +49,7 @@ record RealRedisNode(ServerNode node, RedisGateway redis, int port, Gamut gamut)
           new MemberAddress(
               new NodeId(1), "127.0.0.1", frames.getLocalPort(), other.getLocalPort());
     }
-    NodeConfig config = new NodeConfig(7, member.id(), List.of(member), folder, 1, 128);
+    NodeConfig config = new NodeConfig(7, member.id(), List.of(member), folder, loops, 128 * loops);
     BootstrapFile.allow(folder);
     ServerNode node =
         ServerNode.start(

@@ -9,8 +9,10 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/// `EVAL` and the scripts that this node knows by their SHA-1.
+/// `EVAL` and the scripts that this node knows by their SHA-1. Thread-safe: a script that one
+/// connection loads can be run by connections on other threads.
 final class Scripts {
   private static final int SIZE_MAX = 256 << 10;
 
@@ -27,7 +29,7 @@ final class Scripts {
 
   private long totalSize;
 
-  private record Known(LuaScript script, int size) {}
+  private record Known(String name, LuaScript script, int size) {}
 
   Scripts(CommandTable commands) {
     this.commands = commands;
@@ -35,10 +37,11 @@ final class Scripts {
 
   void addTo(CommandTable table) {
     Keys declared = new Keys(0, 0, 0, 2);
-    table.write("eval", -3, declared, (keys, in) -> run(load(in.next()), keys, in, true));
-    table.write("evalsha", -3, declared, (keys, in) -> run(in.nextWord(), keys, in, true));
-    table.read("eval_ro", -3, declared, (keys, in) -> run(load(in.next()), keys, in, false));
-    table.read("evalsha_ro", -3, declared, (keys, in) -> run(in.nextWord(), keys, in, false));
+    table.write("eval", -3, declared, (keys, in) -> run(load(in.next()).script(), keys, in, true));
+    table.write("evalsha", -3, declared, (keys, in) -> run(find(in.nextWord()), keys, in, true));
+    table.read(
+        "eval_ro", -3, declared, (keys, in) -> run(load(in.next()).script(), keys, in, false));
+    table.read("evalsha_ro", -3, declared, (keys, in) -> run(find(in.nextWord()), keys, in, false));
     table.read("script", -2, Keys.NONE, (_, in) -> manage(in));
   }
 
@@ -63,31 +66,48 @@ final class Scripts {
     }
   }
 
-  private String load(Bytes text) {
+  private Known load(Bytes text) {
     RedisError.require(text.length() <= SIZE_MAX, "a script is limited to 256 KiB");
     String name = sha1(text);
-    if (!known.containsKey(name)) {
-      known.put(name, new Known(LuaScript.compile(text), text.length() + OVERHEAD));
-      totalSize += text.length() + OVERHEAD;
+    LuaScript found = find(name);
+    LuaScript script = found == null ? LuaScript.compile(text) : found;
+    Known loaded = new Known(name, script, text.length() + OVERHEAD);
+    add(loaded);
+    return loaded;
+  }
+
+  private synchronized boolean isKnown(String name) {
+    return known.containsKey(name);
+  }
+
+  private synchronized @Nullable LuaScript find(String name) {
+    Known found = known.get(name);
+    return found == null ? null : found.script();
+  }
+
+  private synchronized void add(Known script) {
+    if (known.putIfAbsent(script.name(), script) == null) {
+      totalSize += script.size();
       while (totalSize > TOTAL_SIZE_MAX) {
         totalSize -= known.pollFirstEntry().getValue().size();
       }
     }
-    return name;
+  }
+
+  private synchronized void flush() {
+    known.clear();
+    totalSize = 0;
   }
 
   private Resp manage(Arguments in) {
     String subcommand = in.nextWord();
     return switch (subcommand) {
-      case "load" -> Resp.text(load(in.next()));
+      case "load" -> Resp.text(load(in.next()).name());
       case "exists" ->
           Resp.array(
-              in.rest().stream()
-                  .map(name -> Resp.of(known.containsKey(Arguments.word(name))))
-                  .toList());
+              in.rest().stream().map(name -> Resp.of(isKnown(Arguments.word(name)))).toList());
       case "flush" -> {
-        known.clear();
-        totalSize = 0;
+        flush();
         yield Resp.OK;
       }
       case "kill" -> throw new RedisError("NOTBUSY No scripts in execution right now.");
@@ -95,19 +115,18 @@ final class Scripts {
     };
   }
 
-  private Resp run(String name, Keyspace keys, Arguments in, boolean isWritingCall) {
+  private Resp run(@Nullable LuaScript script, Keyspace keys, Arguments in, boolean isWritingCall) {
     long count = in.nextInteger();
     RedisError.require(count >= 0, "Number of keys can't be negative");
     RedisError.require(count <= in.left(), "Number of keys can't be greater than number of args");
-    Known found = known.get(name);
-    if (found == null) {
+    if (script == null) {
       throw new RedisError("NOSCRIPT No matching script. Please use EVAL.");
     }
-    boolean mayWrite = found.script().mayWrite(!isWritingCall);
+    boolean mayWrite = script.mayWrite(!isWritingCall);
     List<Bytes> declared = in.next(count);
     keys.requireRead();
     Set<Bytes> allowed = new HashSet<>(declared);
-    return found.script().run(declared, in.rest(), words -> call(words, keys, allowed, mayWrite));
+    return script.run(declared, in.rest(), words -> call(words, keys, allowed, mayWrite));
   }
 
   private Resp call(List<Bytes> words, Keyspace keys, Set<Bytes> allowed, boolean mayWrite) {

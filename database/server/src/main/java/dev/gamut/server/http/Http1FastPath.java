@@ -1,0 +1,266 @@
+package dev.gamut.server.http;
+
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.RequestHeaders;
+import dev.gamut.server.gateway.CallerAttempt;
+import dev.gamut.server.gateway.FastResponse;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpHeadersFactory;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.ReferenceCountUtil;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/// Offers the requests of an HTTP/1.1 connection to the [FastPath]. It sits between the codec and
+/// Armeria's request decoder.
+///
+/// Responses must leave in the order of their requests. So a request takes the fast path only if
+/// all earlier ones were answered, and Armeria's responses to later ones wait for its response.
+final class Http1FastPath extends ChannelDuplexHandler {
+  private static final String ARMERIA_DECODER = "Http1RequestDecoder#0";
+
+  /// The fields come from Armeria's headers, which validate them.
+  private static final HttpHeadersFactory HEADERS =
+      DefaultHttpHeadersFactory.headersFactory().withValidation(false);
+
+  private final FastPath fastPath;
+  private final FastConnection connection;
+  private final ArrayDeque<Write> laterResponses = new ArrayDeque<>();
+
+  /// A request whose body is being read.
+  private @Nullable HttpRequest head;
+
+  private final List<HttpContent> parts = new ArrayList<>();
+  private @Nullable Future<?> bodyTimer;
+  private @Nullable FastRequest running;
+  private boolean isResponseDue;
+  private int unansweredByArmeria;
+
+  /// Whether Armeria is going to close the connection, and ignores further requests.
+  private boolean isEnding;
+
+  private record Write(Object message, ChannelPromise promise) {}
+
+  private Http1FastPath(FastPath fastPath, Channel channel) {
+    this.fastPath = fastPath;
+    connection = new FastConnection(channel);
+  }
+
+  static void install(ChannelPipeline pipeline, FastPath fastPath) {
+    if (pipeline.context(ARMERIA_DECODER) != null) {
+      pipeline.addBefore(ARMERIA_DECODER, null, new Http1FastPath(fastPath, pipeline.channel()));
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    HttpRequest held = head;
+    if (held != null && message instanceof HttpContent part && part.decoderResult().isSuccess()) {
+      parts.add(part);
+      if (part instanceof LastHttpContent && !start(context, held)) {
+        passHeld(context);
+      }
+      return;
+    }
+    passHeld(context);
+    if (message instanceof HttpRequest request && isCandidate(request)) {
+      head = request;
+    } else {
+      pass(context, message);
+    }
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    if (head != null && bodyTimer == null) {
+      Runnable handOver =
+          () -> {
+            passHeld(context);
+            context.fireChannelReadComplete();
+          };
+      bodyTimer = connection.afterBodyDelay(handOver);
+    }
+    context.fireChannelReadComplete();
+  }
+
+  private boolean isCandidate(HttpRequest request) {
+    if (isResponseDue || unansweredByArmeria > 0 || isEnding || connection.looksIdle()) {
+      return false;
+    }
+    HttpHeaders headers = request.headers();
+    List<String> options = headers.getAll(HttpHeaderNames.CONNECTION);
+    return request.decoderResult().isSuccess()
+        && request.protocolVersion().equals(HttpVersion.HTTP_1_1)
+        && (options.isEmpty()
+            || (options.size() == 1 && options.getFirst().equalsIgnoreCase("keep-alive")))
+        && !headers.contains(HttpHeaderNames.TRANSFER_ENCODING)
+        && !headers.contains(HttpHeaderNames.UPGRADE)
+        && !headers.contains(HttpHeaderNames.EXPECT)
+        && HttpUtil.getContentLength(request, 0L) <= FastPath.BODY_MAX
+        && fastPath.isItemRequest(HttpMethod.tryParse(request.method().name()), request.uri());
+  }
+
+  private boolean start(ChannelHandlerContext context, HttpRequest request) {
+    RequestHeaders headers =
+        FastRequest.headers(
+            RequestHeaders.builder(HttpMethod.valueOf(request.method().name()), request.uri()),
+            request.headers().iteratorCharSequence());
+    if (headers == null) {
+      return false;
+    }
+    isResponseDue = true;
+    running =
+        fastPath.start(
+            connection, headers, body(), (from, response) -> send(context, from, response));
+    if (running == null) {
+      isResponseDue = false;
+      return false;
+    }
+    discardHeld();
+    return true;
+  }
+
+  private byte[] body() {
+    int size = 0;
+    for (HttpContent part : parts) {
+      size += part.content().readableBytes();
+    }
+    byte[] body = new byte[size];
+    int at = 0;
+    for (HttpContent part : parts) {
+      ByteBuf content = part.content();
+      content.getBytes(content.readerIndex(), body, at, content.readableBytes());
+      at += content.readableBytes();
+    }
+    return body;
+  }
+
+  private void discardHeld() {
+    parts.forEach(ReferenceCountUtil::release);
+    forgetHeld();
+  }
+
+  private void forgetHeld() {
+    head = null;
+    parts.clear();
+    if (bodyTimer != null) {
+      bodyTimer.cancel(false);
+      bodyTimer = null;
+    }
+  }
+
+  private void passHeld(ChannelHandlerContext context) {
+    HttpRequest held = head;
+    if (held != null) {
+      List<HttpContent> body = List.copyOf(parts);
+      forgetHeld();
+      pass(context, held);
+      body.forEach(context::fireChannelRead);
+    }
+  }
+
+  private void pass(ChannelHandlerContext context, Object message) {
+    if (message instanceof HttpRequest request) {
+      unansweredByArmeria++;
+      isEnding |= !HttpUtil.isKeepAlive(request);
+      connection.passedToArmeria();
+    }
+    context.fireChannelRead(message);
+  }
+
+  private ChannelFuture send(
+      ChannelHandlerContext context, FastRequest request, FastResponse response) {
+    if (context.isRemoved()) {
+      return context.newFailedFuture(new ClosedChannelException());
+    }
+    FullHttpResponse message =
+        new DefaultFullHttpResponse(
+            HttpVersion.HTTP_1_1,
+            HttpResponseStatus.valueOf(response.headers().status().code()),
+            Unpooled.wrappedBuffer(response.content().array()),
+            HEADERS,
+            HEADERS);
+    request.addHeaders(response, message.headers()::add);
+    running = null;
+    isResponseDue = false;
+    CallerAttempt.responded(context.channel());
+    ChannelFuture written = context.write(message);
+    for (Write later = laterResponses.poll(); later != null; later = laterResponses.poll()) {
+      var _ = context.write(later.message(), later.promise());
+    }
+    context.flush();
+    return written;
+  }
+
+  @Override
+  public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+    boolean isInterim = false;
+    if (message instanceof HttpResponse response) {
+      isInterim = response.status().codeClass() == HttpStatusClass.INFORMATIONAL;
+      isEnding |= !HttpUtil.isKeepAlive(response);
+    }
+    if (message instanceof LastHttpContent && !isInterim) {
+      unansweredByArmeria--;
+    }
+    if (isResponseDue) {
+      laterResponses.add(new Write(message, promise));
+    } else {
+      var _ = context.write(message, promise);
+    }
+  }
+
+  /// After an upgrade to HTTP/2, the codec that this handler follows is gone.
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (Http2FastPath.install(context.pipeline(), fastPath)) {
+      context.pipeline().remove(this);
+    }
+    context.fireUserEventTriggered(event);
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    end();
+    context.fireChannelInactive();
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext context) {
+    end();
+  }
+
+  private void end() {
+    discardHeld();
+    if (running != null) {
+      running.cancel();
+    }
+    isResponseDue = false;
+    for (Write later = laterResponses.poll(); later != null; later = laterResponses.poll()) {
+      ReferenceCountUtil.release(later.message());
+      later.promise().tryFailure(new ClosedChannelException());
+    }
+  }
+}
