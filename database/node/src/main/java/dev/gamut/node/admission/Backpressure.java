@@ -44,6 +44,8 @@ public final class Backpressure {
 
   private static final long BACKLOG_BYTES_MIN = 4 << 20;
 
+  private static final int PAGE_BYTES_MIN = 4 << 10;
+
   private static final long RETRY_MILLIS = 100;
 
   private static final Result.Refused TOO_SLOW =
@@ -67,6 +69,7 @@ public final class Backpressure {
   private final WritePacer pacer;
   private final RefusalEpisode pacing = new RefusalEpisode();
   private long backlogBytes;
+  private int pageReceivers;
   private boolean isStalled;
   private long stalledNanos;
   private long stalls;
@@ -101,6 +104,17 @@ public final class Backpressure {
   /// Leaderless replicas have such a backlog, because a quorum does not wait for the slowest one.
   public void addBacklog(long bytes) {
     backlogBytes += bytes;
+  }
+
+  /// Counts replicas that may request transfer pages; `count` is negative when they close.
+  public void addPageReceivers(int count) {
+    pageReceivers += count;
+  }
+
+  /// Returns the size of a page at which all receivers together cause no backlog pressure.
+  public int pageBytesMax() {
+    long share = (long) (BACKLOG_ONSET * backlogBytesMax) / Math.max(1, pageReceivers);
+    return Math.clamp(share, PAGE_BYTES_MIN, Integer.MAX_VALUE);
   }
 
   public boolean isBacklogFull() {

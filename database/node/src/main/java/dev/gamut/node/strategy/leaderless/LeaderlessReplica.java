@@ -66,6 +66,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private final ReplicaMoveTask moveTask;
   private final FollowedReplica changes;
   private final CatchUpMonitor catchUpMonitor;
+  private final TransferPages pages;
   private final CopyGate gate;
   private final CopyParticipant copying;
   private final ReplicaTimers<LeaderlessTimer> timers;
@@ -128,6 +129,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     this.moveTask = new ReplicaMoveTask(host, descriptor, moves);
     this.changes = new FollowedReplica(host, descriptor, machine, log);
     this.catchUpMonitor = new CatchUpMonitor(host, core.antiEntropy().catching());
+    this.pages = new TransferPages(host, descriptor.id(), core.antiEntropy().catching());
     log.listen(changes::applied);
     this.gate = new CopyGate(host, descriptor, machine, this::handle);
     var copies =
@@ -147,7 +149,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     core.start(machine.seen(), left, host.now(), effects);
     left = List.of();
     changes.begin();
-    execute(effects);
+    effects.forEach(this::execute);
     treeBuilder.begin();
     calls.open().forEach(this::handle);
     machine.given().all().forEach(paxos::resume);
@@ -193,7 +195,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     calls.reconfigure(descriptor);
     List<LeaderlessEffect> effects = new ArrayList<>();
     core.reconfigure(LeaderlessRoles.members(machine.table(), descriptor), host.now(), effects);
-    execute(effects);
+    effects.forEach(this::execute);
     paxos.reconfigure(descriptor);
     moveTask.reconfigure(descriptor);
     changes.reconfigure(descriptor);
@@ -346,11 +348,10 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     }
   }
 
-  /// The next page of a transfer is requested after this one, so a delay slows the transfer down.
   private void receivePlain(NodeId from, int bytes, LeaderlessMessage message) {
     long epoch = epoch();
     if (message.isTransferPage()) {
-      host.backpressure().paceTransfer(descriptor.id(), bytes, () -> accept(from, epoch, message));
+      pages.receive(bytes, () -> accept(from, epoch, message));
     } else {
       accept(from, epoch, message);
     }
@@ -373,10 +374,6 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   public void take(LeaderlessEvent event) {
     List<LeaderlessEffect> effects = new ArrayList<>();
     core.step(event, host.now(), effects);
-    execute(effects);
-  }
-
-  private void execute(List<LeaderlessEffect> effects) {
     effects.forEach(this::execute);
   }
 
@@ -453,6 +450,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     log.runMaintenance(machine.dotLog().firstIndex());
     changes.runMaintenance();
     catchUpMonitor.runMaintenance(changes.isBuilding());
+    pages.runMaintenance();
   }
 
   @Override
@@ -494,5 +492,6 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     moveTask.close();
     copying.close();
     catchUpMonitor.close();
+    pages.close();
   }
 }

@@ -195,6 +195,28 @@ final class CatchUpBoundsTest {
   }
 
   @Test
+  void aPageWaitsForALogThatIsBrieflySaturated() {
+    runHalfway();
+    home.host.room = false;
+    tick();
+    tick();
+    home.host.room = true;
+    tick();
+    tick();
+    assertTrue(pageSources.size() > PAGES / 2, "the replica waits for a timeout");
+    assertCompletesWithoutStartingOver();
+  }
+
+  @Test
+  void theReplicasOfALoopShareTheMemoryForPages() {
+    int budget = home.host.backpressure().pageBytesMax();
+    home.host.backpressure().addPageReceivers(63);
+    assertEquals(budget / 64, home.host.backpressure().pageBytesMax());
+    home.replica().close();
+    assertEquals(budget / 63, home.host.backpressure().pageBytesMax());
+  }
+
+  @Test
   void aPeerThatIsSlowerThanTheTimeoutIsStillUsed() {
     runHalfway();
     latencyTicks = 30;

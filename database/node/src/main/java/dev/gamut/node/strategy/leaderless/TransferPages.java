@@ -1,0 +1,57 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.PartitionId;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.protocol.leaderless.antientropy.CatchUp;
+
+/// Flow control for the pages that a replica requests in order to catch up. The next page is
+/// requested only after the previous one is applied, so delaying a page slows the transfer down.
+final class TransferPages {
+  private static final long RETRY_NANOS = 10_000_000;
+
+  /// Limits the wait of a page to about a second, which is less than the request timeout.
+  private static final int RETRIES_MAX = 100;
+
+  private final ReplicaHost host;
+  private final PartitionId partition;
+  private final CatchUp catchUp;
+  private boolean closed;
+
+  TransferPages(ReplicaHost host, PartitionId partition, CatchUp catchUp) {
+    this.host = host;
+    this.partition = partition;
+    this.catchUp = catchUp;
+    host.backpressure().addPageReceivers(1);
+    runMaintenance();
+  }
+
+  /// Adapts the page size to the number of replicas on this loop.
+  void runMaintenance() {
+    catchUp.limitPages(host.backpressure().pageBytesMax());
+  }
+
+  /// Runs `deliver` when the node can take a page, or has had no capacity for about a second.
+  void receive(int bytes, Runnable deliver) {
+    host.backpressure().paceTransfer(partition, bytes, () -> awaitCapacity(deliver, RETRIES_MAX));
+  }
+
+  /// Under a write load, the log is often saturated briefly. Dropping a page costs a timeout.
+  private void awaitCapacity(Runnable deliver, int retries) {
+    if (closed) {
+      return;
+    }
+    if (retries == 0 || host.hasDiskSpace()) {
+      deliver.run();
+      return;
+    }
+    long dueNanos = host.monotonicNanos() + RETRY_NANOS;
+    host.loop().schedule(dueNanos, () -> awaitCapacity(deliver, retries - 1));
+  }
+
+  void close() {
+    if (!closed) {
+      closed = true;
+      host.backpressure().addPageReceivers(-1);
+    }
+  }
+}
