@@ -32,7 +32,7 @@ import org.rocksdb.WriteOptions;
 ///   disk; a flush or a compaction that meets a bad one stops the store.
 final class RocksTuning implements AutoCloseable {
   static final int LEVELS = 7;
-  static final int LEVEL_0_FILES_STOP = 48;
+  static final int LEVEL_0_FILES_STOP = 64;
 
   /// The target size of the level into which level 0 is compacted.
   static final int BASE_LEVEL_MEMTABLES = 24;

@@ -53,7 +53,7 @@ final class WritePressureTest {
       disableCompaction(store);
       addLevelZeroFiles(store, 16);
       assertEquals(0, store.pressure());
-      addLevelZeroFiles(store, 8);
+      addLevelZeroFiles(store, 12);
       assertEquals(0.25, store.pressure());
       assertEquals(RocksTuning.LEVELS, RocksProperties.levelBytes(store.database()).length);
       store.database().compactRange();
@@ -64,7 +64,7 @@ final class WritePressureTest {
   @Test
   void anOversizedBaseLevelSlowsWritesButDoesNotStopThem() {
     assertEquals(0, WritePressure.ofLevels(16, 16, RocksTuning.BASE_LEVEL_MEMTABLES));
-    assertEquals(0.25, WritePressure.ofLevels(4, 4, RocksTuning.BASE_LEVEL_MEMTABLES + 20));
+    assertEquals(0.25, WritePressure.ofLevels(4, 4, RocksTuning.BASE_LEVEL_MEMTABLES + 24));
     assertEquals(0.6, WritePressure.ofLevels(4, 4, 1_000));
     assertEquals(1, WritePressure.ofLevels(RocksTuning.LEVEL_0_FILES_STOP, 1, 0));
   }

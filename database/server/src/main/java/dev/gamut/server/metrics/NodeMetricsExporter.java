@@ -260,6 +260,21 @@ final class NodeMetricsExporter {
     }
   }
 
+  private static void backpressure(List<ShardMetrics> shards, MetricFamilies to) {
+    double pressure = 0;
+    long delayed = 0;
+    long stalls = 0;
+    for (ShardMetrics shard : shards) {
+      LoadMetrics load = shard.load();
+      pressure = Math.max(pressure, load.load().store());
+      delayed += load.pacing().delayedWrites();
+      stalls += load.pacing().stalls();
+    }
+    to.fraction("gamut_write_pressure_ratio", pressure);
+    to.counter("gamut_writes_delayed", delayed);
+    to.counter("gamut_write_stalls", stalls);
+  }
+
   /// How busy a node is, and what it refuses for that.
   private static void load(List<ShardMetrics> shards, MetricFamilies to) {
     RefusalCounters refused = new RefusalCounters();
@@ -282,6 +297,7 @@ final class NodeMetricsExporter {
     to.fraction("gamut_busy_ratio", disk, "of", "disk");
     to.gauge("gamut_requests_refusing", isRefusing ? 1 : 0);
     to.gauge("gamut_requests_held", held);
+    backpressure(shards, to);
     for (Priority priority : Priority.values()) {
       for (RefusalCounters.Cause cause : RefusalCounters.Cause.values()) {
         to.counter(

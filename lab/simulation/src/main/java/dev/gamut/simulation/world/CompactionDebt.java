@@ -19,6 +19,13 @@ public final class CompactionDebt {
     this.bytesMax = bytesMax;
   }
 
+  /// Returns a debt that keeps a store at the given pressure, whatever is written.
+  public static CompactionDebt constant(double pressure) {
+    CompactionDebt debt = new CompactionDebt(0, Long.MAX_VALUE);
+    debt.bytes = (PRESSURE_ONSET + pressure * (1 - PRESSURE_ONSET)) * debt.bytesMax;
+    return debt;
+  }
+
   void add(long writtenBytes, long nowNanos) {
     bytes = fraction(nowNanos) * bytesMax + writtenBytes;
   }

@@ -20,10 +20,15 @@ import dev.gamut.simulation.cluster.ProgramClient;
 import dev.gamut.simulation.cluster.ServerCluster;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.world.CompactionDebt;
+import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.simulation.world.StorageImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Three nodes, some of them with slow compaction, and a client that writes as fast as it can.
 final class SlowCompactionRun {
@@ -33,6 +38,7 @@ final class SlowCompactionRun {
 
   private static final int WRITERS = 8;
   private static final int KEYS = 2_000;
+  private static final int BATCH_ITEMS = 50;
   private static final long TIMEOUT_NANOS = 3 * SECOND;
 
   /// Caps the load at 6.5 MB/s, which keeps the runs short.
@@ -75,16 +81,46 @@ final class SlowCompactionRun {
   }
 
   void slowCompaction(int node, long bytesPerSecond, long debtBytesMax) {
-    requireNonNull(cluster.machines().get(node - 1).process())
-        .stores()
-        .forEach(
-            store -> store.slowCompaction(new CompactionDebt(bytesPerSecond, debtBytesMax), null));
+    setDebt(node, new CompactionDebt(bytesPerSecond, debtBytesMax));
   }
 
-  void restoreCompaction(int node) {
+  void setDebt(int node, @Nullable CompactionDebt debt) {
     requireNonNull(cluster.machines().get(node - 1).process())
         .stores()
-        .forEach(store -> store.slowCompaction(null, null));
+        .getFirst()
+        .slowCompaction(debt, null);
+  }
+
+  void flushStores() {
+    world.runFor(2 * SECOND);
+    cluster.machines().forEach(each -> requireNonNull(each.process()).stores().getFirst().flush());
+  }
+
+  void replaceDisk(int node) {
+    SimulatedMachine machine = cluster.machines().get(node - 1);
+    machine.kill();
+    machine.restore(StorageImage.EMPTY);
+    machine.restart();
+  }
+
+  /// Writes items with the same value, in batches that are too small to be shed.
+  void load(int count, Value each) {
+    List<Call.Entry> entries =
+        IntStream.range(0, count)
+            .mapToObj(i -> new Call.Entry(Key.of("k" + i), each, new Condition.Always()))
+            .toList();
+    for (int from = 0; from < count; from += BATCH_ITEMS) {
+      List<Call.Entry> batch = entries.subList(from, Math.min(count, from + BATCH_ITEMS));
+      client.await(new Call.PutMany(TABLE, batch, terms()));
+    }
+  }
+
+  long delayedWrites() {
+    return delayedWrites(1) + delayedWrites(2) + delayedWrites(3);
+  }
+
+  long delayedWrites(int node) {
+    return metrics(node).shards().getFirst().load().pacing().delayedWrites();
   }
 
   Call.Put put() {
@@ -132,8 +168,8 @@ final class SlowCompactionRun {
     return results;
   }
 
-  boolean hasLogged(String event) {
-    return events.stream().anyMatch(line -> line.contains(event));
+  boolean hasLogged(String regex) {
+    return events.stream().anyMatch(Pattern.compile(regex).asPredicate());
   }
 
   NodeMetrics metrics(int node) {

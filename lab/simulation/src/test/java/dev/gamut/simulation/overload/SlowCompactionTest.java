@@ -9,14 +9,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Acknowledgement;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
 import dev.gamut.simulation.overload.SlowCompactionRun.Results;
+import dev.gamut.simulation.world.CompactionDebt;
+import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -102,6 +107,40 @@ final class SlowCompactionTest {
   @Tag("slow")
   @ParameterizedTest
   @MethodSource("replicated")
+  void aRebuildIsPacedAndCompletes(TableSpec table) {
+    SlowCompactionRun run = new SlowCompactionRun(table.withPartitions(1));
+    // More entries than a Raft log retains, so that a snapshot is needed.
+    run.load(6_000, Value.bytes(Bytes.copyOf(new byte[500])));
+    run.flushStores();
+    run.runFor(10);
+    run.events.clear();
+    run.replaceDisk(3);
+    run.setDebt(3, CompactionDebt.constant(0.7));
+    run.runFor(30);
+    assertTrue(run.delayedWrites(3) > 0, "the rebuild was not delayed");
+    String end = table.equals(LEADERLESS) ? "transfer-end.*complete" : "mode-changed mode=serving";
+    assertTrue(run.hasLogged("n3: " + end), run.events::toString);
+  }
+
+  @Test
+  @Tag("slow")
+  void indexBuildsAndExpiryArePaced() {
+    SlowCompactionRun run = new SlowCompactionRun(CONSENSUS.withPartitions(1));
+    run.load(900, Value.document("{\"a\": 1}").withTtl(10_000));
+    run.setDebt(1, CompactionDebt.constant(0.6));
+    run.runFor(2);
+    CatalogChange create = new CatalogChange.CreateIndex(TABLE, IndexSpec.local("by-a", "a"));
+    assertInstanceOf(Reply.Changed.class, run.client.await(new Call.Change(create, SECOND)));
+    run.runFor(3);
+    long byIndexBuild = run.delayedWrites();
+    assertTrue(byIndexBuild > 0, "the index build was not delayed");
+    run.runFor(10);
+    assertTrue(run.delayedWrites() > byIndexBuild, "expiry was not delayed");
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("replicated")
   void oneStalledStoreDoesNotStopTheTable(TableSpec table) {
     SlowCompactionRun run = new SlowCompactionRun(table);
     run.slowCompaction(1, 0, 1 << 20);
@@ -135,7 +174,7 @@ final class SlowCompactionTest {
     assertInstanceOf(Reply.Read.class, run.client.await(get));
 
     for (int node = 1; node <= 3; node++) {
-      run.restoreCompaction(node);
+      run.setDebt(node, null);
     }
     run.runFor(2);
     assertTrue(run.runFor(1).applied > 250, "writes do not return to full speed");
