@@ -318,7 +318,10 @@ public final class RequestChain {
           case BATCH -> budgetBytes / 2;
           case BACKGROUND -> budgetBytes / 4;
         };
-    if (usedBytes + arrival.sizeBytes() > share) {
+    // With many loops, a valid request can exceed a loop's whole share. It passes when half of the
+    // share is free, so at most one such request is in flight.
+    long needed = arrival.sizeBytes() > share ? share / 2 : arrival.sizeBytes();
+    if (usedBytes + needed > share) {
       admission.refused().add(priority, RefusalCounters.Cause.MEMORY, 1);
       return later(Result.Reason.OVERLOADED, "the node has too many requests in flight");
     }

@@ -183,6 +183,16 @@ final class RequestChainTest {
   }
 
   @Test
+  void requestsLargerThanTheBudgetOfALoopPassOneAtATime() {
+    Request large = request().asks(putOf(100_000, ALWAYS));
+    RequestChain chain = chain(Mode.NORMAL, 64 << 10);
+    assertNull(chain.admit(Caller.ANYBODY, large));
+    assertRefused(Result.Reason.OVERLOADED, chain.admit(Caller.ANYBODY, large));
+    chain.release(large, null);
+    assertNull(chain.admit(Caller.ANYBODY, large));
+  }
+
+  @Test
   void aValueAtTheLimitPassesAndOneByteMoreDoesNot() {
     int max = Limits.VALUE_SIZE_MAX;
     assertNull(admit(Mode.NORMAL, request().asks(putOf(max, ALWAYS))));
