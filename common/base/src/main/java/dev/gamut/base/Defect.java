@@ -45,6 +45,10 @@ public enum Defect {
   SKIP_CHECK_QUORUM,
   /// Raft: a replica takes a snapshot that is older than what it has applied.
   TAKE_OLDER_SNAPSHOT,
+  /// Raft: a chunk from a former leader continues another leader's snapshot with the same number.
+  MIX_SNAPSHOTS,
+  /// Raft: the entries that a replica needs after its snapshot are compacted during the transfer.
+  COMPACT_DURING_SNAPSHOT,
   /// Raft: a replica compares only the index of a snapshot with its log, and not the term.
   IGNORE_SNAPSHOT_TERM,
   /// Raft: a learner becomes a voter before it has the log.

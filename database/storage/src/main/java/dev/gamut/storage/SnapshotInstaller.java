@@ -183,6 +183,11 @@ public final class SnapshotInstaller {
     return false;
   }
 
+  /// Returns whether a step is waiting for the store or the journal.
+  public boolean isBusy() {
+    return working;
+  }
+
   /// Whether the last chunk was taken, so that [#finish] may be called.
   public boolean isWhole() {
     return received == Received.ALL;

@@ -227,6 +227,31 @@ public final class PartitionHost implements ReplicaHost {
   }
 
   @Override
+  public void requestSnapshotSlot(boolean isLarge, Consumer<Boolean> granted) {
+    withSlots(
+        slots -> slots.request(id, isLarge, answer -> shard.run(() -> granted.accept(answer))));
+  }
+
+  @Override
+  public void occupySnapshotSlot(boolean isLarge) {
+    withSlots(slots -> slots.occupy(id, isLarge));
+  }
+
+  @Override
+  public void releaseSnapshotSlot() {
+    withSlots(slots -> slots.release(id));
+  }
+
+  private void withSlots(Consumer<SnapshotSlots> task) {
+    node.shards().first().run(() -> task.accept(node.shards().snapshotSlots()));
+  }
+
+  @Override
+  public boolean isStoreFull() {
+    return shard.isStoreFull();
+  }
+
+  @Override
   public long entriesKeptMax() {
     long replicas = Math.max(1, node.shards().all().size() * shard.replicas().size());
     return KEPT_BYTES_MAX / replicas / Math.max(1, entryBytes);

@@ -372,6 +372,10 @@ public final class Shard implements ConnectionHost {
     owner.rebuild(this, partition);
   }
 
+  boolean isStoreFull() {
+    return !room.storeFull.isEmpty();
+  }
+
   public ResourcePressure pressure() {
     return pressure;
   }

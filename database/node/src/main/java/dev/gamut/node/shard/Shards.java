@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 /// The shards of a node, one for each loop. Each partition belongs to one of them for its life.
 public final class Shards {
   private final List<Shard> all = new ArrayList<>();
+  private final SnapshotSlots snapshotSlots = new SnapshotSlots();
 
   public Shards(NodeSettings settings, NodeWorld world, ShardOwner owner) {
     for (int i = 0; i < world.loops().size(); i++) {
@@ -25,6 +26,10 @@ public final class Shards {
   /// The shard of the catalog, whose loop decides for the whole node.
   public Shard first() {
     return all.getFirst();
+  }
+
+  SnapshotSlots snapshotSlots() {
+    return snapshotSlots;
   }
 
   public Shard of(PartitionId partition) {

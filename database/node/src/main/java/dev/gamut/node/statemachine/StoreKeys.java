@@ -20,6 +20,7 @@ import dev.gamut.model.TableId;
 ///                                                                      more from a 2nd record on
 ///     derived    01 · table u32 · 06 · partition u64 · index u64 · entry · place
 ///     progress   01 · table u32 · 06 · partition u64 · FFFFFFFFFFFFFFFF · index u64
+///     archive    01 · table u32 · 06 · partition u64 · FFFFFFFFFFFFFFFE · index u64  log entry
 ///     position   01 · 00000000  · 05 · partition u64 · 01               applied position
 ///     installing 01 · 00000000  · 05 · partition u64 · 02               snapshot under way
 ///     behind     01 · 00000000  · 05 · partition u64 · 03               lost what it acknowledged
@@ -169,6 +170,12 @@ public final class StoreKeys {
     ByteWriter out = new ByteWriter(DERIVED_PREFIX_SIZE + 8);
     u64(out.raw(derived(partition)), -1);
     return index < 0 ? out.take() : u64(out, index).take();
+  }
+
+  /// Returns the key of a log entry that is retained for a replica after its snapshot.
+  public static Bytes archivedEntry(PartitionDescriptor partition, long logIndex) {
+    ByteWriter out = new ByteWriter(DERIVED_PREFIX_SIZE + 8).raw(derived(partition));
+    return u64(u64(out, -2), logIndex).take();
   }
 
   static long indexOfProgress(Bytes key) {

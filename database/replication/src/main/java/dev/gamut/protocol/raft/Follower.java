@@ -57,6 +57,7 @@ final class Follower {
   }
 
   void heartbeat(NodeId from, Heartbeat message) {
+    state.firstRetained = message.firstRetained();
     if (!state.installing) {
       learnCommit(message.commit());
       learnClosedTime(message.closedTime(), message.commit());

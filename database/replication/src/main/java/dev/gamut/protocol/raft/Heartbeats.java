@@ -68,6 +68,11 @@ final class Heartbeats {
     follower.heartbeatLeaves(readIndex.latest());
     state.send(
         follower.node,
-        new Heartbeat(state.term, state.commit, readIndex.latest(), readIndex.closedTime()));
+        new Heartbeat(
+            state.term,
+            state.commit,
+            readIndex.latest(),
+            readIndex.closedTime(),
+            state.firstRetained));
   }
 }

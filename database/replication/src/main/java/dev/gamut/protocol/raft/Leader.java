@@ -12,7 +12,6 @@ import dev.gamut.protocol.raft.message.Membership;
 import dev.gamut.protocol.raft.message.Membership.MemberRole;
 import dev.gamut.protocol.raft.message.RaftEffect;
 import dev.gamut.protocol.raft.message.RaftEffect.ChangeRefusal;
-import dev.gamut.protocol.raft.message.RaftEvent;
 import dev.gamut.protocol.raft.message.RaftEvent.Proposal;
 import dev.gamut.protocol.raft.message.RaftMessage.AppendEntriesAccepted;
 import dev.gamut.protocol.raft.message.RaftMessage.AppendEntriesRejected;
@@ -22,6 +21,7 @@ import dev.gamut.protocol.raft.message.RaftMessage.InstallSnapshotResponse;
 import dev.gamut.protocol.raft.message.RaftMessage.LostTail;
 import dev.gamut.protocol.raft.message.RaftMessage.LostTailTaken;
 import dev.gamut.protocol.raft.message.RaftMessage.NonVotingResponse;
+import dev.gamut.protocol.raft.message.RaftMessage.SnapshotDeferred;
 import dev.gamut.protocol.raft.message.RaftTimer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +34,7 @@ final class Leader {
   private final CommittedEntries applier;
   private final ReadIndex readIndex;
   private final SnapshotSender snapshots;
+  private final LogRetention retention;
   private final Replicator replicator;
   private final LeadershipTransfer transfer;
   private final Followers followers;
@@ -46,11 +47,13 @@ final class Leader {
   /// Entries of this leader that are not committed, or not durable here.
   private final InflightBytes uncommitted = new InflightBytes();
 
-  Leader(RaftState state, CommittedEntries applier) {
+  Leader(
+      RaftState state, CommittedEntries applier, SnapshotSender snapshots, LogRetention retention) {
     this.state = state;
     this.applier = applier;
     readIndex = new ReadIndex(state);
-    snapshots = new SnapshotSender(state);
+    this.snapshots = snapshots;
+    this.retention = retention;
     replicator = new Replicator(state, applier, snapshots, readIndex);
     transfer = new LeadershipTransfer(state);
     followers = new Followers();
@@ -66,6 +69,7 @@ final class Leader {
     long last = state.log.lastIndex();
     state.ownFirstIndex = last + 1;
     followers.begin(state.quorum, last, state.nowNanos());
+    retention.inherit(followers);
     uncommitted.clear();
     transfer.clear();
     readIndex.beginLeading();
@@ -78,7 +82,7 @@ final class Leader {
 
   void end() {
     readIndex.endLeading(state.leader);
-    followers.forEach(snapshots::end);
+    followers.forEach(snapshots::detach);
     followers.clear();
     uncommitted.clear();
     transfer.clear();
@@ -314,17 +318,10 @@ final class Leader {
     }
   }
 
-  void chunkRead(RaftEvent.SnapshotChunkRead read) {
-    Progress follower = followers.of(read.to());
+  void snapshotDeferred(NodeId from, SnapshotDeferred message) {
+    Progress follower = followers.of(from);
     if (follower != null) {
-      snapshots.chunkRead(follower, read);
-    }
-  }
-
-  void snapshotFailed(NodeId to, long snapshotId) {
-    Progress follower = followers.of(to);
-    if (follower != null) {
-      snapshots.failed(follower, snapshotId);
+      snapshots.deferred(follower, message);
     }
   }
 
@@ -420,7 +417,7 @@ final class Leader {
         () -> {
           beginRound();
           backlog.beat(followers.slowestMatch(), state.nowNanos());
-          followers.forEach(snapshots::endIfGone);
+          retention.update(followers, backlog);
         });
   }
 

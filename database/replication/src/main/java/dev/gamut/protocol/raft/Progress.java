@@ -3,7 +3,6 @@ package dev.gamut.protocol.raft;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.raft.FollowerStatus.Stage;
 import dev.gamut.protocol.raft.message.RaftConfig;
-import org.jspecify.annotations.Nullable;
 
 /// The progress of one follower, as the leader knows it, and how it is fed.
 ///
@@ -36,10 +35,10 @@ final class Progress {
   /// The commit index that a heartbeat told last.
   long toldCommit;
 
-  /// The snapshot that it is being sent.
-  SnapshotSender.@Nullable Transfer transfer;
+  /// The first entry that it needs after its snapshot, see [LogRetention].
+  long firstRetained = LogRetention.NONE;
 
-  /// No new attempt at one before, because the last one failed here.
+  /// No snapshot starts before this time, because the last one failed or was deferred.
   long snapshotRetryNanos = Long.MIN_VALUE;
 
   /// The latest round of read confirmation that was answered.

@@ -38,6 +38,7 @@ import dev.gamut.protocol.raft.message.RaftMessage.PreVoteResponse;
 import dev.gamut.protocol.raft.message.RaftMessage.RecoveryResponse;
 import dev.gamut.protocol.raft.message.RaftMessage.RequestVote;
 import dev.gamut.protocol.raft.message.RaftMessage.RequestVoteResponse;
+import dev.gamut.protocol.raft.message.RaftMessage.SnapshotDeferred;
 import dev.gamut.protocol.raft.message.RaftMessage.TimeoutNow;
 import dev.gamut.protocol.raft.message.RaftTimer;
 import dev.gamut.protocol.raft.message.Role;
@@ -69,6 +70,7 @@ public final class Raft {
   private final Voter voter;
   private final Follower follower;
   private final ContradictedTail tail;
+  private final SnapshotSender snapshotSender;
   private final SnapshotReceiver snapshotReceiver;
   private final Leader leading;
   private final Recovery recovery;
@@ -77,7 +79,9 @@ public final class Raft {
     state = new RaftState(start, now);
     state.effects = effects;
     applier = new CommittedEntries(state, start.appliedIndex());
-    leading = new Leader(state, applier);
+    LogRetention retention = new LogRetention(state);
+    snapshotSender = new SnapshotSender(state, applier, retention);
+    leading = new Leader(state, applier, snapshotSender, retention);
     roles = new RoleTransitions(state, leading);
     candidate = new Candidate(state, roles);
     voter = new Voter(state, roles);
@@ -122,16 +126,18 @@ public final class Raft {
       case Applied(var index) -> applier.applied(index);
       case Compact(var index) -> compact(index);
       case EntriesLoaded(var from, var entries) -> loaded(from, entries);
-      case SnapshotChunkRead read when isLeader() -> leading.chunkRead(read);
-      case SnapshotFailed(var to, var id) when isLeader() -> leading.snapshotFailed(to, id);
+      case SnapshotChunkRead read -> snapshotSender.chunkRead(read);
+      case SnapshotFailed(var to, var id) -> snapshotSender.failed(to, id);
       case ChunkInstalled(var id, var chunk) -> snapshotReceiver.installed(id, chunk);
       case TransferLeadership(var to) when isLeader() -> leading.transfer(to);
-      case SnapshotChunkRead _, SnapshotFailed _, TransferLeadership _ -> {}
+      case TransferLeadership _ -> {}
       case ChangeMember(var node, var role) -> changeMember(node, role);
       case Campaign() -> candidate.preCampaign();
       case PeerEnded(var peer) -> {
         candidate.peerEnded(peer);
         roles.peerEnded(peer);
+        snapshotSender.peerEnded(peer);
+        snapshotReceiver.peerEnded(peer);
       }
       case PeerSilent(var peer) -> roles.leaderMissing(peer);
     }
@@ -193,6 +199,7 @@ public final class Raft {
         if (isLeader()) {
           leading.heartbeatTimerFired();
         }
+        snapshotSender.timerFired();
       }
     }
   }
@@ -218,17 +225,30 @@ public final class Raft {
       case RequestVote request -> voter.vote(from, request);
       case RaftMessage.Recovery question -> recovery.asked(from, question);
       case RecoveryResponse response -> recovery.answered(from, response);
+      case InstallSnapshot chunk -> receiveChunk(from, chunk);
       case RequestVoteResponse _,
           AppendEntries _,
           Heartbeat _,
-          InstallSnapshot _,
+          SnapshotDeferred _,
           TimeoutNow _,
           LostTailTaken _,
           FollowerResponse _ -> {
-        if (roles.isOfPresentTerm(from, message)) {
+        if (!snapshotSender.answeredDetached(from, message)
+            && roles.isOfPresentTerm(from, message)) {
           receivePresent(from, message);
         }
       }
+    }
+  }
+
+  /// A running transfer continues in any term. Its chunks do not show that the sender still leads.
+  private void receiveChunk(NodeId from, InstallSnapshot chunk) {
+    if (snapshotReceiver.isRunning(chunk)) {
+      snapshotReceiver.chunk(from, chunk);
+    } else if (roles.isOfPresentTerm(from, chunk)) {
+      receivePresent(from, chunk);
+    } else {
+      snapshotReceiver.reject(from, chunk);
     }
   }
 
@@ -237,14 +257,21 @@ public final class Raft {
       roles.hearLeader(from);
     }
     switch (message) {
-      case AppendEntries append -> follower.append(from, append);
+      case AppendEntries append -> {
+        // A rejection would make the leader replace the running snapshot with its own.
+        if (!snapshotReceiver.awaitsFormerLeader()) {
+          follower.append(from, append);
+        }
+      }
       case Heartbeat heartbeat -> follower.heartbeat(from, heartbeat);
       case InstallSnapshot chunk -> snapshotReceiver.chunk(from, chunk);
       case TimeoutNow _ -> candidate.timeoutNow();
       case LostTailTaken taken -> tail.taken(taken);
       case RequestVoteResponse response -> candidate.voteAnswered(from, response);
       case FollowerResponse answer when isLeader() -> leading.take(from, answer);
-      case PreVote _,
+      case SnapshotDeferred deferred when isLeader() -> leading.snapshotDeferred(from, deferred);
+      case SnapshotDeferred _,
+          PreVote _,
           PreVoteResponse _,
           RequestVote _,
           RaftMessage.Recovery _,
@@ -292,6 +319,13 @@ public final class Raft {
   /// The first index of the log that this replica still sees.
   public long firstIndex() {
     return state.log.baseIndex() + 1;
+  }
+
+  /// Returns the first entry that a replica needs after its snapshot, and that the node should
+  /// therefore not compact; 0 if there is none, or if this replica no longer has it.
+  public long firstRetainedIndex() {
+    boolean hasIt = state.firstRetained > state.log.baseIndex() && !state.installing;
+    return hasIt ? state.firstRetained : LogRetention.NONE;
   }
 
   /// The index up to which the node said it has applied.

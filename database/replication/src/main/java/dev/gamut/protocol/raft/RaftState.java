@@ -82,6 +82,9 @@ final class RaftState {
   /// Up to where this log, durable or not, is known to be that of the present term's leader.
   long verified;
 
+  /// The first entry that some replica needs after its snapshot, see [LogRetention].
+  long firstRetained = LogRetention.NONE;
+
   /// When the leader was heard last.
   long leaderContactNanos;
 

@@ -37,6 +37,10 @@ final class Replicator {
 
   /// A follower in `PROBE` says itself up to where the logs agree, unless it has yet to find out.
   void heard(Progress follower, long receivedIndex, boolean lost) {
+    if (receivedIndex == 0 && state.nowNanos() < follower.snapshotRetryNanos) {
+      // It waits for a snapshot and would reject any entries.
+      return;
+    }
     if (receivedIndex >= follower.nextIndex - 1) {
       follower.replicateFrom(receivedIndex + 1);
     } else if (lost) {

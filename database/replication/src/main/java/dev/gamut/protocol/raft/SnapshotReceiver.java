@@ -15,7 +15,11 @@ import org.jspecify.annotations.Nullable;
 /// whole snapshot is durably installed, across restarts too; it votes by the end of the log that it
 /// gave up. Chunks are taken in order; one that comes too early is answered with the one that is
 /// wanted.
+///
+/// Only the current leader can start a transfer, but its sender can complete it in a later term.
 final class SnapshotReceiver {
+  private static final long NEVER = Long.MAX_VALUE;
+
   private final RaftState state;
   private final CommittedEntries applier;
   private final ContradictedTail tail;
@@ -31,6 +35,13 @@ final class SnapshotReceiver {
   private long received;
   private long installed;
   private boolean wholeReceived;
+  private boolean hasSenderExited;
+  private long startNanos;
+  private long progressNanos;
+
+  /// When a later leader first sent entries since the last progress. The wait for the sender is
+  /// measured from then, so that a pause of this node does not count.
+  private long waitingSinceNanos = NEVER;
 
   SnapshotReceiver(RaftState state, CommittedEntries applier, ContradictedTail tail) {
     this.state = state;
@@ -43,13 +54,13 @@ final class SnapshotReceiver {
     if (!state.installing && !takesAny && isKnown(chunk.point())) {
       DefensiveBranch.OBSOLETE_SNAPSHOT_IGNORED.taken();
       acknowledge(from);
-    } else if (isOfPresent(chunk)) {
+    } else if (isRunning(chunk)) {
       if (chunk.chunk() == received && !wholeReceived) {
         take(chunk);
       } else if (chunk.chunk() > received || chunk.chunk() < installed) {
-        answer(from, chunk.snapshotId(), installed);
+        answer(from);
       }
-    } else if (chunk.chunk() == 0) {
+    } else if (chunk.chunk() == 0 && !isSuperseded(chunk)) {
       // What is committed of the rest is not known; the leader's state machine is.
       if (state.installing || tail.mayGo(state.commit + 1)) {
         begin(from, chunk);
@@ -57,8 +68,35 @@ final class SnapshotReceiver {
       }
     } else {
       DefensiveBranch.SNAPSHOT_CHUNK_OF_OTHER_TRANSFER.taken();
-      answer(from, chunk.snapshotId(), 0);
+      reject(from, chunk);
     }
+  }
+
+  /// Notifies the sender that its transfer is unknown here.
+  void reject(NodeId from, InstallSnapshot chunk) {
+    state.send(from, new InstallSnapshotResponse(chunk.term(), chunk.snapshotId(), 0));
+  }
+
+  void peerEnded(NodeId peer) {
+    hasSenderExited |= peer.equals(sender);
+  }
+
+  /// Returns whether the running transfer is from an earlier term and still worth waiting for. The
+  /// wait for a silent sender is limited to the time that a new transfer would take to get as far.
+  boolean awaitsFormerLeader() {
+    if (!underWay || senderTerm == state.term) {
+      return false;
+    }
+    if (installed < received && wholeReceived) {
+      return true;
+    }
+    waitingSinceNanos = Math.min(waitingSinceNanos, state.nowNanos());
+    return !hasSenderExited && state.nowNanos() - waitingSinceNanos < patienceNanos();
+  }
+
+  private long patienceNanos() {
+    long investedNanos = Math.min(progressNanos - startNanos, state.config.snapshotTimeoutNanos());
+    return Math.max(investedNanos, state.config.electionTimeoutMaxNanos());
   }
 
   void installed(long id, long chunk) {
@@ -66,10 +104,12 @@ final class SnapshotReceiver {
       return;
     }
     installed = chunk + 1;
+    progressNanos = state.nowNanos();
+    waitingSinceNanos = NEVER;
     if (wholeReceived && installed == received) {
       finish();
     } else if (sender != null) {
-      answer(sender, senderSnapshotId, installed);
+      answer(sender);
     }
   }
 
@@ -87,8 +127,15 @@ final class SnapshotReceiver {
     return true;
   }
 
-  private boolean isOfPresent(InstallSnapshot chunk) {
-    return underWay && chunk.term() == senderTerm && chunk.snapshotId() == senderSnapshotId;
+  /// Returns whether a chunk belongs to the running transfer.
+  boolean isRunning(InstallSnapshot chunk) {
+    boolean isSameTerm = chunk.term() == senderTerm || Defect.MIX_SNAPSHOTS.isPlanted();
+    return underWay && isSameTerm && chunk.snapshotId() == senderSnapshotId;
+  }
+
+  /// Returns whether a chunk is a late one of an earlier transfer from the same leader.
+  private boolean isSuperseded(InstallSnapshot chunk) {
+    return underWay && chunk.term() == senderTerm && chunk.snapshotId() < senderSnapshotId;
   }
 
   private void begin(NodeId from, InstallSnapshot chunk) {
@@ -111,10 +158,14 @@ final class SnapshotReceiver {
     received = 0;
     installed = 0;
     wholeReceived = false;
+    startNanos = state.nowNanos();
+    progressNanos = startNanos;
   }
 
   private void take(InstallSnapshot chunk) {
     received++;
+    hasSenderExited = false;
+    waitingSinceNanos = NEVER;
     wholeReceived = chunk.last();
     state.effects.add(
         new RaftEffect.InstallChunk(
@@ -136,6 +187,9 @@ final class SnapshotReceiver {
     if (state.leader != null) {
       acknowledge(state.leader);
     }
+    if (sender != null && senderTerm < state.term) {
+      answer(sender);
+    }
   }
 
   /// What is committed here is in the log of every later leader, too.
@@ -144,7 +198,7 @@ final class SnapshotReceiver {
     state.sendOncePersisted(leader, response, Defect.ACK_BEFORE_PERSIST);
   }
 
-  private void answer(NodeId leader, long snapshotId, long nextChunk) {
-    state.send(leader, new InstallSnapshotResponse(state.term, snapshotId, nextChunk));
+  private void answer(NodeId to) {
+    state.send(to, new InstallSnapshotResponse(senderTerm, senderSnapshotId, installed));
   }
 }

@@ -1,26 +1,52 @@
 package dev.gamut.protocol.raft;
 
 import dev.gamut.base.Invariant;
+import dev.gamut.base.NodeId;
 import dev.gamut.protocol.raft.FollowerStatus.Stage;
 import dev.gamut.protocol.raft.message.RaftEffect;
 import dev.gamut.protocol.raft.message.RaftEvent.SnapshotChunkRead;
+import dev.gamut.protocol.raft.message.RaftMessage;
 import dev.gamut.protocol.raft.message.RaftMessage.InstallSnapshot;
+import dev.gamut.protocol.raft.message.RaftMessage.InstallSnapshotResponse;
+import dev.gamut.protocol.raft.message.RaftMessage.NonVotingResponse;
+import dev.gamut.protocol.raft.message.RaftMessage.SnapshotDeferred;
+import dev.gamut.protocol.raft.message.RaftTimer;
 import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Sends applied state to followers that need more than the log holds (Raft §5, with chunks as in
-/// figure 5.3): a few chunks ahead of what the follower has installed, kept until it says so, and
-/// sent again from there when it got none of them.
+/// figure 5.3). It sends the first chunk alone, because the follower may defer the snapshot, and
+/// then keeps a go-back-N window of chunks in flight.
+///
+/// Only a leader starts a transfer. A snapshot contains only committed state and stays valid in
+/// every later term, so a leader that steps down *detaches* its running transfers and completes
+/// them. All messages of a transfer carry the term in which it started.
 final class SnapshotSender {
   private final RaftState state;
+  private final CommittedEntries applier;
+  private final LogRetention retention;
+
+  /// At most one for each receiver.
+  private final Map<NodeId, Transfer> transfers = new TreeMap<>();
 
   /// The number of the last snapshot; never reused, so that a late chunk of an old one cannot be
   /// taken for a chunk of the next.
   private long lastId;
 
-  /// A snapshot on its way to a follower, see [Progress#transfer].
-  static final class Transfer {
+  private static final class Transfer {
+    private final NodeId to;
+    private final long term;
     private final long id;
     private final ArrayDeque<InstallSnapshot> sent = new ArrayDeque<>();
+
+    /// Null once the transfer is detached.
+    private @Nullable Progress follower;
+
+    /// The last entry that the snapshot covers; unknown until the first chunk is read.
+    private long index = Long.MAX_VALUE;
 
     /// Chunks before this one are installed.
     private long installed;
@@ -37,32 +63,38 @@ final class SnapshotSender {
     private long progressNanos;
     private long repeatedNanos;
 
-    private Transfer(long id, long nowNanos) {
+    private Transfer(Progress follower, long term, long id, long nowNanos) {
+      this.follower = follower;
+      this.to = follower.node;
+      this.term = term;
       this.id = id;
       progressNanos = nowNanos;
       repeatedNanos = nowNanos;
     }
   }
 
-  SnapshotSender(RaftState state) {
+  SnapshotSender(RaftState state, CommittedEntries applier, LogRetention retention) {
     this.state = state;
+    this.applier = applier;
+    this.retention = retention;
   }
 
   /// Starts over with a new view, unless the follower is not there to receive it.
   void begin(Progress follower) {
     end(follower);
-    boolean gone =
-        state.nowNanos() - follower.contactNanos >= state.config.electionTimeoutMinNanos();
+    boolean gone = state.nowNanos() - follower.contactNanos >= retryNanos();
     if (gone || state.nowNanos() < follower.snapshotRetryNanos || awaitsFirstChange(follower)) {
       follower.probeWhenHeard();
       return;
     }
+    close(transfers.get(follower.node));
     follower.stage = Stage.SNAPSHOT;
     follower.inflight.clear();
+    retention.protect(follower, applier.applied() + 1);
     lastId++;
-    Transfer transfer = new Transfer(lastId, state.nowNanos());
-    follower.transfer = transfer;
-    readNext(follower, transfer);
+    Transfer transfer = new Transfer(follower, state.term, lastId, state.nowNanos());
+    transfers.put(follower.node, transfer);
+    readNext(transfer);
   }
 
   /// Returns whether the follower is added by the group's first configuration change, and that
@@ -73,122 +105,215 @@ final class SnapshotSender {
         && !state.members.committed().members().isMember(follower.node);
   }
 
-  /// The follower needs no more of it, or is gone, or we do not lead any more.
+  /// Ends the transfer that this leader started in its current term, if any.
   void end(Progress follower) {
-    Transfer transfer = follower.transfer;
-    if (transfer != null) {
-      follower.transfer = null;
-      state.effects.add(new RaftEffect.CloseSnapshot(follower.node, transfer.id));
+    close(attachedTo(follower));
+  }
+
+  /// Continues a transfer after this replica has stepped down, if the receiver has accepted it.
+  void detach(Progress follower) {
+    Transfer transfer = attachedTo(follower);
+    if (transfer == null || transfer.installed == 0) {
+      close(transfer);
+    } else {
+      transfer.follower = null;
     }
   }
 
-  void chunkRead(Progress follower, SnapshotChunkRead read) {
-    Transfer transfer = follower.transfer;
+  void chunkRead(SnapshotChunkRead read) {
+    Transfer transfer = transfers.get(read.to());
     if (transfer == null || transfer.id != read.snapshotId()) {
       return;
     }
     Invariant.check(read.chunk() == transfer.next, "chunk %d for %d", read.chunk(), transfer.next);
     transfer.reading = false;
     transfer.wholeRead = read.last();
+    transfer.index = read.point().index();
     transfer.next++;
+    boolean isFirst = read.chunk() == 0;
     InstallSnapshot chunk =
         new InstallSnapshot(
-            state.term,
+            transfer.term,
             transfer.id,
             read.point(),
             read.chunk(),
             read.data(),
             read.last(),
-            read.chunk() == 0 ? state.members.told() : null);
+            isFirst ? state.members.told() : null,
+            isFirst && !read.last() ? read.estimatedBytes() : 0);
     transfer.sent.add(chunk);
-    state.send(follower.node, chunk);
-    readNext(follower, transfer);
+    state.send(transfer.to, chunk);
+    readNext(transfer);
   }
 
-  void failed(Progress follower, long snapshotId) {
-    Transfer transfer = follower.transfer;
+  void failed(NodeId to, long snapshotId) {
+    Transfer transfer = transfers.get(to);
     if (transfer != null && transfer.id == snapshotId) {
-      follower.transfer = null;
-      follower.snapshotRetryNanos = state.nowNanos() + state.config.heartbeatNanos();
-      follower.probeWhenHeard();
+      transfers.remove(to);
+      retryAfter(transfer.follower, state.config.heartbeatNanos());
     }
+  }
+
+  /// A process that has exited has lost the position of its transfer.
+  void peerEnded(NodeId peer) {
+    abort(transfers.get(peer));
+  }
+
+  /// The follower's node has no capacity for a snapshot yet, or now has. No view stays open and no
+  /// log is retained while the follower waits.
+  void deferred(Progress follower, SnapshotDeferred message) {
+    Transfer transfer = attachedTo(follower);
+    if (transfer == null && state.nowNanos() < follower.snapshotRetryNanos) {
+      follower.snapshotRetryNanos = state.nowNanos() + message.waitNanos();
+      if (message.waitNanos() == 0 && follower.stage == Stage.PROBE) {
+        begin(follower);
+      }
+    } else if (transfer != null && transfer.id == message.snapshotId() && transfer.installed == 0) {
+      if (message.waitNanos() > 0) {
+        close(transfer);
+        retryAfter(follower, message.waitNanos());
+      }
+    }
+  }
+
+  /// Handles a response to a detached transfer, and returns false for any other message.
+  boolean answeredDetached(NodeId from, RaftMessage message) {
+    RaftMessage answer = message instanceof NonVotingResponse(var inner) ? inner : message;
+    if (!(answer instanceof InstallSnapshotResponse(long term, long id, long nextChunk))) {
+      return false;
+    }
+    Transfer transfer = transfers.get(from);
+    if (transfer == null || transfer.follower != null || transfer.term != term) {
+      return false;
+    }
+    if (transfer.id == id) {
+      boolean isComplete = transfer.wholeRead && nextChunk >= transfer.next;
+      if (isComplete || isForgotten(transfer, nextChunk)) {
+        close(transfer);
+      } else {
+        advance(transfer, nextChunk);
+      }
+    }
+    return true;
   }
 
   void answered(Progress follower, long snapshotId, long nextChunk) {
-    Transfer transfer = follower.transfer;
+    Transfer transfer = attachedTo(follower);
     if (transfer == null || transfer.id != snapshotId) {
       return;
     }
-    boolean stalled = state.nowNanos() - transfer.progressNanos >= timeoutNanos();
-    if (nextChunk < transfer.installed) {
-      // It crashed and forgot what it had installed; or this answer was overtaken by later ones.
-      if (stalled) {
-        begin(follower);
-      }
-    } else if (nextChunk > transfer.installed) {
-      progress(transfer, nextChunk);
-      readNext(follower, transfer);
-    } else if (!transfer.repeated) {
-      repeat(follower, transfer);
+    if (isForgotten(transfer, nextChunk)) {
+      begin(follower);
+    } else if (!transfer.wholeRead || nextChunk < transfer.next) {
+      // The last chunk stays in the window until the follower acknowledges the snapshot's index.
+      advance(transfer, nextChunk);
     }
+  }
+
+  /// Returns whether the receiver has lost or replaced the transfer. While it makes progress, such
+  /// a response is an early one that others have overtaken.
+  private boolean isForgotten(Transfer transfer, long nextChunk) {
+    return nextChunk < transfer.installed
+        && state.nowNanos() - transfer.progressNanos >= retryNanos();
   }
 
   /// Whether a follower that has this much needs nothing of the snapshot any more. It may need the
   /// next one, if the log was compacted meanwhile.
   boolean isCovered(Progress follower, long index) {
-    Transfer transfer = follower.transfer;
-    return transfer == null
-        || (!transfer.sent.isEmpty() && index >= transfer.sent.getFirst().point().index());
+    Transfer transfer = attachedTo(follower);
+    return transfer == null || index >= transfer.index;
   }
 
   /// Heard from the follower: enough time to notice that nothing moves.
   void heartbeatAnswered(Progress follower) {
-    Transfer transfer = follower.transfer;
-    if (transfer == null) {
-      return;
-    }
-    long since = Math.max(transfer.progressNanos, transfer.repeatedNanos);
-    if (state.nowNanos() - since >= timeoutNanos()) {
-      repeat(follower, transfer);
+    Transfer transfer = attachedTo(follower);
+    if (transfer != null && isRetryDue(transfer)) {
+      repeat(transfer);
     }
   }
 
-  /// A view kept open for a follower that is gone holds back the whole store.
-  void endIfGone(Progress follower) {
-    long silence = state.nowNanos() - follower.contactNanos;
-    if (follower.transfer != null && silence >= state.config.electionTimeoutMaxNanos()) {
-      end(follower);
+  /// Aborts transfers to unresponsive receivers, because an open view prevents the store from
+  /// reclaiming space. A detached transfer gets no heartbeat responses, so it probes with a chunk.
+  void timerFired() {
+    if (transfers.isEmpty()) {
+      return;
+    }
+    for (Transfer transfer : List.copyOf(transfers.values())) {
+      Progress follower = transfer.follower;
+      long contactNanos = follower == null ? transfer.progressNanos : follower.contactNanos;
+      if (state.nowNanos() - contactNanos >= state.config.snapshotTimeoutNanos()) {
+        abort(transfer);
+      } else if (follower == null && isRetryDue(transfer) && !transfer.sent.isEmpty()) {
+        transfer.repeatedNanos = state.nowNanos();
+        state.send(transfer.to, transfer.sent.getFirst());
+      }
+    }
+    state.ensure(RaftTimer.HEARTBEAT, state.config.nextBeat(state.nowNanos()));
+  }
+
+  private @Nullable Transfer attachedTo(Progress follower) {
+    Transfer transfer = transfers.get(follower.node);
+    return transfer == null || transfer.follower == null ? null : transfer;
+  }
+
+  private void abort(@Nullable Transfer transfer) {
+    if (transfer != null) {
+      close(transfer);
+      retryAfter(transfer.follower, 0);
+    }
+  }
+
+  private void close(@Nullable Transfer transfer) {
+    if (transfer != null) {
+      transfers.remove(transfer.to);
+      state.effects.add(new RaftEffect.CloseSnapshot(transfer.to, transfer.id));
+    }
+  }
+
+  private void retryAfter(@Nullable Progress follower, long waitNanos) {
+    if (follower != null) {
+      follower.snapshotRetryNanos = state.nowNanos() + waitNanos;
+      follower.firstRetained = LogRetention.NONE;
       follower.probeWhenHeard();
     }
   }
 
-  private long timeoutNanos() {
+  private long retryNanos() {
     return state.config.electionTimeoutMinNanos();
   }
 
-  private void progress(Transfer transfer, long nextChunk) {
-    while (!transfer.sent.isEmpty() && transfer.sent.getFirst().chunk() < nextChunk) {
-      transfer.sent.removeFirst();
-    }
-    transfer.installed = Math.min(nextChunk, transfer.next);
-    transfer.progressNanos = state.nowNanos();
-    transfer.repeated = false;
+  private boolean isRetryDue(Transfer transfer) {
+    long sinceNanos = Math.max(transfer.progressNanos, transfer.repeatedNanos);
+    return state.nowNanos() - sinceNanos >= retryNanos();
   }
 
-  private void repeat(Progress follower, Transfer transfer) {
+  private void advance(Transfer transfer, long nextChunk) {
+    if (nextChunk > transfer.installed) {
+      while (!transfer.sent.isEmpty() && transfer.sent.getFirst().chunk() < nextChunk) {
+        transfer.sent.removeFirst();
+      }
+      transfer.installed = Math.min(nextChunk, transfer.next);
+      transfer.progressNanos = state.nowNanos();
+      transfer.repeated = false;
+      readNext(transfer);
+    } else if (nextChunk == transfer.installed && !transfer.repeated) {
+      repeat(transfer);
+    }
+  }
+
+  private void repeat(Transfer transfer) {
     transfer.repeated = true;
     transfer.repeatedNanos = state.nowNanos();
     for (InstallSnapshot chunk : transfer.sent) {
-      state.send(follower.node, chunk);
+      state.send(transfer.to, chunk);
     }
   }
 
-  private void readNext(Progress follower, Transfer transfer) {
-    long ahead = transfer.next - transfer.installed;
-    if (!transfer.reading && !transfer.wholeRead && ahead < state.config.snapshotChunksMax()) {
+  private void readNext(Transfer transfer) {
+    int window = transfer.installed == 0 ? 1 : state.config.snapshotChunksMax();
+    if (!transfer.reading && !transfer.wholeRead && transfer.next - transfer.installed < window) {
       transfer.reading = true;
-      state.effects.add(
-          new RaftEffect.ReadSnapshotChunk(follower.node, transfer.id, transfer.next));
+      state.effects.add(new RaftEffect.ReadSnapshotChunk(transfer.to, transfer.id, transfer.next));
     }
   }
 }

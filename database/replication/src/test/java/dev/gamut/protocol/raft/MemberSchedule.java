@@ -62,6 +62,10 @@ final class MemberSchedule {
       return;
     }
     if (role == MemberRole.VOTER) {
+      if (isLost(id) && areSomeLost(present)) {
+        // The leader may not have heard of either loss, and no group survives both.
+        return;
+      }
       world.catalog = world.invariants.committedMembers().members();
       world.nextVoter = id;
     }
@@ -70,6 +74,11 @@ final class MemberSchedule {
       world.place(node);
     }
     leader.step(new RaftEvent.ChangeMember(id, role));
+  }
+
+  private boolean isLost(NodeId id) {
+    TestReplica replica = world.replica(id.value() - 1);
+    return replica.behind || replica.installing;
   }
 
   private static boolean leavesTwo(Membership present, NodeId id, MemberRole role) {

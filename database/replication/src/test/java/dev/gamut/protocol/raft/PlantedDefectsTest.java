@@ -46,6 +46,7 @@ class PlantedDefectsTest {
     "APPLY_BEFORE_DURABLE, nothing-is-applied-before-it-is-durable, is not durable there",
     "ACCEPT_STALE_TERM_APPEND, old-leader-is-refused, a second leader in term",
     "VOTE_BY_FAREWELL, who-is-to-leave-keeps-nobody-from-leading, wanted n2 is CANDIDATE",
+    "MIX_SNAPSHOTS, snapshot-of-a-silent-former-leader, wanted n3 install #2",
     "JOIN_BY_LOG, who-joins-begins-by-a-snapshot, InstallSnapshot .*; got .* AppendEntries"
   })
   void storiesFind(Defect defect, String story, String check) {

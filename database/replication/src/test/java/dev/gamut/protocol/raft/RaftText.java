@@ -51,7 +51,11 @@ public final class RaftText {
               + (m.needsSnapshot() ? " needs-snapshot" : "")
               + round(m.round());
       case RaftMessage.Heartbeat m ->
-          " commit=" + m.commit() + round(m.round()) + closed(m.closedTime());
+          " commit="
+              + m.commit()
+              + round(m.round())
+              + closed(m.closedTime())
+              + (m.firstRetained() == 0 ? "" : " retain=" + m.firstRetained());
       case RaftMessage.HeartbeatResponse m ->
           round(m.round()) + " received=" + m.receivedIndex() + " match=" + m.matchIndex();
       case RaftMessage.InstallSnapshot m ->
@@ -65,6 +69,8 @@ public final class RaftText {
               + (m.members() == null ? "" : " " + listed(m.members()));
       case RaftMessage.InstallSnapshotResponse m ->
           " #" + m.snapshotId() + " next=" + m.nextChunk();
+      case RaftMessage.SnapshotDeferred m ->
+          " #" + m.snapshotId() + " wait=" + m.waitNanos() / 1_000_000;
       case RaftMessage.TimeoutNow _ -> "";
       case RaftMessage.Recovery _ -> "";
       case RaftMessage.RecoveryResponse m ->

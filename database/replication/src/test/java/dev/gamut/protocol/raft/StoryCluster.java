@@ -86,6 +86,7 @@ final class StoryCluster implements TestScript.Player, TestReplica.Surroundings 
       case "silent" ->
           replica(command.word(0)).step(new RaftEvent.PeerSilent(node(command.word(1))));
       case "snapshot-failed" -> snapshotFailed(command);
+      case "defer" -> defer(command);
       case "show" -> replicas.values().forEach(replica -> output.add(RaftText.of(replica)));
       case "members" -> replicas.values().forEach(this::showMembers);
       case "followers" -> followers(replica(command.word(0)));
@@ -357,6 +358,15 @@ final class StoryCluster implements TestScript.Player, TestReplica.Surroundings 
     TestReplica replica = replica(command.word(0));
     replica.chores.clear();
     replica.step(new RaftEvent.SnapshotFailed(to, id));
+  }
+
+  /// `defer n1 n3 1 3000`: the node of n3 tells n1 to defer its snapshot 1 by 3000 ms.
+  private void defer(ScriptCommand command) {
+    TestReplica leader = replica(command.word(0));
+    long id = Long.parseLong(command.word(2));
+    long waitNanos = Long.parseLong(command.word(3)) * MILLISECOND;
+    RaftMessage deferred = new RaftMessage.SnapshotDeferred(leader.raft().term(), id, waitNanos);
+    leader.step(new RaftEvent.Received(node(command.word(1)), deferred));
   }
 
   private void showMembers(TestReplica replica) {

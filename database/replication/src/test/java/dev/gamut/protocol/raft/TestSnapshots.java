@@ -60,7 +60,7 @@ final class TestSnapshots {
     }
     Bytes data = out.take();
     boolean end = to == all.size();
-    return new SnapshotChunkRead(read.to(), read.snapshotId(), point, read.chunk(), data, end);
+    return new SnapshotChunkRead(read.to(), read.snapshotId(), point, read.chunk(), data, end, 1);
   }
 
   void receive(Bytes data) {

@@ -65,6 +65,13 @@ public final class SimulatedStore implements Store {
   }
 
   @Override
+  public long sizeBytes(Bytes from, Bytes to) {
+    return memory.look(new Range(from, to, Integer.MAX_VALUE, Integer.MAX_VALUE)).entries().stream()
+        .mapToLong(entry -> entry.key().length() + entry.value().length())
+        .sum();
+  }
+
+  @Override
   public double pressure() {
     return isStalledByDebt ? 1 : debt == null ? 0 : debt.pressure(world.nowNanos());
   }

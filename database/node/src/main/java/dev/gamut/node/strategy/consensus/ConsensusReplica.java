@@ -70,6 +70,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
 
   private final Snapshots snapshots;
   private final LogCompaction compaction;
+  private final LogTrimmer trimmer;
   private final LeaderRebalancing rebalancing;
   private final GroupMembers members;
   private final LeaderChangeReporter leaderChanges;
@@ -124,7 +125,9 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
         new GroupMembers(host, descriptor, origin.tuning(), this::step, () -> resignLeadership());
     this.reporter = RaftEventReporter.of(host.probe(), descriptor.id());
     this.logWriter = new RaftLogWriter(host, compaction, reporter);
-    this.snapshots = new Snapshots(host, descriptor, machine, origin.tuning().snapshotChunkBytes());
+    this.snapshots = new Snapshots(host, descriptor, machine, origin.tuning(), this::step);
+    int pageBytes = origin.tuning().raft().appendBytesMax();
+    this.trimmer = new LogTrimmer(host, descriptor, compaction, pageBytes, this::step);
     this.nonVotingMarker = new NonVotingMarker(host, descriptor.id());
     this.timers =
         new ReplicaTimers<>(
@@ -266,7 +269,11 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     if (strangers.isIgnored(from, received, descriptor, raft)) {
       return;
     }
-    step(new RaftEvent.Received(from, received));
+    if (received instanceof RaftMessage.InstallSnapshot chunk) {
+      snapshots.receive(from, chunk, raft.term());
+    } else {
+      step(new RaftEvent.Received(from, received));
+    }
     if (items.isAwaited() && raft.isGathering()) {
       step(new RaftEvent.ApplyGathered());
     }
@@ -311,7 +318,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
           host.onceDurable(() -> sendIfOpen(to, message));
       case RaftEffect.Apply(List<Entry> entries) ->
           applier.add(RaftEventReporter.logEntries(entries));
-      case RaftEffect.LoadEntries load -> EntryLoader.load(host, load, this::isInLog, this::step);
+      case RaftEffect.LoadEntries load -> trimmer.load(load, raft);
       case RaftEffect.ProposalAppended appended -> writes.appended(appended);
       case RaftEffect.ProposalRefused refused -> writes.refused(refused);
       case RaftEffect.ChangeRefused(NodeId node, _, ChangeRefusal reason) ->
@@ -321,8 +328,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
       case RaftEffect.ReadRefused(long id, NodeId leader) -> reads.refused(id, leader);
       case RaftEffect.SetTimer(RaftTimer kind, long atNanos) -> timers.set(kind, atNanos);
       case RaftEffect.RoleChanged changed -> roleChanged(changed);
-      case RaftEffect.ReadSnapshotChunk read ->
-          snapshots.read(read, applier.position(), this::step);
+      case RaftEffect.ReadSnapshotChunk read -> snapshots.read(read, applier.position());
       case RaftEffect.CloseSnapshot(NodeId to, long snapshotId) -> snapshots.close(to, snapshotId);
       case RaftEffect.InstallChunk chunk -> install(chunk);
       case RaftEffect.CaughtUp _ -> {
@@ -330,13 +336,6 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
         host.onceDurable(() -> nonVotingMarker.clear(() -> !closed));
       }
     }
-  }
-
-  private boolean isInLog(long index) {
-    return !closed
-        && !raft.isInstalling()
-        && index >= raft.firstIndex()
-        && index <= raft.lastIndex();
   }
 
   private void send(NodeId to, RaftMessage message) {
@@ -376,6 +375,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private void install(RaftEffect.InstallChunk chunk) {
     if (chunk.chunk() == 0) {
       applier.close();
+      trimmer.discardArchive();
       writes.leadershipLost();
       locks.endAll(Refusals.notLeader(null));
       replicaReads.forget();
@@ -393,11 +393,8 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
 
   @Override
   public void runMaintenance() {
-    AppliedPosition cut = applier.truncate(compaction.limit(raft));
-    if (!raft.isInstalling() && cut != null && cut.index() >= raft.firstIndex()) {
-      compaction.truncate(cut);
-      step(new RaftEvent.Compact(cut.index()));
-    }
+    trimmer.runMaintenance(raft, applier);
+    snapshots.runMaintenance(raft);
     rebalancing.runMaintenance(raft, host.monotonicNanos(), this::step);
     members.proceed(raft);
     strangers.runMaintenance(raft);
@@ -480,6 +477,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     writes.close();
     reads.close();
     snapshots.closeAll();
+    trimmer.close();
   }
 
   @Override

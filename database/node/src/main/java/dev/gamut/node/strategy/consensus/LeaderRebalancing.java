@@ -13,8 +13,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when leadership returns to the preferred replica: once that is up and has the log. A
-/// leader whose store is about to stall hands leadership to a replica whose store keeps up.
+/// Decides when leadership returns to the preferred replica: once that is up and has the log, and
+/// no snapshot is being sent. A leader whose store is about to stall hands leadership to a replica
+/// whose store keeps up.
 ///
 /// One that was asked and did not come to lead may reach this leader and nobody else; asking it at
 /// every turn would depose a healthy leader again and again. So each attempt in vain doubles the
@@ -158,6 +159,9 @@ final class LeaderRebalancing {
         || !pressure.isKeepingUp(wanted)) {
       return null;
     }
+    if (!wanted.equals(chosen) && isSendingSnapshot(raft)) {
+      return null;
+    }
     for (FollowerStatus follower : raft.followers()) {
       if (follower.node().equals(wanted) && isReady(raft, follower, nowNanos)) {
         notBeforeNanos = nowNanos + pauseNanos;
@@ -166,6 +170,11 @@ final class LeaderRebalancing {
       }
     }
     return null;
+  }
+
+  private static boolean isSendingSnapshot(Raft raft) {
+    return raft.followers().stream()
+        .anyMatch(each -> each.stage() == FollowerStatus.Stage.SNAPSHOT);
   }
 
   private static boolean isReady(Raft raft, FollowerStatus follower, long nowNanos) {

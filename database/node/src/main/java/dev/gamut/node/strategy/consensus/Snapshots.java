@@ -1,5 +1,7 @@
 package dev.gamut.node.strategy.consensus;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
@@ -11,9 +13,12 @@ import dev.gamut.node.statemachine.StateMachine;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.node.strategy.replica.StrategySettings;
+import dev.gamut.protocol.raft.Raft;
 import dev.gamut.protocol.raft.log.SnapshotPoint;
 import dev.gamut.protocol.raft.message.RaftEffect;
 import dev.gamut.protocol.raft.message.RaftEvent;
+import dev.gamut.protocol.raft.message.RaftMessage.InstallSnapshot;
 import dev.gamut.storage.SnapshotInstaller;
 import dev.gamut.storage.SnapshotReader;
 import dev.gamut.storage.Store;
@@ -42,9 +47,17 @@ final class Snapshots {
   private final StateMachine machine;
   private final int chunkBytes;
   private final Map<NodeId, Sending> sending = new TreeMap<>();
+  private final Consumer<RaftEvent> step;
+  private final SnapshotAdmission admission;
   private @Nullable Installing installing;
 
-  private record Sending(long snapshotId, SnapshotPoint point, SnapshotReader reader) {}
+  /// The sender and the estimated size of the snapshot whose first chunk was passed to Raft last.
+  private NodeId source;
+
+  private long sourceBytes;
+
+  private record Sending(
+      long snapshotId, SnapshotPoint point, long estimatedBytes, SnapshotReader reader) {}
 
   /// A snapshot on its way into the store.
   private record Installing(long snapshotId, SnapshotInstaller installer) {}
@@ -62,15 +75,21 @@ final class Snapshots {
   }
 
   Snapshots(
-      ReplicaHost host, PartitionDescriptor descriptor, StateMachine machine, int chunkBytes) {
+      ReplicaHost host,
+      PartitionDescriptor descriptor,
+      StateMachine machine,
+      StrategySettings settings,
+      Consumer<RaftEvent> step) {
     this.host = host;
     this.descriptor = descriptor;
     this.machine = machine;
-    this.chunkBytes = chunkBytes;
+    this.chunkBytes = settings.snapshotChunkBytes();
+    this.step = step;
+    this.admission = new SnapshotAdmission(host, descriptor.id(), settings, this::admitted);
+    this.source = host.self();
   }
 
-  void read(
-      RaftEffect.ReadSnapshotChunk wanted, AppliedPosition applied, Consumer<RaftEvent> step) {
+  void read(RaftEffect.ReadSnapshotChunk wanted, AppliedPosition applied) {
     if (wanted.chunk() == 0) {
       open(wanted, applied);
     }
@@ -89,7 +108,8 @@ final class Snapshots {
                         open.point(),
                         wanted.chunk(),
                         chunk.data(),
-                        chunk.last())));
+                        chunk.last(),
+                        open.estimatedBytes())));
   }
 
   private void open(RaftEffect.ReadSnapshotChunk wanted, AppliedPosition applied) {
@@ -112,7 +132,34 @@ final class Snapshots {
         new Sending(
             wanted.snapshotId(),
             new SnapshotPoint(applied.index(), applied.term(), applied.time()),
+            Math.max(1, estimateBytes()),
             new SnapshotReader(host.store().view(), machine.snapshotRanges(), chunkBytes)));
+  }
+
+  private long estimateBytes() {
+    return machine.snapshotRanges().stream()
+        .mapToLong(range -> host.store().sizeBytes(range.from(), requireNonNull(range.to())))
+        .sum();
+  }
+
+  /// Passes a received chunk to Raft, unless its snapshot has to wait for a slot.
+  void receive(NodeId from, InstallSnapshot chunk, long currentTerm) {
+    admission.receive(from, chunk, currentTerm);
+  }
+
+  private void admitted(NodeId from, InstallSnapshot chunk) {
+    if (chunk.chunk() == 0) {
+      source = from;
+      sourceBytes = chunk.estimatedBytes();
+    }
+    step.accept(new RaftEvent.Received(from, chunk));
+  }
+
+  void runMaintenance(Raft raft) {
+    if (installing != null && installing.installer().isBusy()) {
+      admission.progressed();
+    }
+    admission.runMaintenance(raft.term(), raft.leader() != null);
   }
 
   void close(NodeId to, long snapshotId) {
@@ -126,7 +173,13 @@ final class Snapshots {
   void closeAll() {
     sending.values().forEach(open -> open.reader().close());
     sending.clear();
+    abortInstalling();
+  }
+
+  private void abortInstalling() {
     cancelInstalling();
+    host.transfer().abort();
+    admission.release();
   }
 
   /// What is still under way for an older snapshot must not touch the data of a newer one.
@@ -145,6 +198,8 @@ final class Snapshots {
     }
     Installing under = installing;
     if (under != null && under.snapshotId() == chunk.snapshotId()) {
+      admission.progressed();
+      host.transfer().received(chunk.data().length());
       write(under, chunk, steps);
     }
   }
@@ -153,6 +208,7 @@ final class Snapshots {
     host.count(ReplicaEvent.SNAPSHOT_INSTALLED);
     long index = chunk.point().index();
     host.event(LogLine.of("snapshot-install", "partition", descriptor.id(), "index", index));
+    host.transfer().start("snapshot", source, sourceBytes);
     LocalIndexes indexes = machine.indexes();
     SnapshotInstaller installer =
         new SnapshotInstaller(
@@ -171,7 +227,7 @@ final class Snapshots {
     } catch (MalformedException e) {
       host.event(
           LogLine.of("snapshot-refused", "partition", descriptor.id(), "reason", e.getMessage()));
-      cancelInstalling();
+      abortInstalling();
     }
   }
 
@@ -211,6 +267,8 @@ final class Snapshots {
                     () -> {
                       if (isUnderWay(under.installer())) {
                         installing = null;
+                        host.transfer().complete();
+                        admission.release();
                         steps.restartLog(position, steps::installed);
                       }
                     }));

@@ -77,6 +77,25 @@ public interface ReplicaHost {
   /// Returns the reporter of bulk transfers to this replica.
   TransferProgress transfer();
 
+  /// Requests one of the node's slots for incoming snapshots.
+  ///
+  /// @param granted called on this replica's loop, possibly immediately, and possibly after the
+  ///   request was withdrawn; if with false, then again with true when a slot is free
+  default void requestSnapshotSlot(boolean isLarge, Consumer<Boolean> granted) {
+    granted.accept(true);
+  }
+
+  /// Takes a slot even if none is free.
+  default void occupySnapshotSlot(boolean isLarge) {}
+
+  /// Releases the slot, or withdraws the request for one.
+  default void releaseSnapshotSlot() {}
+
+  /// Returns whether the store's disk is full.
+  default boolean isStoreFull() {
+    return false;
+  }
+
   /// How many entries the log may keep that nobody needs yet: so few that those of all replicas
   /// together are little beside what the journal holds.
   long entriesKeptMax();

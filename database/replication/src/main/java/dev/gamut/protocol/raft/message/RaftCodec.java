@@ -23,6 +23,7 @@ import dev.gamut.protocol.raft.message.RaftMessage.Recovery;
 import dev.gamut.protocol.raft.message.RaftMessage.RecoveryResponse;
 import dev.gamut.protocol.raft.message.RaftMessage.RequestVote;
 import dev.gamut.protocol.raft.message.RaftMessage.RequestVoteResponse;
+import dev.gamut.protocol.raft.message.RaftMessage.SnapshotDeferred;
 import dev.gamut.protocol.raft.message.RaftMessage.TimeoutNow;
 import java.util.Arrays;
 import java.util.Collections;
@@ -38,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 /// In a group whose members have changed, a request for votes, the first chunk of a snapshot and a
 /// [RecoveryResponse] come behind a kind of their own and what they say of members: whether all
 /// have to vote (u8), or a list.
+///
+/// A [Heartbeat] and an [InstallSnapshot] end with an optional field, which is omitted if it is 0.
+/// Releases before 0.5.0 ignore it.
 public final class RaftCodec {
   private static final int PRE_VOTE = 1;
   private static final int PRE_VOTE_RESPONSE = 2;
@@ -58,6 +62,7 @@ public final class RaftCodec {
   private static final int LOST_TAIL_TAKEN = 17;
   private static final int VOTE_AFTER_CHANGE = 18;
   private static final int WITH_MEMBERS = 19;
+  private static final int SNAPSHOT_DEFERRED = 20;
 
   /// Term, time, kind and length of an entry in a message need at least this much.
   private static final int ENTRY_SIZE_MIN = 11;
@@ -81,8 +86,7 @@ public final class RaftCodec {
       case AppendEntriesAccepted m ->
           head(out, APPENDED, m).varint(m.matchIndex()).varint(m.round());
       case AppendEntriesRejected m -> writeAppendRefused(out, m);
-      case Heartbeat m ->
-          head(out, HEARTBEAT, m).varint(m.commit()).varint(m.round()).i64(m.closedTime().value());
+      case Heartbeat m -> writeHeartbeat(out, m);
       case HeartbeatResponse m ->
           head(out, HEARTBEAT_RESPONSE, m)
               .varint(m.round())
@@ -91,6 +95,8 @@ public final class RaftCodec {
       case InstallSnapshot m -> writeChunk(out, m);
       case InstallSnapshotResponse m ->
           head(out, SNAPSHOT_CHUNK_RESPONSE, m).varint(m.snapshotId()).varint(m.nextChunk());
+      case SnapshotDeferred m ->
+          head(out, SNAPSHOT_DEFERRED, m).varint(m.snapshotId()).varint(m.waitNanos());
       case TimeoutNow m -> head(out, TIMEOUT_NOW, m);
       case Recovery m -> head(out, RECOVERY, m).i64(m.nonce());
       case RecoveryResponse m ->
@@ -128,10 +134,11 @@ public final class RaftCodec {
       case APPEND_REFUSED ->
           new AppendEntriesRejected(
               term, number(in), number(in), number(in), in.bool(), number(in));
-      case HEARTBEAT -> new Heartbeat(term, number(in), number(in), time(in));
+      case HEARTBEAT -> new Heartbeat(term, number(in), number(in), time(in), optional(in));
       case HEARTBEAT_RESPONSE -> new HeartbeatResponse(term, number(in), number(in), number(in));
       case SNAPSHOT_CHUNK -> readChunk(term, in);
       case SNAPSHOT_CHUNK_RESPONSE -> new InstallSnapshotResponse(term, number(in), number(in));
+      case SNAPSHOT_DEFERRED -> new SnapshotDeferred(term, number(in), number(in));
       case TIMEOUT_NOW -> new TimeoutNow(term);
       case RECOVERY -> new Recovery(term, in.i64());
       case RECOVERY_RESPONSE ->
@@ -188,7 +195,14 @@ public final class RaftCodec {
     return switch (read(in.u8(), in)) {
       case InstallSnapshot m ->
           new InstallSnapshot(
-              m.term(), m.snapshotId(), m.point(), m.chunk(), m.data(), m.last(), members);
+              m.term(),
+              m.snapshotId(),
+              m.point(),
+              m.chunk(),
+              m.data(),
+              m.last(),
+              members,
+              m.estimatedBytes());
       case RecoveryResponse m ->
           new RecoveryResponse(
               m.term(), m.nonce(), m.behind(), m.blank(), m.leads(), m.commit(), members);
@@ -254,12 +268,32 @@ public final class RaftCodec {
         .varint(message.chunk())
         .bytes(message.data())
         .bool(message.last());
+    writeOptional(out, message.estimatedBytes());
   }
 
   private static InstallSnapshot readChunk(long term, ByteReader in) throws MalformedException {
     long snapshotId = number(in);
     SnapshotPoint point = new SnapshotPoint(number(in), number(in), time(in));
-    return new InstallSnapshot(term, snapshotId, point, number(in), in.bytes(), in.bool());
+    return new InstallSnapshot(
+        term, snapshotId, point, number(in), in.bytes(), in.bool(), null, optional(in));
+  }
+
+  private static void writeHeartbeat(ByteWriter out, Heartbeat message) {
+    head(out, HEARTBEAT, message)
+        .varint(message.commit())
+        .varint(message.round())
+        .i64(message.closedTime().value());
+    writeOptional(out, message.firstRetained());
+  }
+
+  private static void writeOptional(ByteWriter out, long value) {
+    if (value != 0) {
+      out.varint(value);
+    }
+  }
+
+  private static long optional(ByteReader in) throws MalformedException {
+    return in.remaining() == 0 ? 0 : number(in);
   }
 
   private static long number(ByteReader in) throws MalformedException {

@@ -46,6 +46,7 @@ public record RaftConfig(
     boolean reportsTails) {
   private static final long MILLISECOND = 1_000_000;
   private static final int MEBIBYTE = 1 << 20;
+  private static final int SNAPSHOT_TIMEOUTS = 75;
 
   public RaftConfig {
     Invariant.require(
@@ -89,6 +90,11 @@ public record RaftConfig(
   /// speak at the same moments, and what they say to one peer leaves as one frame.
   public long nextBeat(long nowNanos) {
     return nowNanos - Math.floorMod(nowNanos, heartbeatNanos) + heartbeatNanos;
+  }
+
+  /// Returns how long a snapshot transfer keeps its position while its peer is unresponsive.
+  public long snapshotTimeoutNanos() {
+    return SNAPSHOT_TIMEOUTS * electionTimeoutMinNanos;
   }
 
   /// For simulations: limits so small that everything that they cause happens soon.

@@ -40,8 +40,16 @@ public sealed interface RaftEvent {
 
   /// The answer to [RaftEffect.ReadSnapshotChunk]. `point` is the same for every chunk of a
   /// snapshot, `data` may be empty.
+  ///
+  /// @param estimatedBytes see [RaftMessage.InstallSnapshot]
   record SnapshotChunkRead(
-      NodeId to, long snapshotId, SnapshotPoint point, long chunk, Bytes data, boolean last)
+      NodeId to,
+      long snapshotId,
+      SnapshotPoint point,
+      long chunk,
+      Bytes data,
+      boolean last,
+      long estimatedBytes)
       implements RaftEvent {}
 
   /// The view behind a snapshot being sent is gone.

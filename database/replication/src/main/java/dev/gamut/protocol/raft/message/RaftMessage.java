@@ -78,8 +78,14 @@ public sealed interface RaftMessage {
   ///
   /// @param closedTime every write that was acknowledged before this leader's clock showed it is in
   ///   the log at or below `commit`
-  record Heartbeat(long term, long commit, long round, HybridTime closedTime)
-      implements RaftMessage {}
+  /// @param firstRetained the first entry that some replica needs after its snapshot; 0 for none
+  record Heartbeat(long term, long commit, long round, HybridTime closedTime, long firstRetained)
+      implements RaftMessage {
+    /// Creates a heartbeat of a group in which no replica receives a snapshot.
+    public Heartbeat(long term, long commit, long round, HybridTime closedTime) {
+      this(term, commit, round, closedTime, 0);
+    }
+  }
 
   /// @param receivedIndex up to where the follower's log, durable or not, is known to be the
   ///   leader's
@@ -88,8 +94,11 @@ public sealed interface RaftMessage {
 
   /// A part of the leader's applied state (Raft §5).
   ///
+  /// @param term in which the transfer started; the sender may no longer be the leader
   /// @param members with the first chunk, if they ever changed: the latest list that is committed,
   ///   which may lie behind `point`
+  /// @param estimatedBytes with the first of several chunks: the approximate size of the snapshot,
+  ///   at least 1. It is 0 otherwise, and if the sender does not support [SnapshotDeferred]
   record InstallSnapshot(
       long term,
       long snapshotId,
@@ -97,19 +106,28 @@ public sealed interface RaftMessage {
       long chunk,
       Bytes data,
       boolean last,
-      MemberLists.@Nullable Listed members)
+      MemberLists.@Nullable Listed members,
+      long estimatedBytes)
       implements RaftMessage {
     /// Any but the first of a group whose members have changed.
     public InstallSnapshot(
         long term, long snapshotId, SnapshotPoint point, long chunk, Bytes data, boolean last) {
-      this(term, snapshotId, point, chunk, data, last, null);
+      this(term, snapshotId, point, chunk, data, last, null, 0);
     }
   }
 
   /// All chunks before `nextChunk` are installed; 0 when the follower does not know this snapshot.
-  /// A snapshot that is wholly installed is answered with [AppendEntriesAccepted].
+  /// A snapshot that is wholly installed is answered with [AppendEntriesAccepted]; only a former
+  /// leader gets this response to its last chunk.
+  ///
+  /// @param term of the chunks
   record InstallSnapshotResponse(long term, long snapshotId, long nextChunk)
       implements FollowerResponse {}
+
+  /// Asks the leader to abandon a snapshot of which it has sent only the first chunk, and to start
+  /// another after `waitNanos`. The follower's node repeats it until it has capacity, and then
+  /// sends it with a wait of 0.
+  record SnapshotDeferred(long term, long snapshotId, long waitNanos) implements RaftMessage {}
 
   /// Entries that the follower has and the leader's log contradicts, where writes may have been
   /// acknowledged before they were committed ([RaftConfig#reportsTails]).

@@ -5,6 +5,6 @@ package dev.gamut.protocol.raft.message;
 public enum RaftTimer {
   /// Of a follower or candidate: campaign; of a leader: is there still a quorum?
   ELECTION,
-  /// Of a leader: speak to the followers.
+  /// Of a leader: speak to the followers. Of a snapshot's sender: check its transfers.
   HEARTBEAT
 }

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,12 +79,17 @@ class RaftCodecTest {
               0,
               Bytes.utf8("state"),
               true,
-              new MemberLists.Listed(299, 6, MEMBERS)),
+              new MemberLists.Listed(299, 6, MEMBERS),
+              0),
           new RaftMessage.RecoveryResponse(
               7, -5, false, true, true, 302, new MemberLists.Listed(299, 6, MEMBERS)));
 
+  private static final RaftMessage DEFERRED = new RaftMessage.SnapshotDeferred(7, 3, 300);
+
   static final List<RaftMessage> ALL =
-      Stream.of(MESSAGES, ABOUT_LOST_ENTRIES, AFTER_CHANGE).flatMap(List::stream).toList();
+      Stream.of(MESSAGES, ABOUT_LOST_ENTRIES, AFTER_CHANGE, List.of(DEFERRED))
+          .flatMap(List::stream)
+          .toList();
 
   @Test
   void whatIsWrittenIsRead() throws MalformedException {
@@ -177,6 +183,27 @@ class RaftCodecTest {
             "13ab0206" + members + "0e07" + "fbffffffffffffff" + "000101" + "ae02"),
         AFTER_CHANGE.stream().map(m -> write(m).toHex()).toList());
     assertEquals(members, MEMBERS.encode().toHex());
+  }
+
+  /// Release 0.4.0 reads the fields that it knows and ignores the rest of a message.
+  @Test
+  void optionalFieldsFollowTheMessageOfEarlierReleases() throws MalformedException {
+    SnapshotPoint point = new SnapshotPoint(300, 6, TIME);
+    MemberLists.Listed members = new MemberLists.Listed(299, 6, MEMBERS);
+    List<LongFunction<RaftMessage>> withField =
+        List.of(
+            value -> new RaftMessage.Heartbeat(7, 302, 13, TIME, value),
+            value ->
+                new RaftMessage.InstallSnapshot(7, 3, point, 0, Bytes.EMPTY, false, null, value),
+            value ->
+                new RaftMessage.InstallSnapshot(
+                    7, 3, point, 0, Bytes.EMPTY, false, members, value));
+    for (LongFunction<RaftMessage> message : withField) {
+      Bytes written = write(message.apply(300));
+      assertEquals(write(message.apply(0)).toHex() + "ac02", written.toHex());
+      assertEquals(message.apply(300), read(written));
+    }
+    assertEquals("140703ac02", write(DEFERRED).toHex());
   }
 
   @Test

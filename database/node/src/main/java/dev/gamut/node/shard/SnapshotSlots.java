@@ -1,0 +1,59 @@
+package dev.gamut.node.shard;
+
+import dev.gamut.base.PartitionId;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/// Limits how many snapshots a node receives concurrently, so that each finishes early and its
+/// group retains little log. Large and small snapshots have separate slots, so a small partition
+/// never waits for a large one. Slots are granted in request order. Used on the first loop only.
+final class SnapshotSlots {
+  private static final int SLOTS = 2;
+
+  private final Queue large = new Queue();
+  private final Queue small = new Queue();
+
+  /// Requests a slot for a partition that has neither a slot nor a pending request.
+  ///
+  /// @param granted called immediately; if with false, then again with true when a slot is free
+  void request(PartitionId partition, boolean isLarge, Consumer<Boolean> granted) {
+    Queue queue = isLarge ? large : small;
+    if (queue.holders.size() < SLOTS) {
+      queue.holders.add(partition);
+      granted.accept(true);
+    } else {
+      queue.waiting.put(partition, granted);
+      granted.accept(false);
+    }
+  }
+
+  /// Takes a slot even if none is free, for a transfer that resumes after releasing its slot.
+  void occupy(PartitionId partition, boolean isLarge) {
+    (isLarge ? large : small).holders.add(partition);
+  }
+
+  /// Releases the partition's slot, or withdraws its request.
+  void release(PartitionId partition) {
+    large.release(partition);
+    small.release(partition);
+  }
+
+  private static final class Queue {
+    private final Set<PartitionId> holders = new TreeSet<>();
+    private final SequencedMap<PartitionId, Consumer<Boolean>> waiting = new LinkedHashMap<>();
+
+    void release(PartitionId partition) {
+      waiting.remove(partition);
+      holders.remove(partition);
+      while (holders.size() < SLOTS && !waiting.isEmpty()) {
+        Map.Entry<PartitionId, Consumer<Boolean>> next = waiting.pollFirstEntry();
+        holders.add(next.getKey());
+        next.getValue().accept(true);
+      }
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package dev.gamut.node.strategy.consensus;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
+import dev.gamut.base.LogLine;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.node.statemachine.AppliedPosition;
+import dev.gamut.node.strategy.replica.Applier;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.protocol.raft.Raft;
+import dev.gamut.protocol.raft.message.RaftEffect;
+import dev.gamut.protocol.raft.message.RaftEvent;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Truncates a log as far as [LogCompaction#limit] allows, but retains the entries that a replica
+/// needs after its snapshot ([Raft#firstRetainedIndex]). If the journal needs their space, they
+/// move to the [LogArchive]. Raft still considers them part of its log, and loads them from there.
+final class LogTrimmer {
+  private final ReplicaHost host;
+  private final PartitionDescriptor descriptor;
+  private final LogCompaction compaction;
+  private final LogArchive archive;
+  private final Consumer<RaftEvent> step;
+
+  /// The entries of Raft's log up to this index are only in the archive; 0 if there are none.
+  private long archivedUpTo;
+
+  private boolean isClosed;
+
+  /// @param pageBytes how much is moved to the archive at a time
+  LogTrimmer(
+      ReplicaHost host,
+      PartitionDescriptor descriptor,
+      LogCompaction compaction,
+      int pageBytes,
+      Consumer<RaftEvent> step) {
+    this.host = host;
+    this.descriptor = descriptor;
+    this.compaction = compaction;
+    this.archive = new LogArchive(host, descriptor, pageBytes);
+    this.step = step;
+    archive.deleteLeftovers();
+  }
+
+  void runMaintenance(Raft raft, Applier applier) {
+    long retained = firstRetained(raft);
+    if (retained == 0 || (!archive.isEmpty() && retained >= archive.end())) {
+      dropArchive();
+    }
+    long limit = compaction.limit(raft);
+    if (retained != 0) {
+      limit = Math.min(limit, Math.max(retained, archive.end()) - 1);
+    }
+    AppliedPosition cut = applier.truncate(limit);
+    if (!raft.isInstalling()
+        && cut != null
+        && cut.index() >= raft.firstIndex()
+        && cut.index() > archivedUpTo) {
+      truncate(cut);
+    }
+    if (retained != 0 && host.logPressure() > 0) {
+      archive.extend(retained, applier.position().index());
+    }
+  }
+
+  /// Returns the first entry to retain; 0 if there is none, or if it cannot be retained.
+  private long firstRetained(Raft raft) {
+    long retained = raft.firstRetainedIndex();
+    if (retained == 0 || Defect.COMPACT_DURING_SNAPSHOT.isPlanted()) {
+      return 0;
+    }
+    String obstacle = archive.isEmpty() && host.logPressure() == 0 ? "" : archive.obstacle();
+    if (obstacle.isEmpty()) {
+      return retained;
+    }
+    host.event(LogLine.of("log-archive-failed", "partition", descriptor.id(), "reason", obstacle));
+    return 0;
+  }
+
+  private void truncate(AppliedPosition cut) {
+    compaction.truncate(cut);
+    if (!archive.isEmpty() && cut.index() >= archive.first()) {
+      archivedUpTo = cut.index();
+      step.accept(new RaftEvent.Compact(archive.first() - 1));
+    } else {
+      step.accept(new RaftEvent.Compact(cut.index()));
+    }
+  }
+
+  private void dropArchive() {
+    long upTo = archivedUpTo;
+    discardArchive();
+    if (upTo > 0) {
+      step.accept(new RaftEvent.Compact(upTo));
+    }
+  }
+
+  /// Discards the archive without notifying Raft, which gives up its whole log for a snapshot.
+  void discardArchive() {
+    archivedUpTo = 0;
+    archive.clear();
+  }
+
+  /// Loads entries from the archive or the journal.
+  void load(RaftEffect.LoadEntries load, Raft raft) {
+    if (load.from() <= archivedUpTo) {
+      archive.read(
+          load.from(), load.toExclusive(), load.bytesMax(), records -> loaded(load, records));
+      return;
+    }
+    EntryLoader.load(
+        host,
+        load,
+        index -> isInJournal(index, raft),
+        event -> {
+          // The entries may have moved to the archive during the read.
+          if (load.from() <= archivedUpTo && !isClosed) {
+            load(load, raft);
+          } else {
+            step.accept(event);
+          }
+        });
+  }
+
+  private void loaded(RaftEffect.LoadEntries load, List<Bytes> records) {
+    step.accept(new RaftEvent.EntriesLoaded(load.from(), TermReader.decode(load.from(), records)));
+  }
+
+  private boolean isInJournal(long index, Raft raft) {
+    return !isClosed
+        && !raft.isInstalling()
+        && index > archivedUpTo
+        && index >= raft.firstIndex()
+        && index <= raft.lastIndex();
+  }
+
+  void close() {
+    isClosed = true;
+    archive.close();
+  }
+}

@@ -1,0 +1,92 @@
+package dev.gamut.node.strategy.consensus;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.Now;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableId;
+import dev.gamut.node.strategy.LoneReplicaHost;
+import dev.gamut.protocol.raft.Raft;
+import dev.gamut.protocol.raft.log.SnapshotPoint;
+import dev.gamut.protocol.raft.message.HardState;
+import dev.gamut.protocol.raft.message.InitialState;
+import dev.gamut.protocol.raft.message.Membership;
+import dev.gamut.protocol.raft.message.RaftConfig;
+import dev.gamut.protocol.raft.message.RaftEffect;
+import dev.gamut.protocol.raft.message.RaftEvent;
+import dev.gamut.protocol.raft.message.RaftMessage;
+import dev.gamut.storage.MemoryStore;
+import dev.gamut.world.StepLoop;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class LeaderRebalancingTest {
+  private static final NodeId PREFERRED = new NodeId(1);
+  private static final NodeId SELF = new NodeId(2);
+  private static final NodeId REBUILT = new NodeId(3);
+  private static final List<NodeId> REPLICAS = List.of(PREFERRED, SELF, REBUILT);
+  private static final Now NOW = new Now(0, 0);
+
+  private final Raft raft =
+      new Raft(
+          new InitialState(
+              SELF,
+              new Membership(REPLICAS, List.of()),
+              HardState.INITIAL,
+              SnapshotPoint.ZERO,
+              List.of(),
+              0,
+              HybridTime.ZERO,
+              0,
+              InitialState.Standing.WHOLE,
+              null,
+              RaftConfig.defaults(),
+              1),
+          NOW,
+          new ArrayList<>());
+
+  @Test
+  void leadershipReturnsOnlyAfterTheSnapshotHasBeenSent() {
+    step(new RaftEvent.Campaign());
+    receive(PREFERRED, new RaftMessage.PreVoteResponse(1, true));
+    receive(PREFERRED, new RaftMessage.RequestVoteResponse(1, true));
+    receive(PREFERRED, new RaftMessage.AppendEntriesAccepted(1, 1, 0));
+    receive(REBUILT, new RaftMessage.AppendEntriesRejected(1, 0, 0, 0, true, 0));
+    assertEquals(List.of(), rebalance());
+
+    receive(REBUILT, new RaftMessage.AppendEntriesAccepted(1, 1, 0));
+    assertEquals(List.of(new RaftEvent.TransferLeadership(PREFERRED)), rebalance());
+  }
+
+  private List<RaftEvent> rebalance() {
+    StepLoop loop = new StepLoop();
+    MemoryStore store = new MemoryStore(loop, MemoryStore.Options.of(MemoryStore.Flushing.AT_ONCE));
+    LoneReplicaHost host = new LoneReplicaHost(SELF, loop, store);
+    PartitionDescriptor descriptor =
+        new PartitionDescriptor(
+            new PartitionId(1), new TableId(1), 1, 1, Bytes.EMPTY, null, REPLICAS);
+    List<RaftEvent> events = new ArrayList<>();
+    new LeaderRebalancing(SELF, descriptor, host.backpressure().pressure())
+        .runMaintenance(raft, 0, events::add);
+    return events;
+  }
+
+  private void receive(NodeId from, RaftMessage message) {
+    step(new RaftEvent.Received(from, message));
+  }
+
+  private void step(RaftEvent event) {
+    List<RaftEffect> effects = new ArrayList<>();
+    raft.step(event, NOW, effects);
+    for (RaftEffect effect : effects) {
+      if (effect instanceof RaftEffect.Persist persist) {
+        step(new RaftEvent.Persisted(persist.sequence()));
+      }
+    }
+  }
+}
