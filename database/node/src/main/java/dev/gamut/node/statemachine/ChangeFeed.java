@@ -44,6 +44,9 @@ public final class ChangeFeed {
   /// A record has up to this part of the bytes that are kept, as a power of two: 1 MiB.
   private static final int RECORD_PARTS_BITS = 10;
 
+  /// Expired changes are left to the next write for this long, before an entry is logged for them.
+  private static final long TRIM_DELAY_MILLIS = 30_000;
+
   private static final String STATE = "changes";
 
   private final Store store;
@@ -122,6 +125,13 @@ public final class ChangeFeed {
 
   public boolean isKept() {
     return keptMillis > 0;
+  }
+
+  /// Returns whether changes have expired and no write has removed them. Any entry of the log with
+  /// the current time does.
+  public boolean needsTrimming(long nowMillis) {
+    Stretch oldest = stretches.peekFirst();
+    return oldest != null && nowMillis - oldest.lastMillis() - TRIM_DELAY_MILLIS > keptMillis;
   }
 
   /// Whether other replicas may keep older changes, because this one began later.

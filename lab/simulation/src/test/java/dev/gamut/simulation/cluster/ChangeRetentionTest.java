@@ -2,6 +2,7 @@ package dev.gamut.simulation.cluster;
 
 import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,7 +15,10 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.Operation;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// A consumer resumes after its next change has passed the retention period.
 final class ChangeRetentionTest {
@@ -28,6 +32,30 @@ final class ChangeRetentionTest {
         Defect.FORGET_TRIMMED_CHANGES,
         "the gap is reported",
         () -> new ChangeRetentionTest().assertGapIsReported());
+  }
+
+  @ParameterizedTest
+  @MethodSource("strategies")
+  void anIdleTableDropsExpiredChanges(TableSpec spec) {
+    cluster.create(spec.withPartitions(1).withChanges(Duration.ofSeconds(10)));
+    cluster.world.runFor(2 * SECOND);
+    Bytes before = readChanges(Operation.ReadChanges.FROM_NOW).next();
+    put("only");
+    Reply.PartitionChanges first = readChanges(before);
+    assertEquals(1, first.records().size());
+    cluster.world.runFor(45 * SECOND);
+    assertTrue(readChanges(before).isGone());
+    assertFalse(readChanges(first.next()).isGone());
+    put("later");
+    assertEquals(1, readChanges(first.next()).records().size());
+  }
+
+  static List<TableSpec> strategies() {
+    return List.of(
+        TableSpec.consensus("t").withReplicas(3),
+        TableSpec.singleLeader("t").withReplicas(3),
+        TableSpec.local("t"),
+        TableSpec.leaderless("t").withReplicas(3));
   }
 
   private void assertGapIsReported() {

@@ -39,6 +39,7 @@ final class TombstoneCollector {
   private @Nullable ItemMaintenance items;
   private Frontier collectable = Frontier.EMPTY;
   private boolean isExpiring;
+  private long nextTrimMillis;
 
   /// [LogRecord.Collect] records that are not applied yet.
   private int pendingRecords;
@@ -162,12 +163,24 @@ final class TombstoneCollector {
               });
     }
     items.run();
+    if (expires) {
+      trimChanges();
+    }
     if (machine.rules().replica()) {
       long bytesMax = host.dotLogBytesMax(machine.dotLog().sizeBytes());
       if (machine.dotLog().bound(bytesMax, host.logPressure(), applied.writtenIndex())) {
         cleanup.due();
       }
       cleanup.step();
+    }
+  }
+
+  /// Advances the log's time, so that the change feed of an idle replica drops expired changes.
+  private void trimChanges() {
+    long now = host.wallMillis();
+    if (now >= nextTrimMillis && machine.changes().needsTrimming(now)) {
+      nextTrimMillis = now + EXPIRED_KEPT_MILLIS;
+      log.accept(new LogRecord.Expire(List.of(), now - EXPIRED_KEPT_MILLIS, collectable));
     }
   }
 }

@@ -91,7 +91,8 @@ public final class OrderedItems {
     return new ChangeRetention.Log() {
       @Override
       public boolean isDue() {
-        return changes.wantedMillis() != changes.keptMillis() && isLeader.getAsBoolean();
+        boolean isAltered = changes.wantedMillis() != changes.keptMillis();
+        return (isAltered || changes.needsTrimming(host.wallMillis())) && isLeader.getAsBoolean();
       }
 
       @Override
