@@ -139,10 +139,6 @@ public final class RealWorld implements AutoCloseable {
     return scanners.get(loop);
   }
 
-  public List<ThreadWorker> readers() {
-    return readers;
-  }
-
   /// The threads that run the point reads of a loop's store.
   public List<ThreadWorker> readers(int loop) {
     return readers.subList(loop * configuration.readers(), (loop + 1) * configuration.readers());

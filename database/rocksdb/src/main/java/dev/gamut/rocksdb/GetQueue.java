@@ -25,6 +25,7 @@ import org.rocksdb.RocksDBException;
 final class GetQueue {
   private static final int JOB_READS_MAX = 64;
   private static final long JOB_NANOS_MIN = 400_000;
+  private static final long FAST_READ_NANOS = 300_000;
 
   /// A new measurement has this share, as a divisor, in the mean read time.
   private static final int SMOOTHING = 8;
@@ -142,6 +143,11 @@ final class GetQueue {
     long readNanos = results.nanos() / Math.max(1, results.answers().size());
     meanReadNanos += (readNanos - meanReadNanos) / SMOOTHING;
     scheduleDispatch();
+  }
+
+  /// Returns whether recent reads were as fast as those from a local SSD.
+  boolean isFast() {
+    return meanReadNanos < FAST_READ_NANOS;
   }
 
   StoreMetrics.ReadQueue metrics() {

@@ -20,6 +20,8 @@ import org.rocksdb.RocksDBException;
 ///     rare        `get`, which is the fastest for a hit but throws an exception for a miss
 ///     frequent    `keyMayExist`, which reports a miss without an exception
 ///     dominant    no lookup on the loop, except for a sample that keeps the share up to date
+///
+/// The last applies only to a fast disk. Otherwise cached keys would wait behind slow reads.
 final class RocksReader {
   private static final int READ_BUFFER_INITIAL = 4096;
   private static final double MISSES_FREQUENT = 0.05;
@@ -65,7 +67,7 @@ final class RocksReader {
   }
 
   void get(Bytes key, Caller caller, Consumer<@Nullable Bytes> answer) {
-    if (missRatio >= MISSES_DOMINANT && ++getCount % SAMPLE_INTERVAL != 0) {
+    if (missRatio >= MISSES_DOMINANT && gets.isFast() && ++getCount % SAMPLE_INTERVAL != 0) {
       gets.add(key, caller, answer);
     } else if (missRatio >= MISSES_FREQUENT) {
       getExpectingMiss(key, caller, answer);

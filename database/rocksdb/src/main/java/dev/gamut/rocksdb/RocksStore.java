@@ -39,12 +39,7 @@ public final class RocksStore implements Store {
   /// @param scanner reads the pages of scans and views
   /// @param writer writes large batches
   public record Dependencies(
-      Loop loop, Clock clock, List<? extends Worker> readers, Worker scanner, Worker writer) {
-    /// With one thread for all reads.
-    public Dependencies(Loop loop, Clock clock, Worker reader, Worker writer) {
-      this(loop, clock, List.of(reader), reader, writer);
-    }
-  }
+      Loop loop, Clock clock, List<? extends Worker> readers, Worker scanner, Worker writer) {}
 
   private final RocksTuning tuning;
   private final RocksDB database;
