@@ -38,6 +38,7 @@
     <module>lab/checker</module>
     <module>lab/simulation</module>
     <module>lab/bench</module>
+    <module>lab/ycsb</module>
     <module>lab/commands</module>
     <module>tests/integration</module>
     <module>tests/fuzz</module>
@@ -73,6 +74,7 @@
     <fastcsv.version>4.1.0</fastcsv.version>
     <awssdk.version>2.59.7</awssdk.version>
     <duckdb.version>1.5.6.0</duckdb.version>
+    <ycsb.version>0.17.0</ycsb.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.0</archunit.version>

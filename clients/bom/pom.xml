@@ -120,6 +120,11 @@
       </dependency>
       <dependency>
         <groupId>dev.gamut</groupId>
+        <artifactId>gamut-ycsb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gamut</groupId>
         <artifactId>gamut-cli</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -72,7 +72,8 @@ final class ImportRules {
         floor("testkit", "base model world wire real client storage node server"),
         floor("checker", "base"),
         floor("simulation", rpc + " client storage node jobs checker"),
-        floor("bench", "base checker real"));
+        floor("bench", "base checker real"),
+        floor("ycsb", "base model client"));
   }
 
   @ParameterizedTest

@@ -62,7 +62,7 @@ public final class Comparison {
     for (SystemUnderTest cluster : clusters()) {
       fill(cluster);
     }
-    if (!awaitRest(clusters(), RESTS_AFTER_LOAD_MAX)) {
+    if (!awaitRest(clusters(), plan.rest(), RESTS_AFTER_LOAD_MAX)) {
       progress.accept("the systems are still busy after loading");
     }
     List<ComparisonReport.Row> rows = new ArrayList<>();
@@ -70,15 +70,7 @@ public final class Comparison {
       rows.add(new ComparisonReport.Row(work, measure(work), splits(work), takeovers(work)));
     }
     List<ComparisonReport.Contestant> systems =
-        peers.stream()
-            .map(
-                p ->
-                    new ComparisonReport.Contestant(
-                        p.name(),
-                        p.version(),
-                        p.setting(),
-                        Host.peakResidentMebibytes(p.cluster().processes())))
-            .toList();
+        peers.stream().map(ComparisonReport.Contestant::of).toList();
     return new ComparisonReport(plan, Host.describe(), systems, rows);
   }
 
@@ -162,6 +154,7 @@ public final class Comparison {
     long begun = System.nanoTime();
     LoadResult result = peer.load(work, load);
     double seconds = (System.nanoTime() - begun) / 1e9;
+    peer.cluster().requireRunning();
     double operations = Math.max(1, result.operations());
     return new Round(
         result,
@@ -178,17 +171,18 @@ public final class Comparison {
             .map(SystemUnderTest::cluster)
             .distinct()
             .toList();
-    if (!awaitRest(others, RESTS_MAX)) {
+    if (!awaitRest(others, plan.rest(), RESTS_MAX)) {
       progress.accept("other systems are still busy while measuring " + peer.name());
     }
   }
 
-  private boolean awaitRest(List<SystemUnderTest> clusters, int attempts)
+  /// Waits until the clusters are idle for one interval, and returns false if they stay busy.
+  public static boolean awaitRest(List<SystemUnderTest> clusters, Duration interval, int attempts)
       throws InterruptedException {
     double before = cpuSeconds(clusters);
-    double restSeconds = plan.rest().toNanos() / 1e9;
+    double restSeconds = interval.toNanos() / 1e9;
     for (int i = 0; i < attempts; i++) {
-      TimeUnit.NANOSECONDS.sleep(plan.rest().toNanos());
+      TimeUnit.NANOSECONDS.sleep(interval.toNanos());
       double now = cpuSeconds(clusters);
       if (now - before <= REST * restSeconds * clusters.size()) {
         return true;

@@ -26,6 +26,12 @@ public record ComparisonReport(
   /// @param peakResidentMebibytes of its largest node; 0 if unknown
   public record Contestant(
       String name, String version, String setting, long peakResidentMebibytes) {
+    /// Describes a system that is still running.
+    public static Contestant of(SystemUnderTest system) {
+      long peak = Host.peakResidentMebibytes(system.cluster().processes());
+      return new Contestant(system.name(), system.version(), system.setting(), peak);
+    }
+
     public Map<String, Object> toMap() {
       return JsonFields.of(
           "name", name,

@@ -51,6 +51,9 @@ public interface SystemUnderTest extends AutoCloseable {
     return List.of();
   }
 
+  /// Checks that no node has exited. A quorum would hide that, and the results would be wrong.
+  default void requireRunning() throws IOException {}
+
   /// Returns the system that started its nodes. Several clients can share one cluster.
   default SystemUnderTest cluster() {
     return this;

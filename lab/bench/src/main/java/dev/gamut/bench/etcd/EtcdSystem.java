@@ -246,6 +246,13 @@ public final class EtcdSystem extends ClientSystem {
   }
 
   @Override
+  public void requireRunning() throws IOException {
+    if (nodes.ended().isPresent()) {
+      throw new SystemUnavailableException("an etcd node exited during the benchmark");
+    }
+  }
+
+  @Override
   public double cpuSeconds() {
     return nodes.cpuSeconds();
   }

@@ -6,9 +6,11 @@ import dev.gamut.bench.ClosedLoop.LoadResult;
 import dev.gamut.bench.OperationType;
 import dev.gamut.bench.comparison.SystemUnderTest.PeerSettings;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
+import dev.gamut.bench.ycsb.YcsbBinding;
 import dev.gamut.real.program.Programs;
 import dev.gamut.real.program.Programs.NodeProcesses;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -21,11 +23,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// Three Cassandra nodes on loopback that sync the commit log before they acknowledge, a table with
 /// three replicas, and `CassandraLoad.java`, which stays one process: a JVM is slow at first.
 public final class CassandraSystem extends LoadToolSystem {
+  private static final MavenArtifact CASSANDRA =
+      new MavenArtifact("cassandra", "org.apache.cassandra", "cassandra-all", "5.0.9");
+
   private static final long START_SECONDS = 300;
   private static final int FILL_STEP = 50_000;
 
@@ -47,10 +52,11 @@ public final class CassandraSystem extends LoadToolSystem {
   private final PeerSettings settings;
   private final int heapMebibytes;
   private @Nullable Process client;
+  private int clientPort;
 
   public CassandraSystem(PeerSettings settings) {
     super("cassandra", settings);
-    version = CassandraInstall.VERSION;
+    version = CASSANDRA.version();
     this.settings = settings;
     // Half is left for off-heap memtables, Bloom filters, buffers and the JVM itself.
     heapMebibytes =
@@ -68,7 +74,7 @@ public final class CassandraSystem extends LoadToolSystem {
   @Override
   public void start() throws IOException, InterruptedException {
     Path java = Java17.find();
-    Path jars = new CassandraInstall(settings.cache(), settings.progress()).find();
+    Path jars = CASSANDRA.jars(settings.cache(), settings.progress());
     Files.createDirectories(folder());
     for (String name : List.of("cassandra-jvm.options", "cassandra-logback.xml")) {
       Files.writeString(folder().resolve(name), resource(name));
@@ -80,6 +86,7 @@ public final class CassandraSystem extends LoadToolSystem {
       Files.copy(jar.getPath("META-INF", "hotspot_compiler"), folder().resolve("hotspot_compiler"));
     }
     List<Integer> ports = freePorts();
+    clientPort = ports.getLast();
     for (int i = 0; i < TOKENS.size(); i++) {
       serve("node" + i, node(java, jars, i, ports));
     }
@@ -96,6 +103,27 @@ public final class CassandraSystem extends LoadToolSystem {
             .start();
     client = started;
     answer(started, START_SECONDS);
+  }
+
+  /// Compiles and returns the YCSB binding for the running nodes. YCSB's own Cassandra binding is
+  /// not on Maven Central.
+  ///
+  /// @param ycsb the directory of YCSB's jars
+  public YcsbBinding ycsbBinding(Path ycsb) throws IOException, InterruptedException {
+    Path classes = Files.createDirectories(folder().resolve("ycsb")).toAbsolutePath();
+    Path source = classes.resolve("CassandraBinding.java");
+    Files.writeString(source, resource("CassandraBinding.java.txt"));
+    Files.writeString(classes.resolve("logback.xml"), resource("cassandra-logback.xml"));
+    Path jars = CASSANDRA.jars(settings.cache(), settings.progress());
+    String classPath = classes + File.pathSeparator + jars.resolve("*");
+    String javac = Path.of(System.getProperty("java.home"), "bin", "javac").toString();
+    String all = classPath + File.pathSeparator + ycsb.resolve("*");
+    Ended ended = run(List.of(javac, "-proc:none", "-cp", all, source.toString()), LONG);
+    if (!ended.isDone()) {
+      throw new SystemUnavailableException(
+          "cannot compile the YCSB binding for Cassandra: " + ended.output());
+    }
+    return new YcsbBinding("CassandraBinding", classPath, Map.of("port", "" + clientPort));
   }
 
   private List<String> node(Path java, Path jars, int number, List<Integer> ports)
@@ -116,6 +144,10 @@ public final class CassandraSystem extends LoadToolSystem {
     command.addAll(List.of("env", "MALLOC_ARENA_MAX=4", java.toString()));
     command.add("@" + folder().resolve("cassandra-jvm.options"));
     command.addAll(List.of("-Xms" + heapMebibytes + "m", "-Xmx" + heapMebibytes + "m"));
+    if (heapMebibytes < HEAP_MEBIBYTES) {
+      // Cassandra's regions of 16 MiB would leave the collector too few of them.
+      command.add("-XX:G1HeapRegionSize=4m");
+    }
     command.addAll(List.of("-XX:ParallelGCThreads=" + cores, "-XX:ConcGCThreads=" + cores));
     command.add("-XX:CompileCommandFile=" + folder().resolve("hotspot_compiler"));
     // Measures how much memory a write takes, which is guessed without it.
@@ -201,7 +233,7 @@ public final class CassandraSystem extends LoadToolSystem {
     BufferedReader answers = asked.inputReader(StandardCharsets.UTF_8);
     long begun = System.nanoTime();
     while (!answers.ready()) {
-      requireServers();
+      requireRunning();
       if (!asked.isAlive() || System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(seconds)) {
         throw new SystemUnavailableException(
             "Cassandra's client did not respond: "
@@ -238,76 +270,6 @@ public final class CassandraSystem extends LoadToolSystem {
         Double.parseDouble(words[4]),
         Double.parseDouble(words[5]),
         failures == 0 ? Optional.empty() : Optional.of("rejected or incorrect"));
-  }
-
-  /// Cassandra's jars, fetched by Maven into a folder of the cache when they are first asked for,
-  /// and never seen by what Gamut builds or runs of itself.
-  static final class CassandraInstall {
-    /// The newest of Cassandra 5.0 when this was written.
-    static final String VERSION = "5.0.9";
-
-    private static final String PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1";
-
-    private final Path folder;
-    private final Consumer<String> progress;
-
-    CassandraInstall(Path cache, Consumer<String> progress) {
-      folder = cache.resolve("cassandra-" + VERSION);
-      this.progress = progress;
-    }
-
-    /// The folder of the jars.
-    Path find() throws IOException, InterruptedException {
-      if (!isThere()) {
-        fetch();
-      }
-      return jars();
-    }
-
-    /// Whether nothing needs to be fetched.
-    boolean isThere() {
-      return Files.exists(complete());
-    }
-
-    private Path jars() {
-      return folder.resolve("lib");
-    }
-
-    /// Made last: a folder without it was left half filled.
-    private Path complete() {
-      return folder.resolve("complete");
-    }
-
-    private void fetch() throws IOException, InterruptedException {
-      Path maven = Programs.onPath("mvn");
-      if (maven == null) {
-        throw missing("Maven, which downloads it, is not on PATH");
-      }
-      progress.accept("fetching Cassandra " + VERSION + " with Maven, once (70 MB)");
-      Files.createDirectories(folder);
-      Files.writeString(
-          folder.resolve("pom.xml"), resource("cassandra-pom.xml").replace("@VERSION@", VERSION));
-      List<String> copy =
-          List.of(
-              maven.toString(),
-              "--batch-mode",
-              PLUGIN + ":copy-dependencies",
-              "-DincludeScope=runtime",
-              "-DoutputDirectory=" + jars());
-      if (!Programs.run(folder, copy)) {
-        throw missing("Maven could not fetch it (log: " + folder.resolve("log") + ")");
-      }
-      Files.createFile(complete());
-    }
-
-    private static SystemUnavailableException missing(String why) {
-      return new SystemUnavailableException(
-          "Cassandra "
-              + VERSION
-              + " cannot be had: "
-              + why
-              + ". The first run needs Maven 3.8 or newer and access to Maven Central.");
-    }
   }
 
   /// Finds a Java 17, the newest that Cassandra 5 supports: it sets a security manager, which newer

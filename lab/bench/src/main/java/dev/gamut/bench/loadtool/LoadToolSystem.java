@@ -152,7 +152,7 @@ abstract class LoadToolSystem implements SystemUnderTest {
       Duration used = Duration.ZERO; // Nobody can be asked for it once the process has ended.
       while (!process.waitFor(20, TimeUnit.MILLISECONDS)) {
         used = process.info().totalCpuDuration().orElse(used);
-        requireServers();
+        requireRunning();
         if (System.nanoTime() - begun > longest.toNanos()) {
           return new Ended(false, "no end of " + command.getFirst() + " after " + longest);
         }
@@ -165,7 +165,8 @@ abstract class LoadToolSystem implements SystemUnderTest {
   }
 
   /// @throws SystemUnavailableException if a server has ended
-  final void requireServers() throws IOException {
+  @Override
+  public final void requireRunning() throws IOException {
     if (nodes.ended().isPresent()) {
       throw new SystemUnavailableException("a server of " + name() + " ended: " + lastWords());
     }

@@ -3,6 +3,7 @@ package dev.gamut.bench.comparison;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.bench.ClosedLoop.LoadPlan;
@@ -10,6 +11,7 @@ import dev.gamut.bench.OperationType;
 import dev.gamut.bench.comparison.Comparison.ComparisonPlan;
 import dev.gamut.bench.comparison.Comparison.Takeover;
 import dev.gamut.bench.comparison.SystemUnderTest.LockService;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,6 +67,7 @@ final class ComparisonTest {
     private final boolean forgets;
     private final Map<String, byte[]> map = new ConcurrentHashMap<>();
     private final LockService locks = new QueuedLocks();
+    private boolean hasLostNode;
 
     MapPeer(String name, boolean forgets) {
       this.name = name;
@@ -117,6 +120,13 @@ final class ComparisonTest {
     }
 
     @Override
+    public void requireRunning() throws IOException {
+      if (hasLostNode) {
+        throw new IOException("a node exited");
+      }
+    }
+
+    @Override
     public void close() {}
   }
 
@@ -146,6 +156,35 @@ final class ComparisonTest {
     assertTrue(takeover.seconds().getFirst() >= LEASE.toMillis() / 1e3 * 0.9, takeover.toString());
     assertTrue(report.toText().contains("other reassigns the lock of a failed holder"));
     assertTrue(report.toMap().toString().contains("otherTakeover={leaseSeconds=0.04, median"));
+  }
+
+  @Test
+  void eachApiHasItsOwnRatioInAnOpenLoop() throws Exception {
+    ComparisonPlan plan =
+        new ComparisonPlan(
+            PLAN.load().atRate(5000),
+            PLAN.warmUp(),
+            1,
+            PLAN.rest(),
+            List.of(OperationType.GET),
+            "");
+    List<SystemUnderTest> systems =
+        List.of(
+            new MapPeer("gamut", false),
+            new MapPeer("gamut-grpc", false),
+            new MapPeer("other", false));
+    ComparisonReport report = new Comparison(plan, systems, _ -> {}).run();
+    assertTrue(report.isRight());
+    assertTrue(report.toText().contains("open loop at 5000 op/s"), report.toText());
+    String json = report.toMap().toString();
+    assertTrue(json.matches(".*ratios=\\{gamut=[0-9.]+, gamut-grpc=[0-9.]+}.*p999Millis=.*"), json);
+  }
+
+  @Test
+  void aSystemThatLostANodeIsNotReported() {
+    MapPeer peer = new MapPeer("other", false);
+    peer.hasLostNode = true;
+    assertThrows(IOException.class, () -> new Comparison(PLAN, List.of(peer), _ -> {}).run());
   }
 
   @Test

@@ -231,6 +231,13 @@ final class GamutSystem extends ClientSystem {
   }
 
   @Override
+  public void requireRunning() throws IOException {
+    if (processes().size() < members().size()) {
+      throw new SystemUnavailableException("a node of " + name() + " exited during the benchmark");
+    }
+  }
+
+  @Override
   public double cpuSeconds() {
     return NodeProcesses.cpuSeconds(processes());
   }

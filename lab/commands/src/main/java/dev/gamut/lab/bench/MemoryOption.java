@@ -22,11 +22,15 @@ final class MemoryOption {
 
   /// Returns the memory of each node, or 0 for each system's default.
   int mebibytes() {
-    if (mebibytes != null && mebibytes < MEBIBYTES_MIN) {
+    return mebibytes == null ? 0 : requireEnough(mebibytes);
+  }
+
+  static int requireEnough(int mebibytes) {
+    if (mebibytes < MEBIBYTES_MIN) {
       throw CommandException.usage(
           "--memory is " + mebibytes, "Specify at least " + MEBIBYTES_MIN + " MiB.");
     }
-    return mebibytes == null ? 0 : mebibytes;
+    return mebibytes;
   }
 
   /// Starts evicting the directories from the page cache if the option is set.

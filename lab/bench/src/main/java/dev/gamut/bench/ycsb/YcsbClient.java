@@ -1,0 +1,163 @@
+package dev.gamut.bench.ycsb;
+
+import dev.gamut.bench.comparison.SystemUnderTest;
+import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
+import dev.gamut.bench.ycsb.IntervalLogs.Window;
+import dev.gamut.real.program.Programs.Folders;
+import dev.gamut.real.program.Programs.NodeProcesses;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
+import java.util.regex.Pattern;
+
+/// Runs the unmodified YCSB client against one system, in a new process for each workload.
+public final class YcsbClient {
+  private static final long SAMPLE_MILLIS = 200;
+  private static final long PROGRESS_MILLIS = 15_000;
+  private static final long OVERRUN_MILLIS = 300_000;
+  private static final Pattern STATUS = Pattern.compile("\\d+ sec: \\d+ operations");
+
+  private final SystemUnderTest system;
+  private final YcsbBinding binding;
+  private final Path ycsb;
+  private final Path folder;
+  private long inserted;
+
+  /// The CPU time used up to a time of the wall clock, which YCSB's logs use.
+  record Sample(long millis, double clientSeconds, double serverSeconds) {}
+
+  /// @param system a started system
+  /// @param ycsb the directory of YCSB's jars
+  /// @param folder a directory for the logs, which is emptied before each run
+  public YcsbClient(SystemUnderTest system, YcsbBinding binding, Path ycsb, Path folder) {
+    this.system = system;
+    this.binding = binding;
+    this.ycsb = ycsb;
+    this.folder = folder;
+  }
+
+  SystemUnderTest system() {
+    return system;
+  }
+
+  /// Runs a workload. The first must be [Workload#LOAD].
+  YcsbResult run(YcsbPlan plan, Workload workload, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    boolean isLoad = workload == Workload.LOAD;
+    Folders.delete(folder);
+    Files.createDirectories(folder);
+    List<Sample> samples;
+    try (NodeProcesses client = new NodeProcesses()) {
+      long stored = isLoad ? plan.records() : inserted;
+      client.start(command(plan.propertiesOf(workload, stored)), Map.of(), output());
+      long limitMillis = isLoad ? Long.MAX_VALUE : plan.runSeconds() * 1000L + OVERRUN_MILLIS;
+      samples = await(client, limitMillis, progress);
+    }
+    IntervalLogs logs = new IntervalLogs(folder);
+    inserted += logs.inserts();
+    Optional<Window> measured = logs.last(isLoad ? Integer.MAX_VALUE : plan.seconds());
+    // YCSB exits with 0 after most errors.
+    if (inserted < plan.records()) {
+      throw failure("loaded only " + inserted + " records", NodeProcesses.lastWords(output()));
+    }
+    if (measured.isEmpty()) {
+      throw failure("completed no operation", "the run ended before the client had connected");
+    }
+    Window window = measured.get();
+    long operations = logs.successes(window);
+    return new YcsbResult(
+        operations / window.seconds(),
+        logs.failures(window),
+        used(samples, window, Sample::clientSeconds) * 1e6 / Math.max(1, operations),
+        used(samples, window, Sample::serverSeconds) * 1e6 / Math.max(1, operations),
+        YcsbResult.Latency.of(logs.latencies(window)));
+  }
+
+  private List<String> command(Map<String, String> workload) {
+    Map<String, String> properties = new LinkedHashMap<>(workload);
+    properties.putAll(binding.properties());
+    properties.put("status.interval", "1");
+    properties.put("measurementtype", "hdrhistogram");
+    properties.put("hdrhistogram.fileoutput", "true");
+    properties.put("hdrhistogram.output.path", folder + File.separator);
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of("-Xmx512m", "--enable-native-access=ALL-UNNAMED"));
+    command.add("--sun-misc-unsafe-memory-access=allow");
+    command.addAll(List.of("-cp", binding.classPath() + File.pathSeparator + ycsb.resolve("*")));
+    command.addAll(List.of("site.ycsb.Client", "-s", "-db", binding.className()));
+    properties.forEach((name, value) -> command.addAll(List.of("-p", name + "=" + value)));
+    return command;
+  }
+
+  private List<Sample> await(NodeProcesses client, long limitMillis, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    List<Sample> samples = new ArrayList<>();
+    long started = System.currentTimeMillis();
+    long reported = started;
+    while (true) {
+      system.requireRunning();
+      long now = System.currentTimeMillis();
+      Sample sample = new Sample(now, NodeProcesses.cpuSeconds(client.ids()), system.cpuSeconds());
+      // A process that has exited reports no CPU time.
+      if (client.ended().isPresent()) {
+        return samples;
+      }
+      if (sample.clientSeconds() > 0) {
+        samples.add(sample);
+      }
+      if (now - started > limitMillis) {
+        throw failure("did not stop", NodeProcesses.lastWords(output()));
+      }
+      if (now - reported > PROGRESS_MILLIS) {
+        reported = now;
+        STATUS
+            .matcher(Files.readString(output(), StandardCharsets.ISO_8859_1))
+            .results()
+            .reduce((_, last) -> last)
+            .ifPresent(status -> progress.accept("  " + status.group()));
+      }
+      Thread.sleep(SAMPLE_MILLIS);
+    }
+  }
+
+  /// Returns the CPU seconds used in the window, interpolating between samples.
+  static double used(List<Sample> samples, Window window, ToDoubleFunction<Sample> seconds) {
+    double used = 0;
+    for (int i = 1; i < samples.size(); i++) {
+      Sample from = samples.get(i - 1);
+      Sample to = samples.get(i);
+      long overlap =
+          Math.min(to.millis(), window.toMillis()) - Math.max(from.millis(), window.fromMillis());
+      if (overlap > 0) {
+        double step = seconds.applyAsDouble(to) - seconds.applyAsDouble(from);
+        used += step * overlap / (to.millis() - from.millis());
+      }
+    }
+    return used;
+  }
+
+  private Path output() {
+    return folder.resolve("output");
+  }
+
+  /// Returns a failure whose cause is the first error that YCSB printed, if there is one.
+  private SystemUnavailableException failure(String what, String otherCause) throws IOException {
+    List<String> lines = Files.readAllLines(output(), StandardCharsets.ISO_8859_1);
+    String cause =
+        lines.stream()
+            .filter(line -> line.contains("Exception") || line.contains("operation failed"))
+            .findFirst()
+            .orElse(otherCause);
+    return new SystemUnavailableException("YCSB " + what + " on " + system.name() + ": " + cause);
+  }
+}

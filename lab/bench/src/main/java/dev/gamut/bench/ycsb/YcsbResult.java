@@ -1,0 +1,54 @@
+package dev.gamut.bench.ycsb;
+
+import dev.gamut.base.JsonFields;
+import dev.gamut.bench.comparison.ComparisonReport.Measured;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.HdrHistogram.Histogram;
+
+/// The measured part of one YCSB run.
+///
+/// @param perSecond successful operations per second
+/// @param clientCpuMicros the CPU time of the YCSB process per operation
+/// @param serverCpuMicros the CPU time of all nodes per operation
+record YcsbResult(
+    double perSecond,
+    long failures,
+    double clientCpuMicros,
+    double serverCpuMicros,
+    List<Latency> latencies) {
+
+  /// The latency percentiles of one kind of operation.
+  record Latency(String operation, double p50Millis, double p99Millis, double p999Millis) {
+    static List<Latency> of(Map<String, Histogram> microsByOperation) {
+      List<Latency> latencies = new ArrayList<>();
+      microsByOperation.forEach(
+          (operation, micros) ->
+              latencies.add(
+                  new Latency(
+                      operation,
+                      micros.getValueAtPercentile(50) / 1e3,
+                      micros.getValueAtPercentile(99) / 1e3,
+                      micros.getValueAtPercentile(99.9) / 1e3)));
+      return latencies;
+    }
+
+    Map<String, Object> toMap() {
+      return JsonFields.of(
+          "operation", operation,
+          "p50Millis", p50Millis,
+          "p99Millis", p99Millis,
+          "p999Millis", p999Millis);
+    }
+  }
+
+  Map<String, Object> toMap() {
+    return JsonFields.of(
+        "perSecond", Measured.rounded(perSecond, 1),
+        "failures", failures,
+        "clientCpuMicros", Measured.rounded(clientCpuMicros, 10),
+        "serverCpuMicros", Measured.rounded(serverCpuMicros, 10),
+        "latencies", latencies.stream().map(Latency::toMap).toList());
+  }
+}
