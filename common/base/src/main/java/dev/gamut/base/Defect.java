@@ -188,6 +188,8 @@ public enum Defect {
   BACKUP_WITHOUT_HINTS,
   /// A page of a view begins behind the first item that it should have.
   SKIP_FIRST_OF_VIEW_PAGE,
+  /// Backups: a partition counts as unchanged whenever its log position is the same.
+  VIEW_STATE_WITHOUT_INCARNATION,
   /// Client: a receipt names the first level of a chain, whichever was given.
   NAME_FIRST_LEVEL,
   /// Resilience: a circuit breaker that has opened never closes.

@@ -1,11 +1,12 @@
 package dev.gamut.cli.backup;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.Run;
 import dev.gamut.cli.TcpClient;
@@ -123,7 +124,9 @@ final class UnchangedPartitionsTest {
   /// log position and other values.
   @Test
   void anEqualLogPositionInAnotherHistoryIsNotTrusted() {
-    assertDoesNotThrow(
+    assertDetected(
+        Defect.VIEW_STATE_WITHOUT_INCARNATION,
+        "items read",
         () -> {
           repository.files.clear();
           history.clear();

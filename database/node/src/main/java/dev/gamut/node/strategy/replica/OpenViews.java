@@ -129,7 +129,8 @@ public final class OpenViews {
       call.answer(new Result.ViewResult(host.self(), id, view.millis, null), null);
       return;
     }
-    long state = (incarnation + position.getAsLong()) & Long.MAX_VALUE;
+    long base = Defect.VIEW_STATE_WITHOUT_INCARNATION.isPlanted() ? 0 : incarnation;
+    long state = (base + position.getAsLong()) & Long.MAX_VALUE;
     view.reading.add(call);
     // The tokens may be newer than the view. They only rise, so they still fence all its writes.
     Fences.read(
