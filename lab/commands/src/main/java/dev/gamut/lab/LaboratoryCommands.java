@@ -2,6 +2,7 @@ package dev.gamut.lab;
 
 import dev.gamut.cli.Main.MoreCommands;
 import dev.gamut.lab.bench.BenchCommand;
+import dev.gamut.lab.bench.YcsbCommand;
 import dev.gamut.lab.capacity.CapacityCommand;
 import dev.gamut.lab.check.CheckCommand;
 import dev.gamut.lab.demo.DemoCommand;
@@ -17,16 +18,17 @@ import java.util.Map;
 public final class LaboratoryCommands implements MoreCommands {
   @Override
   public Map<String, Class<?>> commands() {
-    return Map.of(
-        "demo", DemoCommand.class,
-        "lab", LabCommand.class,
-        "simulate", SimulateCommand.class,
-        "fault-test", FaultTestCommand.class,
-        "scale-test", ScaleCommand.class,
-        "check", CheckCommand.class,
-        "levels", LevelsCommand.class,
-        "latency", LatencyCommand.class,
-        "capacity", CapacityCommand.class,
-        "bench", BenchCommand.class);
+    return Map.ofEntries(
+        Map.entry("demo", DemoCommand.class),
+        Map.entry("lab", LabCommand.class),
+        Map.entry("simulate", SimulateCommand.class),
+        Map.entry("fault-test", FaultTestCommand.class),
+        Map.entry("scale-test", ScaleCommand.class),
+        Map.entry("check", CheckCommand.class),
+        Map.entry("levels", LevelsCommand.class),
+        Map.entry("latency", LatencyCommand.class),
+        Map.entry("capacity", CapacityCommand.class),
+        Map.entry("bench", BenchCommand.class),
+        Map.entry("ycsb", YcsbCommand.class));
   }
 }

@@ -152,6 +152,7 @@ public final class Main implements Runnable {
     COMMANDS.put("latency", Absent.class);
     COMMANDS.put("capacity", Absent.class);
     COMMANDS.put("bench", Absent.class);
+    COMMANDS.put("ycsb", Absent.class);
     ServiceLoader.load(MoreCommands.class).forEach(more -> COMMANDS.putAll(more.commands()));
     COMMANDS.values().removeIf(Absent.class::equals);
   }

@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
           + " Ctrl-C, which can take up to 20 seconds."
     },
     synopsisSubcommandLabel = "[COMMAND]",
-    subcommands = {PeersCommand.class, YcsbCommand.class, BenchCommand.CheckersCommand.class},
+    subcommands = {PeersCommand.class, BenchCommand.CheckersCommand.class},
     footer = {
       "",
       "Examples:",
@@ -59,7 +59,6 @@ import picocli.CommandLine.Spec;
       "  gamut bench carts --seconds 30 --timeline    while it runs, try: gamut kill n2",
       "  gamut bench peers --against etcd --clients 64 --seconds 15",
       "  gamut bench peers --against cassandra",
-      "  gamut bench ycsb",
       "  gamut bench check --against porcupine",
       "",
       "Exit codes: 0 success; 1 some operations failed, or the table was not found; 2 an"

@@ -34,6 +34,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+/// `gamut ycsb`. It is not a subcommand of `gamut bench`, where it would hide a table of that name.
 @Command(
     name = "ycsb",
     description = {
@@ -50,15 +51,15 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut bench ycsb",
-      "  gamut bench ycsb --records 4000000             data five times the memory of a node",
-      "  gamut bench ycsb --workloads a,c --rate 1000   latency at a fixed rate",
-      "  gamut bench ycsb --only gamut --property requestdistribution=uniform",
+      "  gamut ycsb",
+      "  gamut ycsb --records 4000000             data five times the memory of a node",
+      "  gamut ycsb --workloads a,c --rate 1000   latency at a fixed rate",
+      "  gamut ycsb --only gamut --property requestdistribution=uniform",
       "",
       "Exit codes: 0 success; 1 some operations failed; 2 an option is out of range; 4 YCSB or"
           + " a system is not available, or has stopped."
     })
-final class YcsbCommand implements Callable<Integer> {
+public final class YcsbCommand implements Callable<Integer> {
   private static final List<String> WORKLOADS = List.of("a", "b", "c", "f", "d", "e");
 
   @Mixin private OutputOptions output = new OutputOptions();
@@ -180,7 +181,7 @@ final class YcsbCommand implements Callable<Integer> {
       return settings.get();
     } catch (IllegalArgumentException invalid) {
       throw CommandException.usage(
-          String.valueOf(invalid.getMessage()), "See `gamut bench ycsb --help`.");
+          String.valueOf(invalid.getMessage()), "See `gamut ycsb --help`.");
     }
   }
 
