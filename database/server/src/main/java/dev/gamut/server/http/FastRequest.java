@@ -15,6 +15,7 @@ import io.netty.util.AsciiString;
 import java.time.Instant;
 import java.util.Date;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +25,14 @@ import org.jspecify.annotations.Nullable;
 
 /// A request in progress on the [FastPath]. It holds its memory until its response is written.
 final class FastRequest extends GatewayRequest {
+  /// Netty copies an `AsciiString` in bulk and caches its hash code.
+  private static final List<Map.Entry<AsciiString, AsciiString>> DEFAULTS =
+      StandardHeaders.DEFAULTS.stream()
+          .map(field -> Map.entry(field.getKey(), AsciiString.of(field.getValue())))
+          .toList();
+
+  private static final AsciiString SESSION = HttpHeaderNames.of(Exchange.SESSION);
+
   private static volatile HttpDate date = new HttpDate(0, AsciiString.EMPTY_STRING);
 
   private final Channel channel;
@@ -107,11 +116,13 @@ final class FastRequest extends GatewayRequest {
           }
         };
     response.headers().forEach(fields);
-    StandardHeaders.DEFAULTS.forEach(fields);
+    for (Map.Entry<AsciiString, AsciiString> field : DEFAULTS) {
+      target.accept(field.getKey(), field.getValue());
+    }
     target.accept(HttpHeaderNames.DATE, date());
     String token = sessionToken;
     if (token != null) {
-      target.accept(Exchange.SESSION, token);
+      target.accept(SESSION, token);
     }
   }
 

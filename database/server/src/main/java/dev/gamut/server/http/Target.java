@@ -82,6 +82,9 @@ final class Target {
   /// The names of all parameters but these, for a header: percent-encoded, and cut when there are
   /// many. Empty when there are none.
   String others(List<String> names) {
+    if (parameters.isEmpty()) {
+      return "";
+    }
     String others =
         parameters.keySet().stream()
             .filter(name -> !names.contains(name))

@@ -128,10 +128,6 @@ record PathComparison(FastPath fastPath, WebClient client, Runnable reset) {
                   : value;
           lines.add(name + ": " + (VARYING.contains(name) ? "present" : text) + "\n");
         });
-    if (headers.contains("grpc-status", "1")) {
-      // A cancelled call has a session token only if its reply arrived first.
-      lines.remove("gamut-session: present\n");
-    }
     lines.sort(null);
     return String.join("", lines);
   }
