@@ -20,13 +20,14 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Does what nodes do, for the launcher's cache of their loaded classes and of which code is hot:
-/// three nodes on disk in this process serve a few seconds of mixed load, and a fourth starts as a
-/// process of its own would and answers over HTTP. So a node that starts later serves sooner, and
-/// compiles less while it does.
+/// three nodes on disk in this process serve a few seconds of each kind of load, and a fourth
+/// starts as a process of its own would, with TLS and a Redis port. So a node that starts later
+/// serves sooner, and compiles less while it does.
 ///
 /// Takes the folder to work in, which must not exist. The last node still uses it when this ends.
 final class NodeTraining {
@@ -46,16 +47,35 @@ final class NodeTraining {
       run(server, "table", "create", "range", "--partition-by", "range", "--split-at", "m");
       run(server, "put", "range", "a", "{\"n\":1}", "--if-absent");
       run(server, "scan", "range");
-      run(server, "bench", "load", "--seconds", "7", "--mix", "put=50,get=45,delete=5");
+      run(server, "bench", "load", "--seconds", "5", "--mix", "put=50,get=45,delete=5");
       run(server, "table", "create", "carts", "--strategy", "leaderless", "--partitions", "4");
       run(server, "put", "carts", "a", "{\"n\":1}", "--if-absent");
-      run(server, "bench", "carts", "--seconds", "4", "--mix", "put=40,get=40,delete=20");
+      run(server, "bench", "carts", "--seconds", "3", "--mix", "put=40,get=40,delete=20");
+      loadGateways(server, cluster.httpAddresses().getFirst());
       run(server, "status");
     } finally {
       Folders.delete(folder);
     }
     startAlone(Files.createDirectories(folder));
     System.exit(0);
+  }
+
+  private static void loadGateways(String server, String httpAddress) throws IOException {
+    String root = "http://" + httpAddress;
+    int port = URI.create(root).getPort();
+    report("gRPC calls", GatewayTraining.grpc(port, "load", Duration.ofSeconds(3)));
+    report("HTTP requests", GatewayTraining.http(port, "load", Duration.ofSeconds(2)));
+    report("transactions", GatewayTraining.transactions(port, "load", Duration.ofSeconds(2)));
+    run(server, "table", "create", "feed", "--partitions", "2", "--changes", "1h");
+    run(server, "bench", "feed", "--seconds", "1", "--mix", "put=95,delete=5");
+    for (int i = 0; i < REQUESTS; i++) {
+      request("GET", root + "/v1/tables/feed/changes?from=start", "");
+    }
+  }
+
+  /// Writes to the training log, where a count of zero reveals a workload that no longer works.
+  private static void report(String workload, long succeeded) {
+    System.out.println("trained with " + succeeded + " " + workload);
   }
 
   /// Starts a node by its configuration file, which takes encrypted connections too. It ends with
@@ -65,6 +85,7 @@ final class NodeTraining {
     Holder self = Holder.node(new NodeId(1), "127.0.0.1");
     var _ = CertificateFolder.create(certificates, List.of(self), 1);
     int port = Training.freePort();
+    int redisPort = port + 2;
     Path config = folder.resolve("node.json");
     Path data = folder.resolve("alone");
     BootstrapFile.allow(data);
@@ -75,10 +96,16 @@ final class NodeTraining {
             {"clusterId": "0000000000000001", "nodeId": 1,
              "nodes": [{"id": 1, "host": "127.0.0.1", "framePort": %d, "httpPort": %d}],
              "dataDirectory": "%s", "loops": 1, "memoryMebibytes": 512,
+             "redis": {"port": %d},
              "log": {"file": "%s", "fileMebibytesMax": 1, "filesMax": 2},
              "tls": {"folder": "%s", "acceptPlain": true}}
             """,
-            port, port + 1, data, folder.resolve("node.log"), certificates.resolve("n1")),
+            port,
+            port + 1,
+            data,
+            redisPort,
+            folder.resolve("node.log"),
+            certificates.resolve("n1")),
         StandardCharsets.UTF_8);
     dev.gamut.server.Main.main(new String[] {"--config", config.toString()});
     String server = "http://127.0.0.1:" + (port + 1);
@@ -91,6 +118,7 @@ final class NodeTraining {
     request("GET", table + "/items?limit=5", "");
     request("GET", server + "/health", "");
     request("GET", server + "/metrics", "");
+    report("Redis commands", GatewayTraining.redis(redisPort, Duration.ofSeconds(2)));
     String own = certificates.resolve("admin").toString();
     for (int i = 0; i < REQUESTS; i++) {
       run("127.0.0.1:" + port, "get", "t", "" + i, "--credentials", own);

@@ -1,5 +1,16 @@
 package dev.gamut.server.http;
 
+import static com.linecorp.armeria.common.HttpMethod.DELETE;
+import static com.linecorp.armeria.common.HttpMethod.GET;
+import static com.linecorp.armeria.common.HttpMethod.HEAD;
+import static com.linecorp.armeria.common.HttpMethod.POST;
+import static com.linecorp.armeria.common.HttpMethod.PUT;
+import static dev.gamut.server.http.PathComparison.grpc;
+import static dev.gamut.server.http.PathComparison.http;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.google.protobuf.ByteString;
 import com.linecorp.armeria.client.ClientFactory;
 import com.linecorp.armeria.client.WebClient;
@@ -40,17 +51,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static com.linecorp.armeria.common.HttpMethod.DELETE;
-import static com.linecorp.armeria.common.HttpMethod.GET;
-import static com.linecorp.armeria.common.HttpMethod.HEAD;
-import static com.linecorp.armeria.common.HttpMethod.POST;
-import static com.linecorp.armeria.common.HttpMethod.PUT;
-import static dev.gamut.server.http.PathComparison.grpc;
-import static dev.gamut.server.http.PathComparison.http;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 
 /// The fast path responds exactly as Armeria does, over each protocol.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
@@ -240,7 +240,8 @@ final class FastPathTest {
     try {
       AggregatedHttpResponse call = paths.send(grpc("Get", READ, "grpc-timeout", "50m"));
       // CANCELLED by the server, or UNAVAILABLE from its client.
-      assertTrue(List.of("1", "14").contains(call.headers().get("grpc-status", "")), call.toString());
+      assertTrue(
+          List.of("1", "14").contains(call.headers().get("grpc-status", "")), call.toString());
       AggregatedHttpResponse read = paths.send(http(GET, ITEM, "", "gamut-timeout-millis", "50"));
       assertEquals(503, read.status().code());
     } finally {
