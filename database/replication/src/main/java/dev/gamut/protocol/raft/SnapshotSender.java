@@ -57,8 +57,9 @@ final class SnapshotSender {
     private boolean reading;
     private boolean wholeRead;
 
-    /// Whether the unacknowledged chunks were sent again since the last progress.
-    private boolean repeated;
+    /// The end of the window that was last sent again. Responses up to here may be to duplicates,
+    /// so they do not indicate a loss; otherwise each retransmission would cause the next.
+    private long repeatedUpTo = -1;
 
     private long progressNanos;
     private long repeatedNanos;
@@ -294,15 +295,14 @@ final class SnapshotSender {
       }
       transfer.installed = Math.min(nextChunk, transfer.next);
       transfer.progressNanos = state.nowNanos();
-      transfer.repeated = false;
       readNext(transfer);
-    } else if (nextChunk == transfer.installed && !transfer.repeated) {
+    } else if (nextChunk == transfer.installed && nextChunk > transfer.repeatedUpTo) {
       repeat(transfer);
     }
   }
 
   private void repeat(Transfer transfer) {
-    transfer.repeated = true;
+    transfer.repeatedUpTo = transfer.next;
     transfer.repeatedNanos = state.nowNanos();
     for (InstallSnapshot chunk : transfer.sent) {
       state.send(transfer.to, chunk);
