@@ -119,6 +119,8 @@ public enum Defect {
   RECYCLE_TOO_EARLY,
   /// Node: the applied position is written ahead of what the entries changed, and apart from it.
   POSITION_APART_FROM_DATA,
+  /// Store: a prefetched value is still served after its key was written.
+  SERVE_STALE_PREFETCH,
   /// Node: a confirmed read is served before the state has caught up with its index.
   READ_BEFORE_APPLIED,
   /// Node: a read is answered by what the store has left when the state has been given up

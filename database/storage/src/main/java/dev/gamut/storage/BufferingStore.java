@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// was written. Reads of a key look here first. For a scan and a view, little is handed on at once;
 /// more is laid over what the store behind answers, and so is what is on its way or cannot go while
 /// the store behind stalls. What is read again and again is kept here as well.
+///
+/// Every write passes through here, so this store also holds the prefetched values ([Prefetcher]).
 public final class BufferingStore implements Store {
   /// What is handed on while the loop waits: this part of what gathers at the most.
   private static final int AT_ONCE_PART = 8;
@@ -31,6 +33,7 @@ public final class BufferingStore implements Store {
   private final long bytesMax;
   private final ReadCache recent;
   private final BackgroundFlush handingOn;
+  private final Prefetcher prefetcher;
 
   /// The last change of each key.
   private WriteBuffer gathered = new WriteBuffer();
@@ -45,7 +48,8 @@ public final class BufferingStore implements Store {
   private boolean flushWaits;
   private boolean stopped;
 
-  /// @param bytesMax of keys and values to gather; as much may be on its way
+  /// @param bytesMax of keys and values to gather; as much may be on its way, and as much may be
+  ///   prefetched
   /// @param recentBytesMax of keys and values that are read often, to answer from here; 0 for none
   public BufferingStore(Store store, long bytesMax, long recentBytesMax) {
     require(bytesMax > 0, "bytes not positive: %d", bytesMax);
@@ -53,6 +57,7 @@ public final class BufferingStore implements Store {
     this.bytesMax = bytesMax;
     this.recent = new ReadCache(recentBytesMax);
     this.handingOn = new BackgroundFlush(store);
+    this.prefetcher = new Prefetcher(this::read, bytesMax);
   }
 
   @Override
@@ -62,6 +67,21 @@ public final class BufferingStore implements Store {
 
   @Override
   public void get(Bytes key, Caller caller, Consumer<@Nullable Bytes> answer) {
+    if (!prefetcher.get(key, answer)) {
+      read(key, caller, answer);
+    }
+  }
+
+  @Override
+  public Prefetch prefetch(List<Bytes> keys) {
+    return prefetcher.prefetch(keys);
+  }
+
+  private void read(Bytes key, Consumer<@Nullable Bytes> answer) {
+    read(key, Caller.PATIENT, answer);
+  }
+
+  private void read(Bytes key, Caller caller, Consumer<@Nullable Bytes> answer) {
     Batch.Change gatheredLast = gathered.find(key);
     Batch.Change change = gatheredLast != null ? gatheredLast : handingOn.find(key);
     if (change != null) {
@@ -116,7 +136,7 @@ public final class BufferingStore implements Store {
       return STALLED;
     }
     for (Batch.Change change : batch.changes()) {
-      recent.written(change);
+      updateCaches(change);
       gathered.put(change.key(), change.value());
     }
     return ++sequence;
@@ -136,15 +156,18 @@ public final class BufferingStore implements Store {
     if (written == STALLED) {
       return STALLED;
     }
-    for (Batch.Change change : batch.changes()) {
-      if (change.end() == null) {
-        recent.written(change);
-      } else {
-        recent.clear();
-      }
-    }
+    batch.changes().forEach(this::updateCaches);
     handingOn.arrived(++sequence, written);
     return sequence;
+  }
+
+  private void updateCaches(Batch.Change change) {
+    prefetcher.invalidate(change);
+    if (change.end() == null) {
+      recent.written(change);
+    } else {
+      recent.clear();
+    }
   }
 
   /// Begins to hand on what is gathered, beside the loop; false when there is something, and what
@@ -305,6 +328,7 @@ public final class BufferingStore implements Store {
   /// to be open.
   public void stop() {
     stopped = true;
+    prefetcher.stop();
     handingOn.close();
     scanned.forEach(View::close);
     scanned.clear();

@@ -32,6 +32,15 @@ public interface Store extends AutoCloseable {
     get(key, answer);
   }
 
+  /// Starts to read keys concurrently, so that a later [#get] of each need not wait for the disk.
+  /// This is only a hint: it does not change what any read returns, and calls no callback.
+  ///
+  /// @param keys in the order in which they will be read
+  /// @return a handle that the caller must close once it has read the keys or will not read them
+  default Prefetch prefetch(List<Bytes> keys) {
+    return Prefetch.NONE;
+  }
+
   /// Whether the store has everything that was written to the keys in [from, to). After damage to
   /// its files it may have lost some, or hold old values again: those who own the keys must build
   /// them anew, and until they are deleted or written the store goes on saying so.
@@ -146,6 +155,13 @@ public interface Store extends AutoCloseable {
   }
 
   record Entry(Bytes key, Bytes value) {}
+
+  /// Keeps prefetched values in memory until it is closed. Closing it again has no effect.
+  interface Prefetch {
+    Prefetch NONE = () -> {};
+
+    void close();
+  }
 
   /// The party that waits for a read. Called on the store's loop.
   interface Caller {

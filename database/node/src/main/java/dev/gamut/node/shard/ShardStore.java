@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.storage.BufferingStore;
 import dev.gamut.storage.Store;
 import dev.gamut.world.Loop;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,11 @@ final class ShardStore implements Store {
   @Override
   public void scan(Range range, Caller caller, Consumer<Page> answer) {
     store.scan(range, caller, page -> here(() -> answer.accept(page)));
+  }
+
+  @Override
+  public Prefetch prefetch(List<Bytes> keys) {
+    return store.prefetch(keys);
   }
 
   @Override

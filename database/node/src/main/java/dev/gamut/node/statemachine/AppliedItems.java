@@ -3,6 +3,7 @@ package dev.gamut.node.statemachine;
 import dev.gamut.base.Bytes;
 import dev.gamut.model.Item;
 import dev.gamut.model.TableId;
+import dev.gamut.storage.ReadAhead;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.Store.Batch;
 import java.util.HashMap;
@@ -40,6 +41,10 @@ final class AppliedItems {
     }
   }
 
+  List<Bytes> storeKeys(List<Bytes> encodedKeys) {
+    return encodedKeys.stream().map(encodedKey -> StoreKeys.item(table, encodedKey)).toList();
+  }
+
   /// Takes items one after the other.
   interface Visitor {
     /// @param place of its key among those that were asked for
@@ -60,6 +65,7 @@ final class AppliedItems {
     private final List<@Nullable Bytes> encodedKeys;
     private final Visitor visitor;
     private final Runnable done;
+    private final ReadAhead readAhead;
     private int place;
     private boolean isReading;
     private boolean isGoingOn;
@@ -69,6 +75,12 @@ final class AppliedItems {
       this.encodedKeys = encodedKeys;
       this.visitor = visitor;
       this.done = done;
+      this.readAhead = new ReadAhead(store, encodedKeys.size(), this::storeKey);
+    }
+
+    private @Nullable Bytes storeKey(int position) {
+      Bytes encodedKey = encodedKeys.get(position);
+      return encodedKey == null ? null : StoreKeys.item(table, encodedKey);
     }
 
     void goOn() {
@@ -86,7 +98,10 @@ final class AppliedItems {
         }
       }
       isGoingOn = false;
-      if (!isReading) {
+      if (isReading) {
+        readAhead.waitingFor(place);
+      } else {
+        readAhead.close();
         done.run();
       }
     }

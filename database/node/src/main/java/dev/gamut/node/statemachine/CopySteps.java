@@ -220,6 +220,11 @@ public final class CopySteps {
     return new TransactionId(0, attempt, 0);
   }
 
+  /// Returns the encoded keys of the items that adopting these will read.
+  List<Bytes> itemsToRead(List<Adopted> adopted) {
+    return writer.needsOld() ? adopted.stream().map(Adopted::encodedKey).toList() : List.of();
+  }
+
   private void adopt(List<Adopted> adopted, LogEntry entry, Store.Batch batch, Runnable then) {
     boolean needsOld = writer.needsOld();
     held.visitAll(

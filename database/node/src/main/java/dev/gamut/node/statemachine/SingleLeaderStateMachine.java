@@ -227,6 +227,11 @@ public final class SingleLeaderStateMachine implements StateMachine {
   }
 
   @Override
+  public List<Bytes> keysToRead(LogEntry entry) {
+    return table.keysToRead(entry);
+  }
+
+  @Override
   public @Nullable Outcome refusal(OperationId id, int unappliedMax, IntSupplier unapplied) {
     return table.refusal(id, unappliedMax, unapplied);
   }

@@ -18,6 +18,13 @@ public interface StateMachine {
   /// the loop when something had to be read first. One entry at a time.
   void apply(LogEntry entry, Store.Batch batch, Done done);
 
+  /// Returns the store keys that applying a later entry will probably read, for prefetching. Does
+  /// not change the state, and may be called while an earlier entry waits for a read. A wrong
+  /// prediction only costs time.
+  default List<Bytes> keysToRead(LogEntry entry) {
+    return List.of();
+  }
+
   /// What a write is answered with instead of getting into the log, by what is applied; null if it
   /// may get there. Asked only by the replica that orders the writes.
   ///

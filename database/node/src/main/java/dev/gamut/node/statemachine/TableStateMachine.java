@@ -147,12 +147,16 @@ public final class TableStateMachine implements StateMachine {
         return;
       }
     }
-    if (JudgedWrite.dependsOnItem(write) || writer.needsOld()) {
+    if (readsItem(write)) {
       items.read(
           batch, write.encodedKey(), held -> perform(write, held, command, entry, batch, done));
     } else {
       perform(write, null, command, entry, batch, done);
     }
+  }
+
+  private boolean readsItem(Operation.Write write) {
+    return JudgedWrite.dependsOnItem(write) || writer.needsOld();
   }
 
   private void perform(
@@ -170,6 +174,21 @@ public final class TableStateMachine implements StateMachine {
     }
     outcomes.remember(command.id(), judged.outcome(), retries.fingerprint(command, entry));
     done.result(new Result.Written(judged.outcome()));
+  }
+
+  @Override
+  public List<Bytes> keysToRead(LogEntry entry) {
+    if (!entry.isCommand()) {
+      return List.of();
+    }
+    Command command = Command.of(entry);
+    return items.storeKeys(
+        switch (command.operation()) {
+          case Operation.Write write when readsItem(write) -> List.of(write.encodedKey());
+          case Operation.OfTransaction(var request) -> transactions.itemsToRead(request, command);
+          case Operation.OfCopy(CopyRequest.Adopt adopt) -> copying.itemsToRead(adopt.items());
+          default -> List.of();
+        });
   }
 
   @Override

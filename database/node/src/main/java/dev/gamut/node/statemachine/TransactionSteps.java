@@ -14,6 +14,7 @@ import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,37 @@ final class TransactionSteps {
         judgement,
         batch,
         () -> then.accept(judgement));
+  }
+
+  /// Returns the encoded keys of the items that [#judge] and [#write] may read for a request.
+  List<Bytes> itemsToRead(
+      TransactionRequest request,
+      Command command,
+      Map<TransactionId, Transactions.Prepared> prepared) {
+    return switch (request) {
+      case TransactionRequest.Prepare prepare -> itemsToJudge(prepare.steps(), command);
+      case TransactionRequest.Decide decide -> itemsToJudge(decide.steps(), command);
+      case TransactionRequest.Finish(TransactionId id, boolean isCommitted) when isCommitted -> {
+        Transactions.Prepared known = prepared.get(id);
+        yield known == null ? List.of() : itemsToReplace(known.steps());
+      }
+      default -> List.of();
+    };
+  }
+
+  private List<Bytes> itemsToJudge(List<Step> steps, Command command) {
+    boolean readsOld = writer.needsOld() || (command.isJudgedAlike() && isReplacedCounted(command));
+    return steps.stream()
+        .filter(
+            step -> TransactionJudgement.dependsOnItem(step) || (readsOld && step.write() != null))
+        .map(Step::encodedKey)
+        .toList();
+  }
+
+  private List<Bytes> itemsToReplace(List<JudgedStep> steps) {
+    return writer.needsOld()
+        ? steps.stream().filter(JudgedStep::isWritten).map(JudgedStep::encodedKey).toList()
+        : List.of();
   }
 
   /// What is written only later is counted, too: changes may be kept by then.

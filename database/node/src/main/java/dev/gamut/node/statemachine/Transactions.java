@@ -222,6 +222,11 @@ public final class Transactions {
     }
   }
 
+  /// Returns the encoded keys of the items that applying a request will probably read.
+  List<Bytes> itemsToRead(TransactionRequest request, Command command) {
+    return steps.itemsToRead(request, command, prepared);
+  }
+
   private void prepare(
       TransactionRequest.Prepare request,
       Command command,

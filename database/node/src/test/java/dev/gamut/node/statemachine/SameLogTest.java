@@ -14,6 +14,7 @@ import dev.gamut.model.IndexSpec;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableId;
 import dev.gamut.node.strategy.replica.Applier;
+import dev.gamut.storage.BufferingStore;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Result;
@@ -56,6 +57,11 @@ final class SameLogTest {
     assertDetected(Defect.COUNT_BY_OWN_INDEXES, "outcomes differ", SEEDS, SameLogTest::compare);
   }
 
+  @Test
+  void aStalePrefetchedValueIsDetected() {
+    assertDetected(Defect.SERVE_STALE_PREFETCH, "outcomes differ", SEEDS, SameLogTest::compare);
+  }
+
   private static void compare(long seed) {
     List<LogEntry> log = new RandomLog(seed, DESCRIPTOR).entries(ENTRIES);
     Replica plain = new Replica(null);
@@ -88,8 +94,9 @@ final class SameLogTest {
     private final StepLoop loop = new StepLoop();
     private MemoryStore store =
         new MemoryStore(loop, MemoryStore.Options.of(MemoryStore.Flushing.AT_ONCE));
+    private BufferingStore buffer = newBuffer();
     private LocalIndexes indexes = new LocalIndexes(DESCRIPTOR, List.of(), 0);
-    private TableStateMachine machine = new TableStateMachine(store, DESCRIPTOR, indexes, LIMITS);
+    private TableStateMachine machine = new TableStateMachine(buffer, DESCRIPTOR, indexes, LIMITS);
     private Applier applier = applier(AppliedPosition.START);
     private long indexId;
 
@@ -97,8 +104,12 @@ final class SameLogTest {
       this.entropy = entropy;
     }
 
+    private BufferingStore newBuffer() {
+      return new BufferingStore(store, 2_000, 0);
+    }
+
     private Applier applier(AppliedPosition from) {
-      return new Applier(store, machine, DESCRIPTOR.id(), from, this::applied);
+      return new Applier(buffer, machine, DESCRIPTOR.id(), from, this::applied);
     }
 
     private void applied(List<Applier.Applied> entries) {
@@ -133,7 +144,7 @@ final class SameLogTest {
         case 0, 1 -> indexes.define(List.of(new IndexSpec(++indexId, "by", List.of("n"))));
         case 2, 3 -> indexes.define(List.of());
         case 4 -> store.readsLate(by.chance(0.5));
-        case 5 -> store.flush();
+        case 5 -> buffer.flush();
         default -> {}
       }
     }
@@ -144,8 +155,9 @@ final class SameLogTest {
       List<IndexSpec> known = indexes.all().stream().map(DerivedEntries::spec).toList();
       store.crash(by);
       store = store.reopen(loop);
+      buffer = newBuffer();
       indexes = new LocalIndexes(DESCRIPTOR, known, indexId);
-      machine = new TableStateMachine(store, DESCRIPTOR, indexes, LIMITS);
+      machine = new TableStateMachine(buffer, DESCRIPTOR, indexes, LIMITS);
       AppliedPosition reached = position();
       machine.load(() -> {});
       loop.settle();
@@ -168,6 +180,8 @@ final class SameLogTest {
 
     /// All that a snapshot carries.
     String state() {
+      buffer.flushBuffer();
+      loop.settle();
       StringBuilder all = new StringBuilder();
       for (Store.Range range : machine.snapshotRanges()) {
         for (Store.Entry entry : store.look(range).entries()) {

@@ -113,6 +113,8 @@ public enum FaultKind {
   COMPACTION_SLOW(Measure.PER_MINUTE, 20, Mixed.WHEN_ASKED),
   /// A node loses power and restarts with a multiple of its event loops, up to eight.
   LOOPS_INCREASED(Measure.PER_MINUTE, 20, Mixed.SELDOM),
+  /// Point reads from the stores of a node take milliseconds, and complete out of order.
+  READS_SLOW(Measure.PER_MINUTE, 30, Mixed.SELDOM),
 
   /// A frame or stream stopped by a cut or partition.
   FRAME_BLOCKED(Measure.CONSEQUENCE, 0),

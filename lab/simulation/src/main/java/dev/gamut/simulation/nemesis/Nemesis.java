@@ -151,6 +151,7 @@ public final class Nemesis {
       case LOOP_STALLED -> processes.stallLoop(victims.running());
       case LOOPS_INCREASED -> processes.increaseLoops(victims.running());
       case STORE_STALLED -> processes.stallStores(victims.running());
+      case READS_SLOW -> processes.slowReads(victims.running());
       case COMPACTION_SLOW -> processes.slowCompaction(victims.running());
       case REPLICA_LAGGING -> slowNodes.lag();
       case NODE_OVERLOADED -> slowNodes.overload();

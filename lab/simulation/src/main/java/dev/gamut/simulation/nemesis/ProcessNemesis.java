@@ -156,6 +156,17 @@ record ProcessNemesis(
     }
   }
 
+  void slowReads(@Nullable SimulatedMachine node) {
+    SimulatedProcess process = node == null ? null : node.process();
+    if (process != null) {
+      Fault fault = world.fault(FaultKind.READS_SLOW);
+      long meanNanos = MILLI << draws.below(6);
+      process.stores().forEach(store -> store.slowReads(meanNanos, fault));
+      lastings.add(
+          () -> process.stores().forEach(store -> store.slowReads(0, null)), SECOND, 15 * SECOND);
+    }
+  }
+
   void stallStores(@Nullable SimulatedMachine node) {
     SimulatedProcess process = node == null ? null : node.process();
     if (process != null) {

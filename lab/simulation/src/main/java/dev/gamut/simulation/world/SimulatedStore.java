@@ -28,6 +28,8 @@ public final class SimulatedStore implements Store {
   private @Nullable CompactionDebt debt;
   private @Nullable Fault slowCompaction;
   private boolean isStalledByDebt;
+  private @Nullable Fault slowReads;
+  private long readNanosMean;
 
   SimulatedStore(SimulatedWorld world, Loop loop, SeededRandom draws, MemoryStore memory) {
     this.world = world;
@@ -56,6 +58,12 @@ public final class SimulatedStore implements Store {
       stall = fault;
       memory.stall(fault != null || isStalledByDebt);
     }
+  }
+
+  /// Delays each point read by a random time, or ends the delays if the fault is null.
+  public void slowReads(long meanNanos, @Nullable Fault fault) {
+    readNanosMean = meanNanos;
+    slowReads = fault;
   }
 
   /// Slows compaction down, or restores its speed and cancels the debt if that is null.
@@ -108,7 +116,13 @@ public final class SimulatedStore implements Store {
 
   @Override
   public void get(Bytes key, Consumer<@Nullable Bytes> answer) {
-    memory.get(key, answer);
+    if (slowReads == null) {
+      memory.get(key, answer);
+      return;
+    }
+    slowReads.fire();
+    long delayNanos = draws.exponential(readNanosMean);
+    memory.get(key, value -> postAt(world.nowNanos() + delayNanos, () -> answer.accept(value)));
   }
 
   @Override
@@ -187,17 +201,20 @@ public final class SimulatedStore implements Store {
   private void completeLater() {
     bytesSinceFlush = 0;
     long at = world.nowNanos() + FLUSH_NANOS_MIN + draws.exponential(FLUSH_NANOS_MEAN);
-    world.schedule(
-        at,
-        () -> {
-          loop.post(SimulatedStore.this::complete);
-          return false;
-        });
+    postAt(at, memory::completeFlush);
   }
 
-  private void complete() {
-    if (!closed) {
-      memory.completeFlush();
-    }
+  private void postAt(long atNanos, Runnable task) {
+    world.schedule(
+        atNanos,
+        () -> {
+          loop.post(
+              () -> {
+                if (!closed) {
+                  task.run();
+                }
+              });
+          return false;
+        });
   }
 }

@@ -12,6 +12,7 @@ import static dev.gamut.simulation.cluster.ScriptedFault.requireSnapshot;
 import static dev.gamut.simulation.cluster.ScriptedFault.stallDisk;
 import static dev.gamut.simulation.cluster.ScriptedFault.stallStore;
 import static dev.gamut.simulation.event.FaultKind.CONNECTION_RESET;
+import static dev.gamut.simulation.event.FaultKind.READS_SLOW;
 import static dev.gamut.simulation.workload.Workload.BOUNDED_READS;
 import static dev.gamut.simulation.workload.Workload.CHANGES_BY_PAGE;
 import static dev.gamut.simulation.workload.Workload.COUNTERS;
@@ -59,6 +60,9 @@ final class ConsensusInjectedBugsTest {
         detect(Defect.POSITION_APART_FROM_DATA, "state-machine safety|applied equality")
             .load(2, 4, 100)
             .every(500, powerLoss(50)),
+        detect(Defect.SERVE_STALE_PREFETCH, "state-machine safety|applied equality")
+            .load(4, 30, 400)
+            .fault(READS_SLOW, 120),
         detect(Defect.COMPACT_UNFLUSHED, "compaction precondition").shortLogs(),
         detect(Defect.INSTALL_WITHOUT_WIPING, "state-machine safety|applied equality")
             .shortLogs()

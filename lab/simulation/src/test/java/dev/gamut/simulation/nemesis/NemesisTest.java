@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
@@ -14,6 +15,7 @@ import dev.gamut.simulation.world.Fault;
 import dev.gamut.simulation.world.FaultCounters;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.simulation.world.ToyCluster;
 import dev.gamut.wire.CatalogChange;
@@ -64,6 +66,12 @@ class NemesisTest {
               nemesis.groupChanges(cluster.nodes.getFirst());
               if (kind == FaultKind.SWITCH_DISTURBED && cluster.world.events() % 1000 == 1) {
                 nemesis.copyProceeds(CatalogChange.CopyStep.SWITCH);
+              }
+              SimulatedProcess process = cluster.nodes.getFirst().process();
+              if (kind == FaultKind.READS_SLOW
+                  && process != null
+                  && cluster.world.events() % 100 == 1) {
+                process.stores().forEach(store -> store.get(Bytes.EMPTY, _ -> {}));
               }
               if (cluster.world.events() % 100 == 1) {
                 cluster

@@ -11,10 +11,10 @@ import dev.gamut.node.strategy.leaderless.state.PendingItemReads;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.TransferredItem;
+import dev.gamut.storage.ReadAhead;
 import dev.gamut.storage.Store;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +70,7 @@ final class ItemTransferReader {
   void read(LeaderlessEffect.ReadMissed missed, Consumer<List<TransferredItem>> answer) {
     Frontier wanted = missed.wanted().meet(machine.seen());
     new Reading(
-            machine.dotLog().find(wanted, host.limits().page(KEYS_MAX)).entrySet().iterator(),
+            machine.dotLog().find(wanted, host.limits().page(KEYS_MAX)),
             Map.of(),
             missed.bytesMax(),
             answer)
@@ -104,15 +104,15 @@ final class ItemTransferReader {
               Bytes next = page.next();
               Bytes encodedKey = next == null ? null : StoreKeys.encodedKeyOf(next);
               // With their contexts the items are larger than in the store, so some may be left.
-              Iterator<Map.Entry<Bytes, Frontier>> keys = encodedKeys.entrySet().iterator();
+              List<Bytes> keys = List.copyOf(encodedKeys.keySet());
               new Reading(
-                      keys,
+                      encodedKeys,
                       unchanged,
                       walk.bytesMax(),
                       items ->
                           answer.take(
                               withTheirDots(items),
-                              keys.hasNext() ? keys.next().getKey() : encodedKey))
+                              items.size() < keys.size() ? keys.get(items.size()) : encodedKey))
                   .run();
             });
   }
@@ -132,7 +132,8 @@ final class ItemTransferReader {
 
   /// An answer on its way.
   private final class Reading {
-    private final Iterator<Map.Entry<Bytes, Frontier>> keys;
+    private final List<Map.Entry<Bytes, Frontier>> keys;
+    private final ReadAhead readAhead;
     private final Map<Bytes, Item> scanned;
     private final Consumer<List<TransferredItem>> answer;
     private final List<TransferredItem> items = new ArrayList<>();
@@ -142,14 +143,20 @@ final class ItemTransferReader {
 
     /// @param scanned the items that need not be read from the store
     Reading(
-        Iterator<Map.Entry<Bytes, Frontier>> keys,
+        Map<Bytes, Frontier> keys,
         Map<Bytes, Item> scanned,
         int bytesMax,
         Consumer<List<TransferredItem>> answer) {
-      this.keys = keys;
+      this.keys = List.copyOf(keys.entrySet());
+      this.readAhead = new ReadAhead(host.store(), keys.size(), this::storeKey);
       this.scanned = scanned;
       this.answer = answer;
       this.room = bytesMax;
+    }
+
+    private @Nullable Bytes storeKey(int position) {
+      Bytes key = keys.get(position).getKey();
+      return scanned.containsKey(key) ? null : StoreKeys.item(descriptor.table(), key);
     }
 
     /// One item after the other, in a loop as long as they are in memory.
@@ -158,8 +165,8 @@ final class ItemTransferReader {
         return;
       }
       running = true;
-      while (!asked && room > 0 && keys.hasNext()) {
-        Map.Entry<Bytes, Frontier> key = keys.next();
+      while (!asked && room > 0 && items.size() < keys.size()) {
+        Map.Entry<Bytes, Frontier> key = keys.get(items.size());
         asked = true;
         Consumer<Item> add =
             item -> handlePage(new TransferredItem(key.getKey(), item, key.getValue()));
@@ -171,7 +178,10 @@ final class ItemTransferReader {
         }
       }
       running = false;
-      if (!asked) {
+      if (asked) {
+        readAhead.waitingFor(items.size());
+      } else {
+        readAhead.close();
         answer.accept(items);
       }
     }

@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// position that the store has flushed ([#truncate]).
 ///
 /// The applier pauses, without blocking the loop, while a read is in flight or the store is
-/// stalled. Index builds run between two entries ([#exclusively]), so they cannot miss a write.
+/// stalled. While it waits for a read, it prefetches for the queued entries ([ApplyQueue]), so
+/// their reads overlap. Index builds run between two entries ([#exclusively]), so they cannot miss
+/// a write.
 ///
 /// See `docs/internals/formats/store.md`.
 public final class Applier {
@@ -38,12 +40,17 @@ public final class Applier {
   private final StateMachine machine;
   private final PartitionId partition;
   private final Listener listener;
-  private final ArrayDeque<LogEntry> queue = new ArrayDeque<>();
+  private final ApplyQueue queue;
   private final ArrayDeque<Consumer<Runnable>> between = new ArrayDeque<>();
   private final List<Applied> unannounced = new ArrayList<>();
   private final Checkpoints checkpoints;
   private Store.Batch batch = new Store.Batch();
   private AppliedPosition position;
+
+  /// The entries that were queued when the batch began. Later ones do not join it, so that a steady
+  /// stream of entries with slow reads cannot delay its results indefinitely.
+  private int batchEntriesMax;
+
   private boolean machineBusy;
   private boolean storeStalled;
   private boolean pumping;
@@ -65,6 +72,7 @@ public final class Applier {
       Listener listener) {
     this.store = store;
     this.machine = machine;
+    this.queue = new ApplyQueue(store, machine);
     this.partition = partition;
     this.position = start;
     this.listener = listener;
@@ -123,19 +131,33 @@ public final class Applier {
     while (!machineBusy && !storeStalled && !closed && !(queue.isEmpty() && between.isEmpty())) {
       if (!between.isEmpty()) {
         beginTask();
-        continue;
-      }
-      LogEntry entry = queue.poll();
-      machineBusy = true;
-      machine.apply(entry, batch, result -> finished(entry, result));
-      if (batch.sizeBytes() > BATCH_SIZE_MAX && !machineBusy) {
+      } else if (isBatchFull()) {
         write();
+      } else {
+        applyNext();
       }
+    }
+    if (machineBusy) {
+      queue.prefetch();
     }
     pumping = false;
     if (!machineBusy && !storeStalled && !closed && !unannounced.isEmpty()) {
       write();
     }
+  }
+
+  private boolean isBatchFull() {
+    return !unannounced.isEmpty()
+        && (unannounced.size() >= batchEntriesMax || batch.sizeBytes() > BATCH_SIZE_MAX);
+  }
+
+  private void applyNext() {
+    if (unannounced.isEmpty()) {
+      batchEntriesMax = queue.size();
+    }
+    LogEntry entry = queue.remove();
+    machineBusy = true;
+    machine.apply(entry, batch, result -> finished(entry, result));
   }
 
   private void beginTask() {
@@ -154,6 +176,7 @@ public final class Applier {
 
   private void finished(LogEntry entry, Result result) {
     machineBusy = false;
+    queue.applied();
     unannounced.add(new Applied(entry, result));
     pump();
   }

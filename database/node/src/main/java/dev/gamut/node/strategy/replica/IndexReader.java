@@ -10,12 +10,11 @@ import dev.gamut.node.statemachine.DerivedEntries;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.storage.ReadAhead;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -93,7 +92,9 @@ final class IndexReader {
     private final Consumer<Found> answer;
     private final List<Result.Match> matches = new ArrayList<>();
     private final int countMax;
-    private Iterator<Store.Entry> entries = Collections.emptyIterator();
+    private List<Store.Entry> entries = List.of();
+    private int entriesRead;
+    private ReadAhead readAhead = new ReadAhead(store, 0, this::itemKey);
 
     /// Where the entries go on; null for the end.
     private @Nullable Bytes next;
@@ -107,7 +108,7 @@ final class IndexReader {
 
     Reading(
         Operation.Query query, DerivedEntries index, Store.Caller caller, Consumer<Found> answer) {
-      this.caller = caller;
+      this.caller = caller.onDropped(() -> readAhead.close());
       this.query = query;
       this.index = index;
       this.answer = answer;
@@ -123,8 +124,8 @@ final class IndexReader {
       }
       running = true;
       while (!asked && room > 0 && matches.size() < countMax) {
-        if (entries.hasNext()) {
-          look(entries.next());
+        if (entriesRead < entries.size()) {
+          look(entriesRead++);
         } else if (next != null && entriesLeft > 0) {
           readEntries(next);
         } else {
@@ -133,13 +134,15 @@ final class IndexReader {
       }
       running = false;
       if (!asked) {
-        Bytes position = entries.hasNext() ? StoreKeys.positionOf(entries.next().key()) : next;
+        readAhead.close();
+        Bytes position = entriesRead < entries.size() ? positionOf(entriesRead) : next;
         answer.accept(new Found(new Result.Matches(matches, position, examined), expired));
       }
     }
 
     private void readEntries(Bytes from) {
       int count = Math.min(countMax, STRETCH_COUNT);
+      readAhead.close();
       asked = true;
       entriesLeft -= count;
       store.scan(
@@ -147,25 +150,41 @@ final class IndexReader {
           caller,
           page -> {
             asked = false;
-            entries = page.entries().iterator();
+            entries = page.entries();
+            entriesRead = 0;
+            readAhead = new ReadAhead(store, entries.size(), this::itemKey);
             Bytes behind = page.next();
             next = behind == null ? null : StoreKeys.positionOf(behind);
             run();
           });
     }
 
-    private void look(Store.Entry found) {
-      Bytes earlier = found.value();
+    private Bytes positionOf(int number) {
+      return StoreKeys.positionOf(entries.get(number).key());
+    }
+
+    /// Returns the store key of an entry's item, or null if an earlier entry returns that item.
+    private @Nullable Bytes itemKey(int number) {
+      Bytes earlier = entries.get(number).value();
       if (!earlier.isEmpty() && earlier.compareTo(query.from()) >= 0) {
-        return; // The document was returned with that entry.
+        return null;
       }
-      Bytes position = StoreKeys.positionOf(found.key());
+      Bytes position = positionOf(number);
       int end = IndexValues.end(position, index.spec().fields().size());
-      Bytes entry = position.slice(0, end);
-      Bytes encodedKey = position.slice(end, position.length());
+      return StoreKeys.item(partition.table(), position.slice(end, position.length()));
+    }
+
+    private void look(int number) {
+      Bytes key = itemKey(number);
+      if (key == null) {
+        return;
+      }
+      Bytes position = positionOf(number);
+      Bytes encodedKey = StoreKeys.encodedKeyOf(key);
+      Bytes entry = position.slice(0, position.length() - encodedKey.length());
       asked = true;
       store.get(
-          StoreKeys.item(partition.table(), encodedKey),
+          key,
           caller,
           item -> {
             asked = false;
@@ -177,6 +196,9 @@ final class IndexReader {
             }
             run();
           });
+      if (asked) {
+        readAhead.waitingFor(number);
+      }
     }
 
     private void take(Bytes entry, Bytes encodedKey, Item held) {

@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.leaderless;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
@@ -14,6 +15,8 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.node.strategy.LoneReplicaHost;
+import dev.gamut.node.strategy.SlowDisk;
 import dev.gamut.protocol.leaderless.message.Continuation;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LogRecord;
@@ -39,7 +42,11 @@ final class ItemTransferReaderTest {
   }
 
   private void write(int sequence) {
-    LogRecord record = new LogRecord.Merge(List.of(TransferredItem.of(KEY, item(sequence))));
+    apply(sequence, TransferredItem.of(KEY, item(sequence)));
+  }
+
+  private void apply(int sequence, TransferredItem item) {
+    LogRecord record = new LogRecord.Merge(List.of(item));
     Store.Batch batch = new Store.Batch();
     home.machine.apply(new LogEntry(sequence, 1, record.time(), record.encode()), batch, _ -> {});
     home.machine.save(batch);
@@ -56,6 +63,28 @@ final class ItemTransferReaderTest {
                 Bytes.EMPTY, 1_000, new Continuation.Walk(new NodeId(3), 1)),
             (items, _) -> page.addAll(items));
     home.store.readsLate(false);
+  }
+
+  @Test
+  void missedItemsAreReadConcurrently() {
+    int count = 200;
+    for (int i = 1; i <= count; i++) {
+      Version version = new Version(new HybridTime(i), new Dot(2, i));
+      Item item = Item.of(version, Value.bytes(KEY));
+      apply(i, TransferredItem.of(Bytes.utf8("k" + i), item));
+    }
+    SlowDisk disk = new SlowDisk();
+    disk.cool();
+    LoneReplicaHost host = new LoneReplicaHost(new NodeId(1), disk.loop, disk.store());
+    new ItemTransferReader(host, PARTITION, home.machine)
+        .read(
+            new LeaderlessEffect.ReadMissed(
+                Frontier.ofRange(2, 1, count), 1 << 20, new Continuation.Missed(new NodeId(3), 1)),
+            page::addAll);
+    long rounds = disk.roundsUntil(() -> !page.isEmpty());
+    assertEquals(count, page.size());
+    assertEquals(count, disk.reads());
+    assertTrue(rounds <= 10, rounds + " rounds");
   }
 
   @Test

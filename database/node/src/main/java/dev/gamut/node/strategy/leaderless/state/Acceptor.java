@@ -153,6 +153,17 @@ public final class Acceptor {
     }
   }
 
+  /// Returns the store keys that [#apply] reads.
+  List<Bytes> keysToRead(PaxosMessage record) {
+    List<Bytes> keys =
+        switch (record) {
+          case PaxosMessage.OfKey question -> List.of(question.key());
+          case PaxosMessage.Drop drop -> drop.keys();
+          case PaxosMessage.Raise _, PaxosMessage.Answer _, PaxosMessage.OfFloor _ -> List.of();
+        };
+    return keys.stream().map(key -> StoreKeys.acceptor(descriptor, key)).toList();
+  }
+
   private void state(Bytes key, Consumer<AcceptorState> then) {
     AcceptorState pending = unwritten.get(key);
     if (pending != null) {

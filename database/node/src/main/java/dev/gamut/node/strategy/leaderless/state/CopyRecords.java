@@ -83,6 +83,13 @@ public final class CopyRecords {
     return inherited;
   }
 
+  /// Returns the encoded keys of the items that applying an entry reads.
+  static List<Bytes> itemsToRead(LogEntry entry) {
+    return decode(entry.payload()) instanceof CopyRequest.Adopt(_, List<Adopted> items)
+        ? items.stream().map(Adopted::encodedKey).toList()
+        : List.of();
+  }
+
   /// @param done gets the result, and the dots that are seen by it
   void apply(LogEntry entry, Store.Batch batch, BiConsumer<Result, Frontier> done) {
     CopyRequest request = decode(entry.payload());

@@ -67,6 +67,10 @@ final class ItemStore {
     }
   }
 
+  List<Bytes> storeKeys(List<Bytes> encodedKeys) {
+    return encodedKeys.stream().map(encodedKey -> StoreKeys.item(table, encodedKey)).toList();
+  }
+
   /// As nearly every record needs it.
   private void readOne(Bytes encodedKey, Consumer<Item> done) {
     Item pending = unwritten.get(encodedKey);

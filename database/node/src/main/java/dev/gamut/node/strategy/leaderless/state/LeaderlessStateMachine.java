@@ -277,6 +277,26 @@ public final class LeaderlessStateMachine implements StateMachine {
     done.result(new Result.Missing());
   }
 
+  @Override
+  public List<Bytes> keysToRead(LogEntry entry) {
+    if (CopyRecords.isOne(entry.payload())) {
+      return held.storeKeys(CopyRecords.itemsToRead(entry));
+    }
+    PaxosMessage question = records.question(entry);
+    if (question == null) {
+      return held.storeKeys(records.peek(entry).encodedKeys());
+    }
+    List<Bytes> keys = new ArrayList<>(acceptor.keysToRead(question));
+    keys.addAll(
+        held.storeKeys(
+            switch (question) {
+              case PaxosMessage.Prepare prepare -> List.of(prepare.key());
+              case PaxosMessage.Commit commit -> List.of(commit.key());
+              default -> List.of();
+            }));
+    return keys;
+  }
+
   public RefusedDots refused() {
     return refused;
   }

@@ -5,7 +5,8 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.paxos.PaxosMessage;
-import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Caches the content of a leaderless replica's log entries: a record, or a question of Paxos.
@@ -14,10 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class LogRecordCache {
   private final PartitionId partition;
 
-  /// In the order of the log.
-  private final ArrayDeque<Logged> expected = new ArrayDeque<>();
-
-  private record Logged(long index, LogRecord record) {}
+  /// By log index.
+  private final Map<Long, LogRecord> expected = new HashMap<>();
 
   LogRecordCache(PartitionId partition) {
     this.partition = partition;
@@ -25,19 +24,11 @@ public final class LogRecordCache {
 
   /// The entry of this index holds this record, and will come.
   public void expect(long index, LogRecord record) {
-    expected.add(new Logged(index, record));
-  }
-
-  private boolean isExpected(LogEntry entry) {
-    Logged next = expected.peek();
-    return next != null && next.index == entry.index();
+    expected.put(index, record);
   }
 
   /// The question in an entry; null for one that holds a record.
   @Nullable PaxosMessage question(LogEntry entry) {
-    if (isExpected(entry)) {
-      return null;
-    }
     try {
       return PaxosRecord.decode(entry.payload());
     } catch (MalformedException e) {
@@ -45,10 +36,19 @@ public final class LogRecordCache {
     }
   }
 
+  /// Returns the record of an entry, and removes it from the cache.
   LogRecord record(LogEntry entry) {
-    if (isExpected(entry)) {
-      return expected.remove().record;
-    }
+    LogRecord cached = expected.remove(entry.index());
+    return cached != null ? cached : decode(entry);
+  }
+
+  /// Returns the record of an entry that will be applied later.
+  LogRecord peek(LogEntry entry) {
+    LogRecord cached = expected.get(entry.index());
+    return cached != null ? cached : decode(entry);
+  }
+
+  private LogRecord decode(LogEntry entry) {
     try {
       return LogRecord.decode(entry.payload());
     } catch (MalformedException e) {

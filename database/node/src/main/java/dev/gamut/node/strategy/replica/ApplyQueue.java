@@ -1,0 +1,82 @@
+package dev.gamut.node.strategy.replica;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.node.statemachine.StateMachine;
+import dev.gamut.storage.Store;
+import java.util.ArrayDeque;
+import java.util.List;
+
+/// The entries that wait for an [Applier], with the prefetches for the first of them. An entry's
+/// prefetch stays open until the entry has been applied.
+final class ApplyQueue {
+  /// No further entry is prefetched beyond this many keys. An entry counts as at least one key.
+  private static final int KEYS_AHEAD_MAX = 256;
+
+  private record Prefetched(LogEntry entry, int keys, Store.Prefetch prefetch) {}
+
+  private final Store store;
+  private final StateMachine machine;
+
+  /// The head of the queue.
+  private final ArrayDeque<Prefetched> prefetched = new ArrayDeque<>();
+
+  private final ArrayDeque<LogEntry> rest = new ArrayDeque<>();
+  private Store.Prefetch current = Store.Prefetch.NONE;
+  private int keysAhead;
+
+  ApplyQueue(Store store, StateMachine machine) {
+    this.store = store;
+    this.machine = machine;
+  }
+
+  int size() {
+    return prefetched.size() + rest.size();
+  }
+
+  boolean isEmpty() {
+    return size() == 0;
+  }
+
+  void addAll(List<LogEntry> entries) {
+    rest.addAll(entries);
+  }
+
+  /// Removes the first entry. Call [#applied] before removing another.
+  LogEntry remove() {
+    Prefetched first = prefetched.poll();
+    if (first == null) {
+      return rest.remove();
+    }
+    keysAhead -= first.keys();
+    current = first.prefetch();
+    return first.entry();
+  }
+
+  /// Releases the values that were prefetched for the entry that was removed last.
+  void applied() {
+    current.close();
+    current = Store.Prefetch.NONE;
+  }
+
+  /// Starts the reads for the next entries.
+  void prefetch() {
+    while (keysAhead < KEYS_AHEAD_MAX && !rest.isEmpty()) {
+      LogEntry entry = rest.remove();
+      List<Bytes> keys = machine.keysToRead(entry);
+      int count = Math.max(1, keys.size());
+      keysAhead += count;
+      prefetched.add(
+          new Prefetched(
+              entry, count, keys.isEmpty() ? Store.Prefetch.NONE : store.prefetch(keys)));
+    }
+  }
+
+  void clear() {
+    applied();
+    prefetched.forEach(each -> each.prefetch().close());
+    prefetched.clear();
+    rest.clear();
+    keysAhead = 0;
+  }
+}
