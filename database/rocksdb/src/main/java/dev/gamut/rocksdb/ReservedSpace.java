@@ -3,6 +3,7 @@ package dev.gamut.rocksdb;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ final class ReservedSpace {
   static final String NAME = "RESERVE";
   private static final int PIECE_SIZE = 4 << 20;
   private static final int FIRST_SIZE = 2 * PIECE_SIZE;
+  private static final int NOISE_WORDS = 512;
 
   /// For what is in memory, for as much that comes before the next look, and for what RocksDB wants
   /// to see free before it goes on.
@@ -114,14 +116,26 @@ final class ReservedSpace {
   private void write(long done, int piece) throws IOException {
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      byte[] noise = new byte[piece];
-      new SplittableRandom(file.hashCode() + done).nextBytes(noise);
-      ByteBuffer left = ByteBuffer.wrap(noise);
+      ByteBuffer left = noise(file.hashCode() + done, piece);
       while (left.hasRemaining()) {
         channel.write(left, done + left.position());
       }
       channel.force(true);
     }
+  }
+
+  /// Generates eight bytes at a time: `nextBytes` is several times slower until C2 compiles it.
+  private static ByteBuffer noise(long seed, int size) {
+    SplittableRandom random = new SplittableRandom(seed);
+    long[] words = new long[NOISE_WORDS];
+    ByteBuffer noise = ByteBuffer.allocate(size + words.length * Long.BYTES);
+    for (LongBuffer view = noise.asLongBuffer(); view.position() * Long.BYTES < size; ) {
+      for (int i = 0; i < words.length; i++) {
+        words[i] = random.nextLong();
+      }
+      view.put(words);
+    }
+    return noise.limit(size);
   }
 
   private long usableBytes() throws IOException {

@@ -15,6 +15,7 @@ import dev.gamut.server.log.NodeLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -79,6 +80,7 @@ public final class Main {
       LOG_FILE.set(NodeLog.open(context, log, config.tls() != null));
     }
     LOG.info(starts(config));
+    skipArmeriaProbes(config);
     Thread.ofPlatform().daemon().name("prepare").start(HttpGateway::prepare);
     SiteLinks links =
         linksFolder == null
@@ -99,6 +101,16 @@ public final class Main {
                   closeLog();
                 },
                 "shutdown"));
+  }
+
+  /// By default, Armeria reads the version of every Netty jar, and loads and tests OpenSSL even if
+  /// no port uses TLS. The properties are global, so an embedded node does not set them.
+  private static void skipArmeriaProbes(NodeConfig config) {
+    Properties properties = System.getProperties();
+    properties.putIfAbsent("com.linecorp.armeria.warnNettyVersions", "false");
+    if (config.tls() == null) {
+      properties.putIfAbsent("com.linecorp.armeria.tlsEngineType", "JDK");
+    }
   }
 
   private static void logFileDescriptors(FileDescriptorPlan plan) {

@@ -7,6 +7,7 @@ import dev.gamut.cli.backup.BackupCommand;
 import dev.gamut.cli.backup.RestoreCommand;
 import dev.gamut.cli.certificate.CertCommand;
 import dev.gamut.cli.data.ConflictsCommand;
+import dev.gamut.cli.data.DataCommand;
 import dev.gamut.cli.data.ExportCommand;
 import dev.gamut.cli.data.GetCommand;
 import dev.gamut.cli.data.LossesCommand;
@@ -77,7 +78,7 @@ import picocli.CommandLine.Spec;
       "For help on a command, run gamut help COMMAND or gamut COMMAND --help."
     })
 public final class Main implements Runnable {
-  /// All commands, in the order of the page of help.
+  /// The commands of this module and placeholders for the others, in the order of the help page.
   private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
   /// Where a group of commands begins on that page, by the name of its first.
@@ -153,8 +154,6 @@ public final class Main implements Runnable {
     COMMANDS.put("capacity", Absent.class);
     COMMANDS.put("bench", Absent.class);
     COMMANDS.put("ycsb", Absent.class);
-    ServiceLoader.load(MoreCommands.class).forEach(more -> COMMANDS.putAll(more.commands()));
-    COMMANDS.values().removeIf(Absent.class::equals);
   }
 
   /// Commands of modules that see this one, and so cannot be seen from here: those that prove,
@@ -178,7 +177,20 @@ public final class Main implements Runnable {
 
   /// The same command line with the command's name first.
   static String[] order(String... arguments) {
-    return ArgumentOrder.of(COMMANDS, arguments);
+    return ArgumentOrder.of(commandsFor(arguments), arguments);
+  }
+
+  /// Returns the command that the first argument names, or all commands if it names none. Other
+  /// modules are searched only if necessary, because that opens every jar on the class path.
+  private static Map<String, Class<?>> commandsFor(String... arguments) {
+    String name = arguments.length == 0 ? "" : arguments[0];
+    Map<String, Class<?>> all = new LinkedHashMap<>(COMMANDS);
+    if (all.getOrDefault(name, Absent.class) == Absent.class) {
+      ServiceLoader.load(MoreCommands.class).forEach(more -> all.putAll(more.commands()));
+      all.values().removeIf(Absent.class::equals);
+    }
+    Class<?> named = all.get(name);
+    return named == null ? all : Map.of(name, named);
   }
 
   /// The commands, ready to execute these arguments; what they print goes to the two writers. Only
@@ -186,12 +198,7 @@ public final class Main implements Runnable {
   /// command takes longer than most of them.
   public static CommandLine commandLine(PrintWriter out, PrintWriter err, String... arguments) {
     CommandLine commandLine = new CommandLine(new Main());
-    Class<?> named = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
-    if (named == null) {
-      COMMANDS.forEach(commandLine::addSubcommand);
-    } else {
-      commandLine.addSubcommand(arguments[0], named);
-    }
+    commandsFor(arguments).forEach(commandLine::addSubcommand);
     commandLine.getCommandSpec().version("gamut " + version());
     commandLine
         .getCommandSpec()
@@ -262,6 +269,16 @@ public final class Main implements Runnable {
   public static void main(String[] decoded) throws IOException {
     PrintWriter out = OutputWriter.ofStandardOutput();
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
+    System.exit(execute(out, err, decoded));
+  }
+
+  /// Runs a command line and returns its exit code.
+  ///
+  /// @param decoded the arguments as the JVM decoded them
+  static int execute(PrintWriter out, PrintWriter err, String... decoded) throws IOException {
+    if (decoded.length > 0 && isClient(COMMANDS.getOrDefault(decoded[0], Absent.class))) {
+      ClientPreloader.start();
+    }
     try {
       String[] arguments = order(Arguments.utf8(decoded));
       CommandLine commandLine = commandLine(out, err, arguments);
@@ -270,15 +287,19 @@ public final class Main implements Runnable {
       if (exit == ExitCode.DONE.code()) {
         out.flush();
       }
-      System.exit(exit);
+      return exit;
     } catch (CommandException unreadable) {
-      System.exit(Errors.report(err, unreadable, List.of(decoded)));
+      return Errors.report(err, unreadable, List.of(decoded));
     } catch (OutputException lost) {
-      System.exit(
-          lost.isReaderGone()
-              ? OutputException.READER_LEFT
-              : Errors.report(err, lost.toCommandException(), List.of(decoded)));
+      return lost.isReaderGone()
+          ? OutputException.READER_LEFT
+          : Errors.report(err, lost.toCommandException(), List.of(decoded));
     }
+  }
+
+  /// Returns whether a command begins its work by opening a [TcpClient].
+  private static boolean isClient(Class<?> command) {
+    return DataCommand.class.isAssignableFrom(command) || command == TableCommand.class;
   }
 
   /// The order of a command line that the parser knows: the command's name first. People also write

@@ -16,6 +16,7 @@ import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -53,11 +54,23 @@ final class NodeTraining {
       run(server, "bench", "carts", "--seconds", "3", "--mix", "put=40,get=40,delete=20");
       loadGateways(server, cluster.httpAddresses().getFirst());
       run(server, "status");
+    } catch (SocketTimeoutException e) {
+      reportTimeout(e);
     } finally {
       Folders.delete(folder);
     }
-    startAlone(Files.createDirectories(folder));
+    try {
+      startAlone(Files.createDirectories(folder));
+    } catch (SocketTimeoutException e) {
+      reportTimeout(e);
+    }
     System.exit(0);
+  }
+
+  /// Requests can time out on a busy machine. Training runs only once, and an incomplete cache is
+  /// much better than none.
+  private static void reportTimeout(SocketTimeoutException timeout) {
+    System.out.println("skipped the rest of a workload: " + timeout.getMessage());
   }
 
   private static void loadGateways(String server, String httpAddress) throws IOException {

@@ -24,8 +24,8 @@ import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /// Makes a build ready to run, so that less is left to do at every start: renews the class files of
-/// picocli, unpacks the native code of RocksDB, and writes `gamut.jar`, which has no classes and
-/// names all other jars. They are found beside it, wherever the build is moved to.
+/// picocli, unpacks the native code of RocksDB and Netty, and writes `gamut.jar`, which has no
+/// classes and names all other jars. They are found beside it, wherever the build is moved to.
 ///
 /// Takes the build's folder, with the jars in `lib`.
 final class Preparation {
@@ -37,11 +37,25 @@ final class Preparation {
     RocksLibrary.unpackInto(build.resolve("native"));
     List<Path> jars = jars(lib);
     for (Path jar : jars) {
-      if (jar.getFileName().toString().startsWith("picocli-")) {
+      String name = jar.getFileName().toString();
+      if (name.startsWith("picocli-")) {
         ClassFileUpgrade.renew(jar);
+      } else if (name.startsWith("netty-transport-native-epoll-")) {
+        unpackLibraries(jar, build.resolve("native"));
       }
     }
     writeMainJar(lib.resolve("gamut.jar"), jars);
+  }
+
+  /// Netty looks in `java.library.path` before it copies a library to a temporary file. The name of
+  /// each library includes its architecture.
+  private static void unpackLibraries(Path jar, Path directory) throws IOException {
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      for (ZipEntry entry : zip.stream().filter(each -> each.getName().endsWith(".so")).toList()) {
+        Path library = directory.resolve(Path.of(entry.getName()).getFileName());
+        Files.write(library, zip.getInputStream(entry).readAllBytes());
+      }
+    }
   }
 
   private static void writeMainJar(Path file, List<Path> jars) throws IOException {

@@ -29,6 +29,7 @@ public final class TcpClient implements AutoCloseable {
 
   private TcpClient(
       ClientConfig config, UUID cluster, SiteLinks links, @Nullable Credentials credentials) {
+    ClientPreloader.await();
     gamut =
         Gamut.connect(
             ClientOptions.of(config, ClientApi.COMMAND_LINE), open(cluster, links, credentials));

@@ -30,6 +30,7 @@ final class Training {
       String data = folder.resolve("cluster").toString();
       help(Main.commandLine(NOWHERE, NOWHERE), List.of());
       run("--help");
+      var _ = Main.execute(OutputWriter.ofStandardOutput(), NOWHERE, "--version");
       run("no-such-command", "--output", "json");
       run("status", "--data", data);
       String absent = "127.0.0.1:" + freePort();
@@ -84,7 +85,7 @@ final class Training {
     }
   }
 
-  private static void help(CommandLine command, List<String> path) {
+  private static void help(CommandLine command, List<String> path) throws IOException {
     for (Map.Entry<String, CommandLine> below : command.getSubcommands().entrySet()) {
       List<String> longer = new ArrayList<>(path);
       longer.add(below.getKey());
@@ -94,7 +95,7 @@ final class Training {
     }
   }
 
-  private static void run(String... arguments) {
-    Main.commandLine(NOWHERE, NOWHERE, arguments).execute(arguments);
+  private static void run(String... arguments) throws IOException {
+    var _ = Main.execute(NOWHERE, NOWHERE, arguments);
   }
 }

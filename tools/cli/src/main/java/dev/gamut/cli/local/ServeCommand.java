@@ -102,6 +102,16 @@ public final class ServeCommand implements Callable<Integer> {
   record NodeJvm(List<String> prefix, String mainClass, boolean isBrief) {
     static final String NODE = "dev.gamut.server.Main";
 
+    /// With the profiles in an AOT cache, the JVM compiles a method the first time it reports its
+    /// counters: by default with C1 after 128 calls and with C2 after 2,048. Startup code reaches
+    /// both, and compiling it takes half of the CPU time of a start. These options raise the counts
+    /// to 1,024 and 16,384, which code that serves requests still reaches within seconds.
+    private static final List<String> COMPILATION_THRESHOLDS =
+        List.of(
+            "-XX:Tier0InvokeNotifyFreqLog=10",
+            "-XX:Tier2InvokeNotifyFreqLog=14",
+            "-XX:Tier2BackedgeNotifyFreqLog=17");
+
     NodeJvm {
       prefix = List.copyOf(prefix);
     }
@@ -194,6 +204,7 @@ public final class ServeCommand implements Callable<Integer> {
       if (Files.isReadable(classes)
           && (isBrief || Files.size(classes) <= memory.aotCacheBytesMax())) {
         options.add("-XX:AOTCache=" + classes);
+        options.addAll(COMPILATION_THRESHOLDS);
       }
       return options;
     }

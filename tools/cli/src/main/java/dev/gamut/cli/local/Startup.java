@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -33,7 +34,10 @@ final class Startup {
 
   private static final long LOOK_MILLIS = 20;
 
-  private final Map<LocalNode, StartProgress> waiting = new LinkedHashMap<>();
+  /// The interval of the full check, which probes every node and reads its state from `/proc`.
+  private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final SequencedMap<LocalNode, StartProgress> waiting = new LinkedHashMap<>();
   private final Map<LocalNode, NodeSockets> ports = new HashMap<>();
   private final long patienceSeconds;
   private final Consumer<String> progress;
@@ -52,17 +56,33 @@ final class Startup {
   }
 
   void await() throws IOException, InterruptedException {
-    while (true) {
-      waiting.keySet().removeIf(node -> health(node) == Health.SERVING);
-      if (waiting.isEmpty()) {
-        return;
+    long checked = begin;
+    while (!areAllServing()) {
+      if (System.nanoTime() - checked >= CHECK_NANOS) {
+        check();
+        checked = System.nanoTime();
       }
-      long now = System.nanoTime();
-      for (Map.Entry<LocalNode, StartProgress> each : waiting.entrySet()) {
-        requireProgress(each.getKey(), each.getValue(), now);
-      }
-      report(now);
       Thread.sleep(LOOK_MILLIS);
+    }
+  }
+
+  /// Probes no further than the first node that is not serving, because probes take CPU time from
+  /// the nodes that are starting.
+  private boolean areAllServing() {
+    while (!waiting.isEmpty() && health(waiting.firstEntry().getKey()) == Health.SERVING) {
+      waiting.pollFirstEntry();
+    }
+    return waiting.isEmpty();
+  }
+
+  private void check() throws IOException {
+    waiting.keySet().removeIf(node -> health(node) == Health.SERVING);
+    long now = System.nanoTime();
+    for (Map.Entry<LocalNode, StartProgress> each : waiting.entrySet()) {
+      requireProgress(each.getKey(), each.getValue(), now);
+    }
+    if (!waiting.isEmpty()) {
+      report(now);
     }
   }
 

@@ -1,0 +1,35 @@
+package dev.gamut.cli;
+
+import dev.gamut.real.loop.Transport;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.SubstituteLoggerFactory;
+
+/// Initializes logging and Netty on a second thread while the main thread parses the command line.
+/// The two take about equally long, and together most of a short command's time.
+final class ClientPreloader {
+  private static volatile CompletableFuture<Void> loaded = CompletableFuture.completedFuture(null);
+
+  private ClientPreloader() {}
+
+  static void start() {
+    await();
+    loaded =
+        CompletableFuture.runAsync(
+            ClientPreloader::load,
+            task -> Thread.ofPlatform().daemon().name("preload").start(task));
+  }
+
+  private static void load() {
+    // While another thread initializes SLF4J, Netty's debug messages would cause a warning.
+    if (!(LoggerFactory.getILoggerFactory() instanceof SubstituteLoggerFactory)) {
+      var _ = Transport.preferred();
+    }
+  }
+
+  /// Waits for the second thread, if it was started. Must precede any use of Netty, because two
+  /// threads that initialize mutually dependent classes can deadlock.
+  static void await() {
+    loaded.join();
+  }
+}
