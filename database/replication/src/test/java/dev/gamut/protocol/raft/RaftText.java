@@ -71,8 +71,7 @@ public final class RaftText {
           " #" + m.snapshotId() + " next=" + m.nextChunk();
       case RaftMessage.SnapshotDeferred m ->
           " #" + m.snapshotId() + " wait=" + m.waitNanos() / 1_000_000;
-      case RaftMessage.TimeoutNow _ -> "";
-      case RaftMessage.Recovery _ -> "";
+      case RaftMessage.TimeoutNow _, RaftMessage.Recovery _ -> "";
       case RaftMessage.RecoveryResponse m ->
           (m.behind() ? " behind" : "")
               + (m.blank() ? " blank" : "")
