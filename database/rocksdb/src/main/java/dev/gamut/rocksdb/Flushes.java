@@ -25,6 +25,7 @@ final class Flushes {
   private final ArrayDeque<Waiter> waiting = new ArrayDeque<>();
   private Loop.@Nullable Timer timer;
   private long writtenSequence;
+  private long requestedSequence;
   private long flushedSequence;
   private long count;
   private boolean deferred;
@@ -60,11 +61,21 @@ final class Flushes {
   }
 
   void flush() {
-    if (flushedSequence >= writtenSequence) {
+    requestedSequence = writtenSequence;
+    startRequested();
+  }
+
+  /// Each flush seals a memtable, however small, and RocksDB stops writes when all are sealed. A
+  /// request therefore waits for the flush in progress.
+  private void startRequested() {
+    if (flushedSequence >= requestedSequence) {
       return;
     }
     if (health.isStoppedByFullDisk()) {
       flushAfterStall();
+      return;
+    }
+    if (RocksProperties.number(database, "rocksdb.num-immutable-mem-table") > 0) {
       return;
     }
     try {
@@ -87,7 +98,7 @@ final class Flushes {
       stalled.onWritable(
           () -> {
             deferred = false;
-            flush();
+            startRequested();
           });
     }
   }
@@ -122,14 +133,13 @@ final class Flushes {
     while (!waiting.isEmpty() && waiting.element().sequence() <= flushedSequence) {
       tasks.later(waiting.remove().task());
     }
+    startRequested();
   }
 
-  /// Restarts an awaited flush after RocksDB has recovered from an error.
+  /// Restarts a requested flush after RocksDB has recovered from an error.
   void resume() {
-    if (!waiting.isEmpty()) {
-      flush();
-      pollForErrors();
-    }
+    startRequested();
+    pollForErrors();
   }
 
   void cancelTimer() {

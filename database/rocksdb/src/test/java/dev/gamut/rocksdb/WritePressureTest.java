@@ -62,6 +62,25 @@ final class WritePressureTest {
   }
 
   @Test
+  void requestedFlushesDoNotStallWrites() throws Exception {
+    try (RocksStore store = subject.open()) {
+      List<Integer> flushed = new ArrayList<>();
+      store.database().pauseBackgroundWork();
+      try {
+        for (int i = 0; i < 10; i++) {
+          assertTrue(store.write(put(10)) > 0, "write " + i);
+          int request = i;
+          store.flush(() -> flushed.add(request));
+        }
+      } finally {
+        store.database().continueBackgroundWork();
+      }
+      loop.runUntil(() -> flushed.size() == 10);
+      assertEquals(2, RocksProperties.spelled(store.database(), "rocksdb.num-files-at-level0"));
+    }
+  }
+
+  @Test
   void anOversizedBaseLevelSlowsWritesButDoesNotStopThem() {
     assertEquals(0, WritePressure.ofLevels(16, 16, RocksTuning.BASE_LEVEL_MEMTABLES));
     assertEquals(0.25, WritePressure.ofLevels(4, 4, RocksTuning.BASE_LEVEL_MEMTABLES + 24));
