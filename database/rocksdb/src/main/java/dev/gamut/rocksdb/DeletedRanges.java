@@ -5,6 +5,7 @@ import dev.gamut.rocksdb.LostKeys.Span;
 import dev.gamut.storage.Store.Batch;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -18,7 +19,7 @@ import org.rocksdb.RocksDBException;
 final class DeletedRanges {
   private final RocksDB database;
 
-  /// Changed under this object's lock.
+  /// Disjoint and in key order. Changed under this object's lock.
   private volatile List<Span> untouched = List.of();
 
   DeletedRanges(RocksDB database) {
@@ -29,20 +30,34 @@ final class DeletedRanges {
   /// writes to are being deleted.
   void writing(Batch batch) {
     if (!untouched.isEmpty()) {
-      for (Batch.Change change : batch.changes()) {
-        if (change.value() != null && untouched.stream().anyMatch(span -> holds(span, change))) {
-          touched(change);
-        }
-      }
+      batch.changes().forEach(this::touch);
     }
   }
 
-  private static boolean holds(Span span, Batch.Change change) {
-    return span.from().compareTo(change.key()) <= 0 && change.key().compareTo(span.to()) < 0;
+  /// Removes the range to which a change writes, if any. Takes the lock only in that case.
+  private void touch(Batch.Change change) {
+    Span span = change.value() == null ? null : find(untouched, change.key());
+    if (span != null) {
+      forget(List.of(span));
+    }
   }
 
-  private synchronized void touched(Batch.Change change) {
-    untouched = untouched.stream().filter(span -> !holds(span, change)).toList();
+  /// A binary search: a dropped table can leave thousands of ranges, and every put looks here.
+  private static @Nullable Span find(List<Span> sorted, Bytes key) {
+    int low = 0;
+    int high = sorted.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      Span span = sorted.get(middle);
+      if (key.compareTo(span.from()) < 0) {
+        high = middle;
+      } else if (key.compareTo(span.to()) >= 0) {
+        low = middle + 1;
+      } else {
+        return span;
+      }
+    }
+    return null;
   }
 
   /// The batch was written.
@@ -51,8 +66,8 @@ final class DeletedRanges {
       Bytes end = change.end();
       if (end != null && change.key().compareTo(end) < 0) {
         add(new Span(change.key().copy(), end.copy()));
-      } else if (change.value() != null && !untouched.isEmpty()) {
-        touched(change);
+      } else {
+        touch(change);
       }
     }
   }

@@ -12,7 +12,7 @@ import org.rocksdb.TableProperties;
 
 /// Describes one SST file of a store.
 ///
-/// @param mayHaveRangeDeletions also true if the file has just been replaced and its properties are
+/// @param mayHaveRangeDeletions also true if the file has just been created and its properties are
 ///   unknown
 record SstFile(
     int level,
@@ -25,8 +25,9 @@ record SstFile(
 
   /// Lists the current files. May read from the disk.
   static List<SstFile> list(RocksDB database) throws RocksDBException {
-    List<LiveFileMetaData> live = database.getLiveFilesMetaData();
+    // The slow call comes first: a compaction during it must not outdate the levels.
     Map<String, TableProperties> properties = database.getPropertiesOfAllTables();
+    List<LiveFileMetaData> live = database.getLiveFilesMetaData();
     List<SstFile> files = new ArrayList<>();
     for (LiveFileMetaData file : live) {
       Span keys =

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
+import dev.gamut.rocksdb.LostKeys.Span;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.Store.Batch;
 import dev.gamut.storage.Store.Page;
@@ -17,11 +18,19 @@ import dev.gamut.storage.TestLoop;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactionOptions;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.TableProperties;
 
 /// The disk that deleted ranges took.
 final class DeletedRangesTest {
@@ -92,6 +101,76 @@ final class DeletedRangesTest {
       loop.runUntil(() -> tableBytes(store) < (half + 200) * VALUE_SIZE);
       for (int i = 0; i < KEYS; i++) {
         assertEquals(i >= half, get(store, i) != null, "key " + i);
+      }
+    }
+  }
+
+  /// The compaction moves a tombstone into a file inside the range. Dropping that file would expose
+  /// the deleted keys in a file that extends beyond the range.
+  @Test
+  void aCompactionWhileTheFilesAreListedRestoresNoKeys() throws Exception {
+    try (RocksStore store = fill()) {
+      RocksDB database = store.database();
+      database.setOptions(
+          MutableColumnFamilyOptions.builder().setDisableAutoCompactions(true).build());
+      DeletedRanges ranges = new DeletedRanges(compactingDuringSecondListing(database));
+      Batch upper = new Batch().deleteRange(key(200), key(2 * KEYS));
+      Batch lower = new Batch().deleteRange(key(100), key(200));
+      store.write(new Batch().put(key(KEYS + 1), Bytes.EMPTY));
+      flushInto(database, 6);
+      store.write(upper);
+      flushInto(database, 5);
+      store.write(lower);
+      List.of(upper, lower).forEach(ranges::written);
+      ranges.dropFiles(ranges.untouched());
+      assertNull(database.get(key(150).toByteArray()));
+      assertTrue(SstFile.list(database).stream().anyMatch(file -> file.level() == 4));
+    }
+  }
+
+  private static RocksDB compactingDuringSecondListing(RocksDB database) {
+    return new RocksDB(database.getNativeHandle()) {
+      private int listings;
+
+      @Override
+      public ColumnFamilyHandle getDefaultColumnFamily() {
+        return database.getDefaultColumnFamily();
+      }
+
+      @Override
+      public Map<String, TableProperties> getPropertiesOfAllTables() throws RocksDBException {
+        Map<String, TableProperties> properties = database.getPropertiesOfAllTables();
+        if (++listings == 2) {
+          flushInto(database, 4);
+        }
+        return properties;
+      }
+    };
+  }
+
+  private static void flushInto(RocksDB database, int level) throws RocksDBException {
+    try (FlushOptions flush = new FlushOptions();
+        CompactionOptions options = new CompactionOptions()) {
+      database.flush(flush);
+      var files = database.getColumnFamilyMetaData().levels().getFirst().files();
+      database.compactFiles(options, List.of(files.getFirst().fileName()), level, 0, null);
+    }
+  }
+
+  @Test
+  void aWriteTouchesOnlyTheRangeThatContainsItsKey() throws Exception {
+    try (RocksStore store = subject.open(RocksConfig.small())) {
+      for (int written = 0; written < 18; written++) {
+        DeletedRanges ranges = new DeletedRanges(store.database());
+        List<Span> expected = new ArrayList<>();
+        for (int from = 1; from < 16; from += 3) {
+          ranges.written(new Batch().deleteRange(key(from), key(from + 2)));
+          if (written < from || written >= from + 2) {
+            expected.add(new Span(key(from), key(from + 2)));
+          }
+        }
+        ranges.writing(new Batch().put(key(written), Bytes.EMPTY));
+        assertEquals(expected, ranges.untouched());
       }
     }
   }
