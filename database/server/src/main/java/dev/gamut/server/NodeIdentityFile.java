@@ -82,9 +82,10 @@ final class NodeIdentityFile {
     if (config.loops() % stored != 0) {
       throw new IOException(
           Text.format(
-              "%s has %d event loops, but this node is configured with %d; set loops to %2$d or a"
-                  + " multiple of it",
-              directory, stored, config.loops()));
+              "%s has %d event loops and cannot be changed to %d: set loops to %s. For any other"
+                  + " number, start this node with %2$d, add a node with `gamut node add --loops"
+                  + " %3$d`, and then drain and remove this one",
+              directory, stored, config.loops(), StoredLoops.choices(stored)));
     }
     return stored;
   }

@@ -110,9 +110,12 @@ final class LoopIncreaseTest {
     for (int loops : new int[] {1, 3}) {
       assertEquals(
           data
-              + " has 2 event loops, but this node is configured with "
+              + " has 2 event loops and cannot be changed to "
               + loops
-              + "; set loops to 2 or a multiple of it",
+              + ": set loops to 2 or a multiple of it, such as 4. For any other number, start this"
+              + " node with 2, add a node with `gamut node add --loops "
+              + loops
+              + "`, and then drain and remove this one",
           assertThrows(IOException.class, () -> start(loops)).getMessage());
     }
     assertEquals(List.of("a", "b"), stores());

@@ -18,6 +18,13 @@ public final class StoredLoops {
 
   private StoredLoops() {}
 
+  /// Describes the numbers of loops with which a directory can be started, for an error message.
+  public static String choices(int stored) {
+    return 2 * stored > NodeConfig.LOOPS_MAX
+        ? Integer.toString(stored)
+        : stored + " or a multiple of it, such as " + 2 * stored;
+  }
+
   /// Returns nothing for a new directory, and for a damaged file, which the node rejects later.
   public static OptionalInt read(Path dataDirectory) throws IOException {
     Path file = dataDirectory.resolve(FILE);

@@ -9,6 +9,7 @@ import dev.gamut.cli.local.LocalCluster.FolderLock;
 import dev.gamut.cli.local.ServeCommand.NodeJvm;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
+import dev.gamut.server.config.StoredLoops;
 import dev.gamut.server.config.RedisConfig;
 import dev.gamut.server.config.SiteLinksFile;
 import dev.gamut.world.Credentials;
@@ -358,7 +359,10 @@ public final class UpCommand implements Callable<Integer> {
           Text.format(
               "the nodes in %s have %d event loops, which can only be multiplied",
               folder, cluster.file().loops()),
-          "Omit --loops, specify a multiple, or specify another directory with --data.");
+          Text.format(
+              "Omit --loops, or specify %s. For any other number, create a cluster in another"
+                  + " directory with --data, and restore a backup there.",
+              StoredLoops.choices(cluster.file().loops())));
     }
     List<String> known = cluster.file().sites();
     boolean mayHaveMore = count != null && sites.containsAll(known);
