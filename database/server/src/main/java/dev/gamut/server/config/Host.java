@@ -22,6 +22,12 @@ public record Host(int cores, long memoryBytes) {
     return new Host(Runtime.getRuntime().availableProcessors(), system.getTotalMemorySize());
   }
 
+  /// Returns the share of one of several nodes on this host. They can share the cores, but not the
+  /// memory.
+  Host sharedBy(int nodes) {
+    return new Host(cores, memoryBytes / Math.max(1, nodes));
+  }
+
   /// Returns half of the memory, and up to three quarters of a small one. The rest is for the
   /// kernel, whose page cache serves the reads that miss the block cache.
   public int defaultMemoryMebibytes() {

@@ -78,7 +78,9 @@ public final class NodeConfigFile {
       NodeId nodeId = new NodeId(fields.integer("nodeId"));
       Path data = beside(folder, fields.text("dataDirectory"));
       int memory =
-          fields.has(MEMORY) ? fields.integer(MEMORY) : host.get().defaultMemoryMebibytes();
+          fields.has(MEMORY)
+              ? fields.integer(MEMORY)
+              : host.get().sharedBy(nodesOnHost(nodeId, members)).defaultMemoryMebibytes();
       int loops =
           fields.has(LOOPS)
               ? fields.integer(LOOPS)
@@ -129,7 +131,22 @@ public final class NodeConfigFile {
         : path.toString();
   }
 
+  /// Returns how many members have the same host name as a node, including that node.
+  private static int nodesOnHost(NodeId node, List<MemberAddress> members) {
+    List<String> own =
+        members.stream().filter(each -> each.id().equals(node)).map(MemberAddress::host).toList();
+    return (int) members.stream().filter(each -> own.contains(each.host())).count();
+  }
+
   public static void write(Path file, NodeConfig config) throws IOException {
+    write(file, config, config.loops(), config.memoryMebibytes());
+  }
+
+  /// Writes a configuration with another size. A null is omitted, so that the node derives that
+  /// setting from the host on which it starts.
+  public static void write(
+      Path file, NodeConfig config, @Nullable Integer loops, @Nullable Integer memoryMebibytes)
+      throws IOException {
     Path folder = file.toAbsolutePath().getParent();
     ObjectNode root = JsonNodeFactory.instance.objectNode();
     root.put("clusterId", config.clusterName());
@@ -146,8 +163,12 @@ public final class NodeConfigFile {
       }
     }
     root.put("dataDirectory", named(config.dataDirectory(), folder));
-    root.put(LOOPS, config.loops());
-    root.put(MEMORY, config.memoryMebibytes());
+    if (loops != null) {
+      root.put(LOOPS, loops);
+    }
+    if (memoryMebibytes != null) {
+      root.put(MEMORY, memoryMebibytes);
+    }
     LogConfig log = config.log();
     if (log != null) {
       ObjectNode written = root.putObject(LOG);

@@ -34,6 +34,20 @@ final class HostTest {
   }
 
   @Test
+  void nodesOnOneHostDivideItsMemory() throws IOException {
+    String json =
+        """
+        {"clusterId": "00c0ffee00c0ffee", "nodeId": 1, "dataDirectory": ".",
+         "nodes": [{"id": 1, "host": "a", "framePort": 7400, "httpPort": 7401},
+                   {"id": 2, "host": "a", "framePort": 7402, "httpPort": 7403},
+                   {"id": 3, "host": "a", "framePort": 7404, "httpPort": 7405},
+                   {"id": 4, "host": "b", "framePort": 7400, "httpPort": 7401}]}
+        """;
+    Path file = Files.writeString(directory.resolve("node.json"), json);
+    assertEquals(2048, NodeConfigFile.read(file, () -> new Host(4, 12L << 30)).memoryMebibytes());
+  }
+
+  @Test
   void configuredValuesTakePrecedence() throws IOException {
     assertEquals(List.of(3, 8192), sized(16, 16384, "\"loops\": 3,"));
     assertEquals(List.of(4, 2048), sized(16, 16384, "\"memoryMebibytes\": 2048,"));

@@ -17,7 +17,6 @@ import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.real.tls.TlsEndpoint;
 import dev.gamut.server.config.AllowedOrigins;
-import dev.gamut.server.config.Host;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeConfigFile;
@@ -131,14 +130,15 @@ final class AddCommand implements Callable<Integer> {
   @Option(
       names = "--memory",
       paramLabel = "MIB",
-      description = "The node's memory in MiB. Default: about half of this host's.")
+      description = "The node's memory in MiB. Default: derived from the host at each start.")
   private @Nullable Integer memoryMebibytes;
 
   @Option(
       names = "--loops",
       paramLabel = "N",
       description =
-          "Number of event loops, at most one per core. Default: derived from this host's cores.")
+          "Number of event loops, at most one per core. Default: derived from the host at the"
+              + " first start.")
   private @Nullable Integer loops;
 
   @Option(
@@ -217,16 +217,16 @@ final class AddCommand implements Callable<Integer> {
     }
   }
 
+  /// Omitted sizes are placeholders: the node derives them on its own host, which with `--no-start`
+  /// may be another one.
   private NodeConfig config(long cluster, NodeId id, List<MemberAddress> members, Path absolute) {
-    Host resources = Host.current();
-    int memory = memoryMebibytes == null ? resources.defaultMemoryMebibytes() : memoryMebibytes;
     return new NodeConfig(
         cluster,
         id,
         members,
         absolute.resolveSibling(dataDirectory),
-        loops == null ? resources.defaultLoops(memory) : loops,
-        memory,
+        loops == null ? 1 : loops,
+        memoryMebibytes == null ? NodeConfig.MEMORY_MEBIBYTES_MIN : memoryMebibytes,
         null,
         AllowedOrigins.NONE,
         tls == null ? null : new TlsConfig(tls.toAbsolutePath().normalize(), false));
@@ -313,7 +313,7 @@ final class AddCommand implements Callable<Integer> {
       }
       NodeConfig config = config(cluster, id, members, absolute);
       Files.createDirectories(absolute.resolveSibling("."));
-      NodeConfigFile.write(absolute, config);
+      NodeConfigFile.write(absolute, config, loops, memoryMebibytes);
       return config;
     }
   }
