@@ -13,7 +13,6 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableIdentity;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -90,18 +89,18 @@ public sealed interface TransactionRequest {
   /// @param request [Commit#checksum] of what was asked for
   record TransactionId(long client, long sequence, int request)
       implements Comparable<TransactionId> {
-    private static final Comparator<TransactionId> ORDER =
-        Comparator.comparingLong(TransactionId::client)
-            .thenComparingLong(TransactionId::sequence)
-            .thenComparingInt(TransactionId::request);
-
     public static TransactionId of(OperationId operation, int request) {
       return new TransactionId(operation.client(), operation.sequence(), request);
     }
 
     @Override
     public int compareTo(TransactionId other) {
-      return ORDER.compare(this, other);
+      if (client != other.client) {
+        return Long.compare(client, other.client);
+      }
+      return sequence != other.sequence
+          ? Long.compare(sequence, other.sequence)
+          : Integer.compare(request, other.request);
     }
 
     public void writeTo(ByteWriter out) {
@@ -115,6 +114,9 @@ public sealed interface TransactionRequest {
 
   /// Does all steps at one moment, or none. The only request of clients.
   record Commit(List<Step> steps) implements TransactionRequest {
+    /// Enough for the encoding of a typical step, without its key and value.
+    private static final int STEP_OVERHEAD = 48;
+
     public Commit {
       steps = List.copyOf(steps);
     }
@@ -127,7 +129,7 @@ public sealed interface TransactionRequest {
 
     /// Differs for transactions that differ; never 0.
     public int checksum() {
-      ByteWriter out = new ByteWriter(size());
+      ByteWriter out = new ByteWriter(size() + STEP_OVERHEAD * steps.size());
       write(out);
       int checksum = Crc32c.of(out.take());
       return checksum == 0 ? 1 : checksum;

@@ -143,7 +143,11 @@ public final class LockQueue {
   }
 
   static List<KeyUse> keys(List<Step> steps) {
-    return steps.stream().map(KeyUse::of).toList();
+    List<KeyUse> keys = new ArrayList<>(steps.size());
+    for (Step step : steps) {
+      keys.add(KeyUse.of(step));
+    }
+    return keys;
   }
 
   /// The transactions that hold any of these keys, as far as whatever is proposed now meets them.
@@ -175,14 +179,14 @@ public final class LockQueue {
 
   /// Whether two transactions cannot have their keys at the same time.
   private static boolean meet(List<KeyUse> some, List<KeyUse> others) {
-    return some.stream()
-        .anyMatch(
-            one ->
-                others.stream()
-                    .anyMatch(
-                        other ->
-                            (one.isWritten() || other.isWritten())
-                                && one.encodedKey().equals(other.encodedKey())));
+    for (KeyUse one : some) {
+      for (KeyUse other : others) {
+        if ((one.isWritten() || other.isWritten()) && one.encodedKey().equals(other.encodedKey())) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /// Whether a transaction that locked these keys now would meet another one.

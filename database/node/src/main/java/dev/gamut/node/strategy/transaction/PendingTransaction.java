@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// A transaction over several partitions at the leader of its home, from its request to its
 /// outcome.
 ///
-/// Mostly it meets no other: all participants prepare at once. Where others were met lately it
-/// first waits for its turn in each partition ([LockQueue]), in the order of their ids. So no two
+/// Mostly it meets no other: all participants prepare at once. If its keys are contended it first
+/// waits for its turn in each partition ([LockQueue]), in the order of their ids. So no two
 /// transactions wait for each other, and none locks a key before it can have all.
 final class PendingTransaction {
   /// A participant that has not answered by then is taken for one that is away.
@@ -112,13 +112,18 @@ final class PendingTransaction {
       return;
     }
     List<KeyUse> own = LockQueue.keys(parts.getOrDefault(home.partition(), List.of()));
-    if (home.host.areCommandsKnown() && (home.isMeetingOthers() || home.queue.isBusy(id, own))) {
+    boolean isContended = home.contended.containsAny(parts.values(), home.host.monotonicNanos());
+    if (home.host.areCommandsKnown() && (isContended || home.queue.isBusy(id, own))) {
       untilNanos = halfOfTheTimeLeft();
       isAwaitingTurns = true;
       awaitTurns(List.copyOf(parts.keySet()));
     } else {
       prepareAll();
     }
+  }
+
+  private void noteConflict() {
+    home.contended.add(parts.values(), home.host.monotonicNanos());
   }
 
   // Its turns.
@@ -161,11 +166,11 @@ final class PendingTransaction {
       return;
     }
     if (result.equals(LockQueue.COLLISION)) {
-      home.meetsOthers();
+      noteConflict();
       abort(Outcome.Aborted.COLLISION);
     } else if (result.equals(LockQueue.FREE) || result.equals(LockQueue.FREED)) {
       if (result.equals(LockQueue.FREED)) {
-        home.meetsOthers();
+        noteConflict();
       }
       awaitTurns(left.subList(1, left.size()));
     } else if (result instanceof Result.Refused refused && isFinal(refused)) {
@@ -279,7 +284,7 @@ final class PendingTransaction {
       return;
     }
     if (why != null && why.isCollision()) {
-      home.meetsOthers();
+      noteConflict();
     }
     if (fault == null || (why != null && why.isCollision())) {
       fault = why == null ? fault : why;
@@ -329,7 +334,7 @@ final class PendingTransaction {
       abort(TOO_MANY_UNFINISHED);
     } else {
       if (result.equals(LockQueue.COLLISION)) {
-        home.meetsOthers();
+        noteConflict();
       }
       settled(
           result, receipt != null && isCommitted(result) ? receipt.seeingAlso(locked) : receipt);

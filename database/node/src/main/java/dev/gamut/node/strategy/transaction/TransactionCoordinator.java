@@ -48,9 +48,6 @@ import org.jspecify.annotations.Nullable;
 /// The leader of a participant resolves locks that remain too long by asking the home, which aborts
 /// a transaction that it does not know ([LeftLocks]).
 public final class TransactionCoordinator {
-  /// For how long after a collision transactions take their turns before they lock anything.
-  private static final long TURNS_NANOS = 1_000_000_000;
-
   private static final long LOOK_NANOS = 100_000_000;
 
   private static final Result.Refused UNFINISHED =
@@ -75,6 +72,7 @@ public final class TransactionCoordinator {
   final LeaderLog log;
   private final LeftLocks leftLocks;
   final DecisionHold hold;
+  final ContendedKeys contended = new ContendedKeys();
 
   /// Those that are being decided here.
   private final Map<TransactionId, PendingTransaction> deciding = new HashMap<>();
@@ -86,9 +84,6 @@ public final class TransactionCoordinator {
   private final TreeSet<TransactionId> finished = new TreeSet<>();
 
   private boolean isForgetting;
-
-  /// Until then transactions are likely to meet others.
-  private long takesTurnsUntilNanos;
 
   private Loop.@Nullable Timer timer;
   private long term;
@@ -111,7 +106,6 @@ public final class TransactionCoordinator {
     this.descriptor = descriptor;
     this.state = state;
     this.queue = queue;
-    this.takesTurnsUntilNanos = host.monotonicNanos();
     this.log = new LeaderLog(host, descriptor, leadingTerm, log);
     this.leftLocks = new LeftLocks(others, state, this.log);
     this.hold = new DecisionHold(host, state, this::unfinished);
@@ -284,15 +278,6 @@ public final class TransactionCoordinator {
 
   boolean isClosed() {
     return isClosed;
-  }
-
-  /// Whether transactions have met others lately, so that they take turns from the start.
-  boolean isMeetingOthers() {
-    return host.monotonicNanos() - takesTurnsUntilNanos < 0;
-  }
-
-  void meetsOthers() {
-    takesTurnsUntilNanos = host.monotonicNanos() + TURNS_NANOS;
   }
 
   /// Whether nobody has answered the callers of a transaction yet; from now on somebody has.

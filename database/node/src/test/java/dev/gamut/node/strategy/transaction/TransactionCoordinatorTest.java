@@ -130,7 +130,11 @@ final class TransactionCoordinatorTest {
   }
 
   private static Step step(int number, TableId table) {
-    Bytes place = Key.of("a").place(PartitionBy.RANGE);
+    return step(number, table, "a");
+  }
+
+  private static Step step(int number, TableId table, String key) {
+    Bytes place = Key.of(key).place(PartitionBy.RANGE);
     Condition always = new Condition.Always();
     return new Step(
         number, table, place, always, new Operation.Put(place, always, Value.text("new")));
@@ -304,6 +308,24 @@ final class TransactionCoordinatorTest {
   }
 
   /// Else it could be committed when it is asked for again, without those who have forgotten it.
+  @Test
+  void aCollisionDoesNotSlowDownTransactionsWithOtherKeys() {
+    whenPrepared = LockQueue.COLLISION;
+    commit();
+    log.getLast().answer(LockQueue.COLLISION, null);
+    whenPrepared = null;
+    TransactionRequest other =
+        new TransactionRequest.Commit(
+            List.of(step(0, HOME.table(), "b"), step(1, new TableId(4), "c")));
+    Request request =
+        Requests.to(HOME.id())
+            .named(Requests.name(9, 3, 3))
+            .asks(new Operation.OfTransaction(other));
+    coordinator.handle(
+        new Caller(request, Long.MAX_VALUE, new ArrayList<>(), new ArrayList<>()), other);
+    assertInstanceOf(TransactionRequest.Prepare.class, asked.getLast());
+  }
+
   @Test
   void whatTheHomeHasNoRoomToRememberIsDecidedAgainstForGood() {
     whenPrepared = APPLIED;

@@ -1,0 +1,51 @@
+package dev.gamut.node.strategy.transaction;
+
+import dev.gamut.wire.TransactionRequest.Step;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+
+/// The keys of transactions that recently conflicted with others. A transaction that uses one of
+/// them queues for its locks ([LockQueue]), which costs a round trip for each partition.
+///
+/// Keys are tracked by hash. A false positive only makes a transaction queue needlessly.
+final class ContendedKeys {
+  /// For how long a key counts as contended after a conflict.
+  private static final long CONTENDED_NANOS = 1_000_000_000;
+
+  private static final int SLOT_BITS = 10;
+
+  /// Empty until the first conflict, because most partitions never have one.
+  private long[] untilNanos = {};
+
+  /// Records a conflict of the transaction with these steps.
+  void add(Collection<List<Step>> parts, long nowNanos) {
+    if (untilNanos.length == 0) {
+      untilNanos = new long[1 << SLOT_BITS];
+      Arrays.fill(untilNanos, nowNanos);
+    }
+    for (List<Step> steps : parts) {
+      for (Step step : steps) {
+        untilNanos[slot(step)] = nowNanos + CONTENDED_NANOS;
+      }
+    }
+  }
+
+  boolean containsAny(Collection<List<Step>> parts, long nowNanos) {
+    if (untilNanos.length == 0) {
+      return false;
+    }
+    for (List<Step> steps : parts) {
+      for (Step step : steps) {
+        if (nowNanos - untilNanos[slot(step)] < 0) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static int slot(Step step) {
+    return (step.encodedKey().hashCode() * 0x9e3779b9) >>> (Integer.SIZE - SLOT_BITS);
+  }
+}
