@@ -30,6 +30,9 @@ public record ChangeRecord(
   private static final int OF_REPLICA = 2;
   private static final int CHANGE_SIZE_MIN = 3;
 
+  /// Enough for the versions and lengths of a typical change, and for the header of its record.
+  private static final int CHANGE_OVERHEAD = 128;
+
   public ChangeRecord {
     changes = List.copyOf(changes);
   }
@@ -69,7 +72,11 @@ public record ChangeRecord(
 
   public Bytes encode() {
     int flags = (hasMore ? MORE : 0) | (seen == null ? 0 : OF_REPLICA);
-    ByteWriter out = new ByteWriter(256).u8(FORMAT + flags);
+    long size = 0;
+    for (ItemChange change : changes) {
+      size += CHANGE_OVERHEAD + change.sizeBytes();
+    }
+    ByteWriter out = new ByteWriter(Math.toIntExact(size)).u8(FORMAT + flags);
     if (seen != null) {
       seen.write(out);
     }
