@@ -109,6 +109,18 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
     return !entry.payload().isEmpty() && entry.payload().get(0) == FORMAT_IDENTITY;
   }
 
+  /// Returns whether a payload is an unconditional put or delete that is not marked as repeated.
+  public static boolean isPlainWrite(Bytes payload) {
+    try {
+      return !payload.isEmpty()
+          && payload.get(0) == FORMAT
+          && decode(payload).operation() instanceof Operation.Write write
+          && !write.isConditional();
+    } catch (MalformedException e) {
+      return false;
+    }
+  }
+
   /// Whether it is of a transaction that is judged by the log and the items alone.
   boolean isJudgedAlike() {
     return isPresent() && operation instanceof Operation.OfTransaction;
@@ -116,9 +128,11 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
 
   public Bytes encode() {
     int room =
-        operation instanceof Operation.Put put
-            ? 64 + put.encodedKey().length() + put.value().bytes().length()
-            : 64;
+        switch (operation) {
+          case Operation.Put put -> 64 + put.encodedKey().length() + put.value().bytes().length();
+          case Operation.OfTransaction(TransactionRequest request) -> 128 + request.size();
+          default -> 64;
+        };
     ByteWriter out = new ByteWriter(room).u8(format).varint(epoch);
     id.write(out);
     operation.write(out);

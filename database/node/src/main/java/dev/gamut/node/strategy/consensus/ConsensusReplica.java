@@ -82,6 +82,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private final RaftStatus status;
   private final StrangerFilter strangers;
   private final RaftLogWriter logWriter;
+  private final AppendCoalescer appends;
   private Applier applier;
   private boolean closed;
 
@@ -138,6 +139,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     this.raft = new Raft(origin.start(), host.now(), effects);
     this.status = new RaftStatus(descriptor, raft);
     this.strangers = new StrangerFilter(host, descriptor.id(), origin.tuning().raft());
+    this.appends = new AppendCoalescer(host, origin.tuning().raft(), this::deliver);
     feedAfter(() -> effects.forEach(this::execute));
   }
 
@@ -239,7 +241,8 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     if (raft.isGathering()) {
       step(new RaftEvent.ApplyGathered());
     }
-    if (!items.isWholeFor(read) || (!isEventual(call) && locks.reads().isLocked(read))) {
+    if (!items.isWholeFor(read)
+        || (!ReplicaReads.isEventual(call) && locks.reads().isLocked(read))) {
       // The leader answers once it knows.
       return false;
     }
@@ -253,11 +256,6 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     return given != null;
   }
 
-  private static boolean isEventual(NodeCall call) {
-    Level.Kind kind = call.request().envelope().level().rungs().getFirst().kind();
-    return kind == Level.Kind.EVENTUAL;
-  }
-
   @Override
   public void confirmed(long position, long askedNanos) {
     replicaReads.confirmed(position, askedNanos, applier.position().index());
@@ -266,9 +264,12 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   @Override
   public void receive(NodeId from, ByteReader message) throws MalformedException {
     RaftMessage received = RaftCodec.read(message);
-    if (strangers.isIgnored(from, received, descriptor, raft)) {
-      return;
+    if (!strangers.isIgnored(from, received, descriptor, raft)) {
+      appends.receive(from, received, raft.lastIndex());
     }
+  }
+
+  private void deliver(NodeId from, RaftMessage received) {
     if (received instanceof RaftMessage.InstallSnapshot chunk) {
       snapshots.receive(from, chunk, raft.term());
     } else {
@@ -281,6 +282,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
 
   @Override
   public void peerEnded(NodeId peer) {
+    appends.flush();
     step(new RaftEvent.PeerEnded(peer));
   }
 
@@ -291,8 +293,10 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
 
   @Override
   public void endTurn() {
-    long unappliedEntries = raft.lastIndex() - applier.position().index();
-    writes.propose(host.monotonicNanos(), unappliedEntries, this::step);
+    if (!reads.isIdle() || !writes.deferFinishes()) {
+      long unappliedEntries = raft.lastIndex() - applier.position().index();
+      writes.propose(host.monotonicNanos(), unappliedEntries, this::step);
+    }
     reads.ask(this::step);
   }
 
@@ -447,6 +451,10 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     if (transactions != null) {
       transactions.addFigures(figures);
     }
+  }
+
+  void announceRead() {
+    reads.announce(this::step);
   }
 
   long lastNoteIndex() {

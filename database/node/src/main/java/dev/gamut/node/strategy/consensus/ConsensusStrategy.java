@@ -68,6 +68,11 @@ public final class ConsensusStrategy implements Strategy {
                 public long lastNoteIndex() {
                   return log.lastNoteIndex();
                 }
+
+                @Override
+                public void announceRead() {
+                  log.announceRead();
+                }
               },
               machine);
       default -> log;

@@ -45,6 +45,7 @@ final class LinearizableReads {
   private final ArrayDeque<Confirmed> confirmed = new ArrayDeque<>();
 
   private long lastId;
+  private long lastRoundNanos;
 
   /// Reads that are confirmed together.
   private record Round(List<NodeCall> calls, long askedNanos) {}
@@ -62,6 +63,7 @@ final class LinearizableReads {
     this.answeredBy = answeredBy;
     this.descriptor = descriptor;
     this.reader = reader;
+    this.lastRoundNanos = host.monotonicNanos() - AppendCoalescer.SUSPENSION_NANOS;
   }
 
   void arrive(NodeCall call) {
@@ -79,8 +81,28 @@ final class LinearizableReads {
     }
     long now = host.now().monotonicNanos();
     arrived.forEach(call -> call.waitsFor(Wait.REPLICAS, now));
-    asked.put(++lastId, new Round(arrived, now));
+    Round round = new Round(arrived, now);
     arrived = new ArrayList<>();
+    begin(round, step);
+  }
+
+  /// Tells the followers that clients are reading, unless a recent round has done so already. See
+  /// [AppendCoalescer].
+  void announce(Consumer<RaftEvent> step) {
+    if (host.monotonicNanos() - lastRoundNanos >= AppendCoalescer.SUSPENSION_NANOS / 2) {
+      // Acknowledged writes are not committed yet, so this round must not bound staleness.
+      begin(new Round(List.of(), Long.MIN_VALUE), step);
+    }
+  }
+
+  /// Returns whether no read is waiting for confirmation, for the log or for a lock.
+  boolean isIdle() {
+    return arrived.isEmpty() && asked.isEmpty() && confirmed.isEmpty() && locks.isEmpty();
+  }
+
+  private void begin(Round round, Consumer<RaftEvent> step) {
+    lastRoundNanos = host.monotonicNanos();
+    asked.put(++lastId, round);
     ReplicaObserver probe = host.probe();
     if (probe != null) {
       probe.readAsked(descriptor.id(), lastId);

@@ -18,17 +18,24 @@ import dev.gamut.node.strategy.transaction.LockQueue;
 import dev.gamut.protocol.raft.message.RaftEffect;
 import dev.gamut.protocol.raft.message.RaftEvent;
 import dev.gamut.protocol.raft.message.RaftEvent.Proposal;
+import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowDetails.Wait;
+import dev.gamut.wire.TransactionRequest;
+import dev.gamut.world.Loop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The writes that a leader has under way: gathered in a turn, proposed as one batch, waiting for
 /// their place in the log and then for their outcome.
 final class PendingWrites {
+  /// See [#deferFinishes].
+  static final long FINISH_DELAY_NANOS = 5_000_000;
+
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
   private final StateMachine machine;
@@ -47,6 +54,11 @@ final class PendingWrites {
   private final Consumer<NodeCall> arriveAgain;
 
   private long lastId;
+
+  /// Ends the deferral of the arrived calls; null if they are not deferred.
+  private Loop.@Nullable Timer deferral;
+
+  private boolean isOverdue;
 
   private record Proposed(long id, NodeCall call) {}
 
@@ -80,11 +92,47 @@ final class PendingWrites {
     host.touch();
   }
 
+  /// Defers the arrived calls if they only finish committed transactions, so that they share a
+  /// round of replication with the next write. Their clients already have a response, and a write
+  /// that needs their locks is ordered after them. Only reads have to wait, so do not call this
+  /// while there are any.
+  ///
+  /// @return whether nothing is to be proposed in this turn
+  boolean deferFinishes() {
+    if (arrived.isEmpty() || isOverdue || !arrived.stream().allMatch(PendingWrites::isFinish)) {
+      return false;
+    }
+    if (deferral == null) {
+      deferral = host.loop().schedule(host.monotonicNanos() + FINISH_DELAY_NANOS, this::overdue);
+    }
+    return true;
+  }
+
+  private static boolean isFinish(NodeCall call) {
+    return call.request().operation()
+            instanceof Operation.OfTransaction(TransactionRequest.Finish finish)
+        && finish.isCommitted();
+  }
+
+  private void overdue() {
+    isOverdue = true;
+    host.touch();
+  }
+
+  private void endDeferral() {
+    if (deferral != null) {
+      deferral.cancel();
+      deferral = null;
+      isOverdue = false;
+    }
+  }
+
   /// @param unappliedEntries all entries of the log that are not applied, of any term
   void propose(long nowNanos, long unappliedEntries, Consumer<RaftEvent> step) {
     if (arrived.isEmpty()) {
       return;
     }
+    endDeferral();
     int inherited = Math.clamp(unappliedEntries - appended.size(), 0, Integer.MAX_VALUE / 2);
     List<Proposal> proposals = new ArrayList<>(arrived.size());
     List<Runnable> refusals = new ArrayList<>(0);
@@ -196,6 +244,7 @@ final class PendingWrites {
   }
 
   void close() {
+    endDeferral();
     arrived.forEach(call -> call.refuse(Result.Reason.DRAINING, "the replica is stopping"));
     arrived.clear();
     proposed.forEach(waiting -> answerUnknown(waiting.call()));

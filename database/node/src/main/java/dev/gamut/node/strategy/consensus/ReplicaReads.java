@@ -38,6 +38,10 @@ final class ReplicaReads {
     };
   }
 
+  static boolean isEventual(NodeCall call) {
+    return call.request().envelope().level().rungs().getFirst().kind() == Level.Kind.EVENTUAL;
+  }
+
   /// The leader has confirmed a position.
   ///
   /// @param askedNanos before it was asked to

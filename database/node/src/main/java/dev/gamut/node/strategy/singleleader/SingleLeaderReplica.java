@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
 /// it, and the new leader records it as lost ([SingleLeaderStateMachine]). Two rules limit the
 /// harm:
 ///
-/// - No client reads a write that is later lost: a read on the leader waits until all writes
-///   acknowledged before it are committed and applied.
+/// - No client reads a write that is later lost: reads return only committed data. Except for an
+///   eventual get, a read on the leader waits until all writes acknowledged before it are applied.
 /// - A write is not acknowledged early if applying it might reject it ([UnappliedWrites]), or while
 ///   entries of earlier leaders remain unapplied.
 public final class SingleLeaderReplica extends WrappedReplica implements PendingWrite.Listener {
@@ -93,6 +93,9 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
 
     /// The index of the last entry that says what another replica had.
     long lastNoteIndex();
+
+    /// Asks the followers to stop batching their syncs, because a read is waiting for a commit.
+    void announceRead();
   }
 
   public SingleLeaderReplica(
@@ -167,13 +170,20 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
           when view.leadingTerm() != 0 && of.kind() == OperationKind.TRANSACT ->
           // What ends one waits for no replicas: others wait for it.
           write(call);
+      case Operation.Get _ when isEventual(call) -> log.handle(call);
       case Operation.Read _
           when view.leadingTerm() != 0
               && machine.writtenIndex() < acknowledgedIndex
-              && !Defect.READ_BEFORE_ACKNOWLEDGED.isPlanted() ->
-          reads.add(new WaitingRead(acknowledgedIndex, call));
+              && !Defect.READ_BEFORE_ACKNOWLEDGED.isPlanted() -> {
+        reads.add(new WaitingRead(acknowledgedIndex, call));
+        view.announceRead();
+      }
       default -> log.handle(call);
     }
+  }
+
+  private static boolean isEventual(NodeCall call) {
+    return call.request().envelope().level().rungs().getFirst().kind() == Level.Kind.EVENTUAL;
   }
 
   private boolean isLockingAll() {

@@ -43,6 +43,10 @@ public final class LockWaits {
     return true;
   }
 
+  public boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
   /// Whether a read would be shown what a transaction may have replaced.
   public boolean isLocked(Operation.Read read) {
     return locks != null && !locks.inTheWayOf(read).isEmpty();

@@ -71,6 +71,9 @@ final class ToyLog implements Replica {
       public long lastNoteIndex() {
         return lastNoteIndex;
       }
+
+      @Override
+      public void announceRead() {}
     };
   }
 

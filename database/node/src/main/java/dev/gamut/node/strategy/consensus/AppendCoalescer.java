@@ -1,0 +1,162 @@
+package dev.gamut.node.strategy.consensus;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.node.statemachine.Command;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.protocol.raft.log.Entry;
+import dev.gamut.protocol.raft.message.RaftConfig;
+import dev.gamut.protocol.raft.message.RaftMessage;
+import dev.gamut.protocol.raft.message.RaftMessage.AppendEntries;
+import dev.gamut.world.Loop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Batches replication at a follower of an `async` table. No client waits for the follower to sync
+/// a plain write, so it merges consecutive `AppendEntries` messages for a few milliseconds. The
+/// merged message costs one sync, one response and one commit on the leader.
+///
+/// The leader still sends each write before acknowledging it, and the follower appends what it
+/// holds before it handles any other message or the loss of a peer. A failover therefore loses no
+/// more than without batching. For Raft, the delay is indistinguishable from network latency.
+///
+/// Nothing is delayed while a client may be waiting for a commit: for an entry that is not a plain
+/// write, and for a while after a read. The follower recognizes reads by confirmation rounds that
+/// are more frequent than the periodic heartbeat.
+final class AppendCoalescer {
+  static final long DELAY_NANOS = 5_000_000;
+
+  /// For how long a read suspends batching.
+  static final long SUSPENSION_NANOS = 1_000_000_000;
+
+  /// Well below what the leader caches, so that it need not read its journal to apply entries.
+  private static final int HELD_BYTES_MAX = 64 << 10;
+
+  private final ReplicaHost host;
+  private final RaftConfig config;
+  private final BiConsumer<NodeId, RaftMessage> deliver;
+  private @Nullable Batch batch;
+  private long round;
+  private long roundNanos;
+  private long suspendedUntilNanos;
+
+  private static final class Batch {
+    final NodeId leader;
+    final AppendEntries first;
+    final Loop.Timer timer;
+    final List<Entry> entries = new ArrayList<>();
+    AppendEntries last;
+    long bytes;
+
+    Batch(NodeId leader, AppendEntries first, Loop.Timer timer) {
+      this.leader = leader;
+      this.first = first;
+      this.last = first;
+      this.timer = timer;
+    }
+
+    boolean isContinuedBy(NodeId from, AppendEntries next) {
+      return from.equals(leader)
+          && next.term() == first.term()
+          && next.prevIndex() == entries.getLast().index();
+    }
+
+    void add(AppendEntries message) {
+      last = message;
+      for (Entry entry : message.entries()) {
+        entries.add(entry);
+        bytes += entry.sizeBytes();
+      }
+    }
+
+    AppendEntries merged() {
+      return new AppendEntries(
+          first.term(),
+          first.prevIndex(),
+          first.prevTerm(),
+          last.commit(),
+          last.round(),
+          last.closedTime(),
+          entries);
+    }
+  }
+
+  /// @param deliver passes a message to Raft
+  AppendCoalescer(ReplicaHost host, RaftConfig config, BiConsumer<NodeId, RaftMessage> deliver) {
+    this.host = host;
+    this.config = config;
+    this.deliver = deliver;
+    this.suspendedUntilNanos = host.monotonicNanos();
+    this.roundNanos = suspendedUntilNanos - config.heartbeatNanos();
+  }
+
+  /// Delivers a message now or within [#DELAY_NANOS], in the order of arrival.
+  ///
+  /// @param lastIndex of the follower's log
+  void receive(NodeId from, RaftMessage message, long lastIndex) {
+    if (config.reportsTails()) {
+      if (message instanceof AppendEntries append && hold(from, append, lastIndex)) {
+        return;
+      }
+      if (message instanceof RaftMessage.Heartbeat heartbeat) {
+        noteRound(heartbeat.round());
+      }
+      flush();
+    }
+    deliver.accept(from, message);
+  }
+
+  private boolean hold(NodeId from, AppendEntries message, long lastIndex) {
+    long now = host.monotonicNanos();
+    Batch open = batch;
+    boolean isNext =
+        open == null ? message.prevIndex() == lastIndex : open.isContinuedBy(from, message);
+    if (!isNext || now - suspendedUntilNanos < 0 || !hasOnlyPlainWrites(message)) {
+      return false;
+    }
+    if (open == null) {
+      // The deadlines of all partitions coincide, so that they share a sync.
+      long dueNanos = now - Math.floorMod(now, DELAY_NANOS) + DELAY_NANOS;
+      open = new Batch(from, message, host.loop().schedule(dueNanos, this::flush));
+      batch = open;
+    }
+    open.add(message);
+    if (open.bytes >= HELD_BYTES_MAX) {
+      flush();
+    }
+    return true;
+  }
+
+  private static boolean hasOnlyPlainWrites(AppendEntries message) {
+    for (Entry entry : message.entries()) {
+      if (entry.kind() != Entry.Kind.COMMAND || !Command.isPlainWrite(entry.payload())) {
+        return false;
+      }
+    }
+    return !message.entries().isEmpty();
+  }
+
+  /// A round between two periodic heartbeats is at most half a period from one of them.
+  private void noteRound(long next) {
+    if (next == round) {
+      return;
+    }
+    long now = host.monotonicNanos();
+    if (now - roundNanos < config.heartbeatNanos() * 3 / 4) {
+      suspendedUntilNanos = now + SUSPENSION_NANOS;
+    }
+    round = next;
+    roundNanos = now;
+  }
+
+  /// Delivers the held entries.
+  void flush() {
+    Batch held = batch;
+    if (held != null) {
+      batch = null;
+      held.timer.cancel();
+      deliver.accept(held.leader, held.merged());
+    }
+  }
+}
