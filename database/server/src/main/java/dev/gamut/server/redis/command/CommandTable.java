@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// All commands that work on keys, by their names in small letters. For one thread.
+/// All commands that work on keys, by their names in small letters. Thread-safe.
 public final class CommandTable {
   private final Map<String, RedisCommand> commands = new LinkedHashMap<>();
   private final Scripts scripts = new Scripts(this);

@@ -10,8 +10,8 @@ import org.luaj.vm2.Prototype;
 import org.luaj.vm2.Varargs;
 import org.luaj.vm2.lib.DebugLib;
 
-/// Watches a script at each instruction, and ends one that takes too much of the thread that all
-/// Redis clients of the node share, or of the node's memory.
+/// Watches a script at each instruction, and ends one that takes too much of the thread that it
+/// shares with other Redis clients, or of the node's memory.
 final class LuaBudget extends DebugLib {
   /// Of a string that a script makes.
   static final int STRING_SIZE_MAX = 4 << 20;

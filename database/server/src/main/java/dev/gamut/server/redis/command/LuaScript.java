@@ -6,6 +6,7 @@ import dev.gamut.base.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.luaj.vm2.Varargs;
 import org.luaj.vm2.compiler.LuaC;
 
 /// A compiled Lua script, and how its values and the answers of commands become each other.
+/// Immutable: several threads may run it concurrently.
 final class LuaScript {
   private static final int DEPTH_MAX = 32;
   private static final int ANSWER_PART_COUNT_MAX = 500_000;
@@ -100,6 +102,7 @@ final class LuaScript {
   /// @param commands answers what the script calls
   /// @throws AttemptAborted if it takes too much
   Resp run(List<Bytes> keys, List<Bytes> arguments, Function<List<Bytes>, Resp> commands) {
+    Prototype own = withOwnConstants(code);
     Set<String> missed = new LinkedHashSet<>();
     Globals globals = LuaLibrary.globals(missed::add);
     LuaBudget budget = new LuaBudget();
@@ -109,7 +112,7 @@ final class LuaScript {
     Function<Varargs, Resp> call = in -> budget.ofCommand(() -> commands.apply(words(in)));
     globals.set("redis", redis(call));
     try {
-      return new Answer().of(new LuaClosure(code, globals).invoke().arg1(), 0);
+      return new Answer().of(new LuaClosure(own, globals).invoke().arg1(), 0);
     } catch (LuaError e) {
       LuaValue thrown = e.getMessageObject();
       return thrown != null && thrown.istable() && thrown.rawget("err").isstring()
@@ -118,6 +121,24 @@ final class LuaScript {
     } catch (StackOverflowError _) {
       throw new AttemptAborted("has too many nested calls");
     }
+  }
+
+  /// Copies a function and those within it for one run, because [LuaOperands] replaces constants.
+  private static Prototype withOwnConstants(Prototype function) {
+    Prototype copy = new Prototype();
+    copy.k = function.k.clone();
+    copy.p = Arrays.stream(function.p).map(LuaScript::withOwnConstants).toArray(Prototype[]::new);
+    copy.code = function.code;
+    copy.lineinfo = function.lineinfo;
+    copy.locvars = function.locvars;
+    copy.upvalues = function.upvalues;
+    copy.source = function.source;
+    copy.linedefined = function.linedefined;
+    copy.lastlinedefined = function.lastlinedefined;
+    copy.numparams = function.numparams;
+    copy.is_vararg = function.is_vararg;
+    copy.maxstacksize = function.maxstacksize;
+    return copy;
   }
 
   private static String hints(Set<String> missed) {
