@@ -102,7 +102,7 @@ final class Dispatcher {
     if (!job.names().isEmpty()) {
       node.tables.requireOrdered(job.table());
     }
-    node.queues.add(job);
+    node.shared.queues.add(job, node.tables);
   }
 
   private void runOther(String name, RespReader.Received received, Consumer<Resp> done) {

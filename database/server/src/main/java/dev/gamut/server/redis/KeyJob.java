@@ -4,6 +4,7 @@ import dev.gamut.server.redis.command.KeyName;
 import dev.gamut.server.redis.command.Keyspace;
 import dev.gamut.server.redis.command.Resp;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -12,7 +13,7 @@ import java.util.function.Function;
 /// @param table of the connection's database
 /// @param names each once
 /// @param reads whether its keys are read before it is tried; otherwise only if it asks for them
-/// @param body may run several times
+/// @param body may run several times, and on any event loop
 /// @param done hears the answer once
 record KeyJob(
     String principal,
@@ -33,5 +34,11 @@ record KeyJob(
 
   boolean isDivisible() {
     return kind != Kind.ATOMIC;
+  }
+
+  /// Returns a copy that another thread can run, and that passes its result to `loop`.
+  KeyJob completingOn(Executor loop) {
+    Consumer<Resp> forward = result -> loop.execute(() -> done.accept(result));
+    return new KeyJob(principal, table, names, kind, reads, body, forward);
   }
 }

@@ -10,77 +10,67 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Runs the commands of one event loop's connections concurrently, but those for one key in the
-/// order of their arrival.
+/// Runs the commands of all connections of a node concurrently, but those for one key in the order
+/// of their arrival.
 ///
 /// A command runs when it is the first in the queue of each of its keys. Those that have gathered
 /// behind each other for one key run together, with one read and one write: so a key that many want
-/// takes more commands, not fewer.
+/// takes more commands, not fewer. That is why the event loops share the queues: with separate
+/// ones, only one loop's conditional write of a key would succeed at a time.
+///
+/// Thread-safe. The lock covers only the queues. A batch runs on the event loop of its first
+/// command, and each command receives its result on its own event loop.
 final class KeyQueues {
   private static final int BATCH_COUNT_MAX = 256;
 
   private static final Resp LATE =
       new Resp.Fault("TRYAGAIN not executed: earlier commands on the same keys took too long");
 
-  private final Tables tables;
   private final Map<KeyName, ArrayDeque<Queued>> queues = new HashMap<>();
-
-  /// First in all their queues, and not begun.
-  private final ArrayDeque<Queued> ready = new ArrayDeque<>();
-
-  private boolean isStarting;
 
   private static final class Queued {
     final KeyJob job;
+    final Tables tables;
     final long sinceNanos = System.nanoTime();
 
     /// In how many queues another one is before it.
     int behind;
 
-    Queued(KeyJob job) {
+    Queued(KeyJob job, Tables tables) {
       this.job = job;
+      this.tables = tables;
     }
   }
 
-  KeyQueues(Tables tables) {
-    this.tables = tables;
-  }
-
-  void add(KeyJob job) {
-    if (Defect.REORDER_REDIS_PIPELINE.isPlanted()) {
+  /// @param tables of the calling event loop
+  void add(KeyJob job, Tables tables) {
+    if (job.names().isEmpty() || Defect.REORDER_REDIS_PIPELINE.isPlanted()) {
       new KeyTransaction(tables, List.of(job), () -> {}).begin();
       return;
     }
-    Queued queued = new Queued(job);
-    for (KeyName name : job.names()) {
+    Queued queued = new Queued(job, tables);
+    if (enqueue(queued)) {
+      start(queued);
+    }
+  }
+
+  /// Returns whether the command is the first in all its queues.
+  private synchronized boolean enqueue(Queued queued) {
+    for (KeyName name : queued.job.names()) {
       ArrayDeque<Queued> queue = queues.computeIfAbsent(name, _ -> new ArrayDeque<>(2));
       queued.behind += queue.isEmpty() ? 0 : 1;
       queue.add(queued);
     }
-    if (queued.behind == 0) {
-      ready.add(queued);
-      startReady();
-    }
+    return queued.behind == 0;
   }
 
-  /// A command may end before it returns, and make others ready.
-  private void startReady() {
-    if (isStarting) {
-      return;
-    }
-    isStarting = true;
-    try {
-      for (Queued first = ready.poll(); first != null; first = ready.poll()) {
-        if (System.nanoTime() - first.sinceNanos > Tables.TIMEOUT_NANOS) {
-          first.job.done().accept(LATE);
-          ended(List.of(first.job));
-        } else {
-          List<KeyJob> batch = batch(first.job);
-          new KeyTransaction(tables, batch, () -> ended(batch)).begin();
-        }
-      }
-    } finally {
-      isStarting = false;
+  private void start(Queued first) {
+    if (System.nanoTime() - first.sinceNanos > Tables.TIMEOUT_NANOS) {
+      first.job.done().accept(LATE);
+      ended(List.of(first.job));
+    } else {
+      List<KeyJob> batch = batch(first);
+      new KeyTransaction(first.tables, batch, () -> ended(batch)).begin();
     }
   }
 
@@ -88,7 +78,8 @@ final class KeyQueues {
     return Objects.requireNonNull(queues.get(name));
   }
 
-  private List<KeyJob> batch(KeyJob first) {
+  private synchronized List<KeyJob> batch(Queued head) {
+    KeyJob first = head.job;
     if (first.names().size() != 1) {
       return List.of(first);
     }
@@ -103,12 +94,21 @@ final class KeyQueues {
       if (!isAlike || waits || batch.size() == BATCH_COUNT_MAX) {
         break;
       }
-      batch.add(job);
+      batch.add(each.tables.equals(head.tables) ? job : job.completingOn(each.tables.loop()));
     }
     return batch;
   }
 
+  /// Starts the next commands in later tasks, because each may end before it returns.
   private void ended(List<KeyJob> batch) {
+    for (Queued next : dequeue(batch)) {
+      next.tables.loop().execute(() -> start(next));
+    }
+  }
+
+  /// Returns the commands that have become the first in all their queues.
+  private synchronized List<Queued> dequeue(List<KeyJob> batch) {
+    List<Queued> ready = new ArrayList<>();
     for (KeyName name : batch.getFirst().names()) {
       ArrayDeque<Queued> queue = queue(name);
       batch.forEach(_ -> queue.remove());
@@ -119,6 +119,6 @@ final class KeyQueues {
         ready.add(next);
       }
     }
-    startReady();
+    return ready;
   }
 }

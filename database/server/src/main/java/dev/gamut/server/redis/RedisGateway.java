@@ -38,16 +38,15 @@ import org.slf4j.LoggerFactory;
 
 /// The gateway for Redis clients, on its own port. Like the HTTP gateway, it is a client of the
 /// cluster that runs inside a node, so every node serves all keys. It has as many event loops as
-/// the node. Each has its own connections, queues and client; [RedisShared] has the rest.
+/// the node. Each has its own connections and client; [RedisShared] has the rest.
 ///
 ///     RedisConnection   reads commands, and sends the replies in the same order
 ///     Dispatcher        finds the implementation of a command, and handles MULTI and WATCH
 ///     KeyQueues         orders the commands for each key, and batches them
 ///     KeyTransaction    reads the keys, runs the commands, and writes the result conditionally
 ///
-/// On one event loop, the commands for a key run in the order of their arrival. Between event loops
-/// and between nodes, concurrency control is optimistic: if a value changes after it was read, the
-/// commands run again.
+/// On one node, the commands for a key run in the order of their arrival. Between nodes,
+/// concurrency control is optimistic: if a value changes after it was read, the commands run again.
 ///
 /// See `docs/internals/decisions/0053-redis-commands.md`.
 public final class RedisGateway implements AutoCloseable {

@@ -11,7 +11,6 @@ final class RedisNode {
   private final RedisConfig config;
   final RedisShared shared;
   final Tables tables;
-  final KeyQueues queues;
   final KeyEstimates keyEstimates;
 
   RedisNode(ServerNode node, RedisConfig config, RedisShared shared, EventLoop loop) {
@@ -19,7 +18,6 @@ final class RedisNode {
     this.node = node;
     this.config = config;
     this.tables = new Tables(node, shared, loop);
-    this.queues = new KeyQueues(tables);
     this.keyEstimates = new KeyEstimates(tables);
   }
 

@@ -9,12 +9,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The state that all threads of a node's Redis gateway share: the script cache, the connections
-/// and the limits. Thread-safe.
+/// The state that all threads of a node's Redis gateway share: the script cache, the command
+/// queues, the connections and the limits. Thread-safe.
 final class RedisShared {
   private static final long READ_BYTES_MAX = 40 << 20;
 
   final CommandTable commands = new CommandTable();
+  final KeyQueues queues = new KeyQueues();
 
   private final RequestMemoryLimiter memory;
   private final RepeatFilter refusals = new RepeatFilter();

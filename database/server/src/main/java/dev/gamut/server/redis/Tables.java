@@ -70,6 +70,11 @@ final class Tables implements AutoCloseable {
                 loop);
   }
 
+  /// May be called from any thread.
+  EventLoop loop() {
+    return loop;
+  }
+
   KeyClock clock(String name) {
     Table table = table(name);
     return new KeyClock(

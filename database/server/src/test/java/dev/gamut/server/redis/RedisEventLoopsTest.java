@@ -3,6 +3,7 @@ package dev.gamut.server.redis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.wire.NodeStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,6 +60,70 @@ final class RedisEventLoopsTest {
       }
     }
     assertEquals(LOOPS * INCREMENTS, CLIENTS.getFirst().number("INCRBY counter 0"));
+  }
+
+  /// A write that conflicts with that of another event loop would take a further log entry.
+  @Test
+  void eventLoopsDoNotCompeteForAKey() throws IOException {
+    long before = logEntries();
+    for (RespClient client : CLIENTS) {
+      client.sendRaw("INCR hot\r\n");
+    }
+    for (RespClient client : CLIENTS) {
+      assertTrue(client.next().startsWith(":"));
+    }
+    long written = logEntries() - before;
+    assertTrue(written <= LOOPS, written + " log entries");
+  }
+
+  private static long logEntries() {
+    return node.node().metrics().join().node().allReplicas().stream()
+        .mapToLong(NodeStatus.ReplicaStatus::last)
+        .sum();
+  }
+
+  /// Comparing strings temporarily replaces the constants of a script.
+  @Test
+  void concurrentRunsOfAScriptDoNotAffectEachOther() throws IOException {
+    String script =
+        "local function early(text) return text < 'm' end local n = 0"
+            + " for i = 1, 20000 do if early(ARGV[1]) then n = n + 1 end end return n";
+    String digest = CLIENTS.getFirst().ask("SCRIPT LOAD \"" + script + "\"");
+    for (RespClient client : CLIENTS) {
+      client.sendRaw(("EVALSHA " + digest + " 0 a\r\n").repeat(3));
+    }
+    List<String> results = new ArrayList<>();
+    for (RespClient client : CLIENTS) {
+      results.addAll(List.of(client.next(), client.next(), client.next()));
+    }
+    // On a busy machine, a run can exceed the time limit of scripts.
+    results.removeIf(result -> result.endsWith("or two seconds"));
+    assertEquals(Set.of(":20000"), new HashSet<>(results));
+  }
+
+  @Test
+  void aWatchedKeyThatAnotherEventLoopWritesAbortsTheTransaction() throws IOException {
+    RespClient watcher = CLIENTS.getFirst();
+    for (RespClient writer : CLIENTS.subList(1, LOOPS)) {
+      assertEquals("+OK", watcher.ask("WATCH watched"));
+      assertEquals("+OK", writer.ask("SET watched theirs"));
+      assertEquals(
+          List.of("+OK", "+QUEUED", "*-1", "\"theirs\""),
+          watcher.pipeline(List.of("MULTI", "SET watched mine", "EXEC", "GET watched")));
+    }
+  }
+
+  @Test
+  void commandsWithSeveralKeysKeepTheirPlaceInEachPipeline() throws IOException {
+    for (int i = 0; i < LOOPS; i++) {
+      String commands = "INCR all\r\nSET own# 1\r\nMSET all 0 own# 2\r\nINCR own#\r\n";
+      CLIENTS.get(i).sendRaw(commands.replace("#", "" + i));
+    }
+    for (RespClient client : CLIENTS) {
+      assertTrue(client.next().startsWith(":"));
+      assertEquals(
+          List.of("+OK", "+OK", ":3"), List.of(client.next(), client.next(), client.next()));
+    }
   }
 
   @Test
