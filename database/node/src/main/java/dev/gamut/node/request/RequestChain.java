@@ -318,9 +318,9 @@ public final class RequestChain {
           case BATCH -> budgetBytes / 2;
           case BACKGROUND -> budgetBytes / 4;
         };
-    // With many loops, a valid request can exceed a loop's whole share. It passes when half of the
-    // share is free, so at most one such request is in flight.
-    long needed = arrival.sizeBytes() > share ? share / 2 : arrival.sizeBytes();
+    // With many loops, a valid request can need most of a loop's share, or more than all of it. It
+    // passes when half of the share is free, so at most one such request is in flight.
+    long needed = Math.min(arrival.sizeBytes(), share / 2);
     if (usedBytes + needed > share) {
       admission.refused().add(priority, RefusalCounters.Cause.MEMORY, 1);
       return later(Result.Reason.OVERLOADED, "the node has too many requests in flight");

@@ -193,6 +193,15 @@ final class RequestChainTest {
   }
 
   @Test
+  void aRequestThatAlmostFillsItsShareDoesNotWaitForAnIdleLoop() {
+    Request large = request().of(Priority.BATCH).asks(putOf(100_000, ALWAYS));
+    RequestChain chain = chain(Mode.NORMAL, 2 * RequestChain.weigh(large) + 2);
+    assertNull(chain.admit(Caller.ANYBODY, request().asks(GET)));
+    assertNull(chain.admit(Caller.ANYBODY, large));
+    assertRefused(Result.Reason.OVERLOADED, chain.admit(Caller.ANYBODY, large));
+  }
+
+  @Test
   void aValueAtTheLimitPassesAndOneByteMoreDoesNot() {
     int max = Limits.VALUE_SIZE_MAX;
     assertNull(admit(Mode.NORMAL, request().asks(putOf(max, ALWAYS))));
