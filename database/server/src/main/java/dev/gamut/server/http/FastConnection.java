@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /// The state of a connection that the fast path needs for either version of HTTP. Confined to the
 /// connection's event loop.
 final class FastConnection {
-  private static final long UNNOTICED_NANOS_MAX = FastPath.UNNOTICED_MAX.toNanos();
-
   private final Channel channel;
   private final @Nullable SSLSession sslSession;
   private long noticedNanos = System.nanoTime();
@@ -45,7 +43,7 @@ final class FastConnection {
   }
 
   /// Returns whether Armeria needs the next request, to know that the connection is in use.
-  boolean looksIdle() {
-    return System.nanoTime() - noticedNanos > UNNOTICED_NANOS_MAX;
+  boolean looksIdle(FastPath.Timeouts timeouts) {
+    return System.nanoTime() - noticedNanos > timeouts.unnoticed().toNanos();
   }
 }

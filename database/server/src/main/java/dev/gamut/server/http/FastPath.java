@@ -50,6 +50,13 @@ final class FastPath {
   private final BooleanSupplier isGrpcReady;
   private final LongAdder served = new LongAdder();
   private volatile boolean isEnabled = true;
+  private volatile Timeouts timeouts = Timeouts.DEFAULT;
+
+  /// @param unnoticed after which Armeria gets the next request of a connection
+  /// @param unread after which the stream of an unread HTTP/2 response is reset
+  record Timeouts(Duration unnoticed, Duration unread) {
+    static final Timeouts DEFAULT = new Timeouts(UNNOTICED_MAX, HttpGateway.TIME_MAX);
+  }
 
   /// The checks that precede every request, which Armeria runs as decorators.
   ///
@@ -69,6 +76,15 @@ final class FastPath {
   /// Lets tests send the same request through both paths.
   void setEnabled(boolean enabled) {
     isEnabled = enabled;
+  }
+
+  Timeouts timeouts() {
+    return timeouts;
+  }
+
+  /// Lets tests reach the timeouts without waiting for minutes.
+  void setTimeouts(Timeouts changed) {
+    timeouts = changed;
   }
 
   /// Returns the number of requests that have taken the fast path.

@@ -107,7 +107,10 @@ final class Http1FastPath extends ChannelDuplexHandler {
   }
 
   private boolean isCandidate(HttpRequest request) {
-    if (isResponseDue || unansweredByArmeria > 0 || isEnding || connection.looksIdle()) {
+    if (isResponseDue
+        || unansweredByArmeria > 0
+        || isEnding
+        || connection.looksIdle(fastPath.timeouts())) {
       return false;
     }
     HttpHeaders headers = request.headers();

@@ -136,7 +136,10 @@ final class Http2FastPath extends Http2FrameListenerDecorator {
   private boolean isCandidate(Http2Headers headers) {
     CharSequence name = headers.method();
     CharSequence target = headers.path();
-    if (name == null || target == null || held.size() == HELD_COUNT_MAX || connection.looksIdle()) {
+    if (name == null
+        || target == null
+        || held.size() == HELD_COUNT_MAX
+        || connection.looksIdle(fastPath.timeouts())) {
       return false;
     }
     if (headers.contains(HttpHeaderNames.EXPECT)) {
@@ -270,7 +273,9 @@ final class Http2FastPath extends Http2FrameListenerDecorator {
             context
                 .executor()
                 .schedule(
-                    () -> reset(streamId), HttpGateway.TIME_MAX.toNanos(), TimeUnit.NANOSECONDS);
+                    () -> reset(streamId),
+                    fastPath.timeouts().unread().toNanos(),
+                    TimeUnit.NANOSECONDS);
         each.written().addListener(_ -> timer.cancel(false));
       }
     }

@@ -138,6 +138,41 @@ final class FastConnectionTest {
     untilFast(() -> assertEquals(List.of("200", "400"), statuses(exchange(requests))));
   }
 
+  @Test
+  void interimResponsesAndChunkedBodiesKeepTheOrder() throws Exception {
+    String requests =
+        request("PUT", ITEMS + "b", "content-length: 1\r\n")
+            + "1"
+            + request("PUT", ITEMS + "b", "expect: 100-continue\r\ncontent-length: 1\r\n")
+            + "2"
+            + request("PUT", ITEMS + "c", "transfer-encoding: chunked\r\n")
+            + "1\r\n3\r\n0\r\n\r\n"
+            + request("GET", ITEMS + "b?level=wrong", "connection: close\r\n");
+    List<String> expected = List.of("200", "100", "200", "200", "400");
+    untilFast(() -> assertEquals(expected, statuses(exchange(requests))));
+    assertEquals("3", admin.table("t").get("c").text().orElseThrow());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"h1c", "h2c"})
+  void armeriaGetsARequestBeforeItConsidersTheConnectionIdle(String protocol) throws Exception {
+    WebClient client =
+        WebClient.builder(protocol + "://127.0.0.1:" + port()).responseTimeoutMillis(0).build();
+    Step read =
+        () -> assertEquals(404, client.get(ITEMS + "none").aggregate().join().status().code());
+    untilFast(read);
+    FastPath fastPath = gateway.http().fastPath();
+    fastPath.setTimeouts(new FastPath.Timeouts(Duration.ZERO, HttpGateway.TIME_MAX));
+    try {
+      long served = fastPath.served();
+      read.run();
+      assertEquals(served, fastPath.served());
+    } finally {
+      fastPath.setTimeouts(FastPath.Timeouts.DEFAULT);
+    }
+    untilFast(read);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"h1c", "h2c"})
   void aBodyThatPausesIsHandedToArmeria(String protocol) {

@@ -11,6 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
 import com.linecorp.armeria.client.ClientFactory;
 import com.linecorp.armeria.client.WebClient;
@@ -31,6 +34,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
 import dev.gamut.server.config.TlsConfig;
 import dev.gamut.server.gateway.RequestMemoryLimiter;
+import dev.gamut.server.log.EventLog;
 import dev.gamut.testing.TestCertificates;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.SetUser;
@@ -138,6 +142,7 @@ final class FastPathTest {
     paths.assertServedAlike(":status: 304", http(GET, ITEM, "", "if-none-match", "*"));
     paths.assertServedAlike(":status: 412", http(GET, ITEM, "", "if-match", "\"other\""));
     paths.assertServedAlike(":status: 404", http(GET, ITEMS + "a%2Fb;c", ""));
+    paths.assertServedAlike(":status: 404", http(GET, ITEMS + "%2E", ""));
     paths.assertServedAlike(":status: 404", http(GET, "/v1/tables/missing/items/k", ""));
     paths.assertServedAlike(":status: 400", http(GET, ITEM + "?level=wrong", ""));
     paths.assertServedAlike(":status: 400", http(GET, ITEMS + "%ff", ""));
@@ -307,6 +312,36 @@ final class FastPathTest {
     paths(secure, protocol + "c").assertLeftToArmeria("only TLS", read);
     change(new CatalogChange.RemoveUser(name));
     paths.assertLeftToArmeria(":status: 401", read);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"h1", "h2"})
+  void eachChangeOfUserOnAConnectionIsAuditedOnce(String protocol) {
+    PathComparison paths = paths(secure, protocol);
+    Logger audit = (Logger) EventLog.AUDIT_LOG;
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    audit.addAppender(lines);
+    try {
+      // The first request of a user must take the fast path, or Armeria writes the line.
+      for (int i = 0, fastSignIns = 0; fastSignIns < 2; i++) {
+        String name = "audited-" + protocol + "-" + i;
+        User user = new User(name, User.digest(name), Map.of("t", Right.READ));
+        change(new SetUser(user, SetUser.Part.NEW));
+        AggregatedHttpRequest read = http(GET, ITEM, "", "authorization", "Bearer " + name);
+        long served = paths.fastPath().served();
+        var _ = paths.send(read);
+        fastSignIns += paths.fastPath().served() > served ? 1 : 0;
+        paths.assertServedAlike("old", read);
+        String line = "signed-in user=" + name + " from=/127.0.0.1:";
+        synchronized (lines) {
+          assertEquals(
+              1, lines.list.stream().filter(it -> it.getMessage().startsWith(line)).count());
+        }
+      }
+    } finally {
+      audit.detachAppender(lines);
+    }
   }
 
   private static void change(CatalogChange change) {
