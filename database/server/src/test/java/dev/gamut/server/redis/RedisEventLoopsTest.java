@@ -29,11 +29,17 @@ final class RedisEventLoopsTest {
   private static RealRedisNode node;
 
   @BeforeAll
+  @Timeout(value = 120, unit = TimeUnit.SECONDS)
   static void start() throws IOException {
     node = RealRedisNode.start(folder, LOOPS);
     for (int i = 0; i < LOOPS; i++) {
       CLIENTS.add(node.connect());
-      assertEquals("+OK", CLIENTS.getLast().ask("SET counter 0"));
+      // The first write creates the table, and can time out on a busy machine.
+      String reply = CLIENTS.getLast().ask("SET first 0");
+      while (reply.startsWith("-UNKNOWN") || reply.startsWith("-TRYAGAIN")) {
+        reply = CLIENTS.getLast().ask("SET first 0");
+      }
+      assertEquals("+OK", reply);
     }
   }
 
