@@ -44,6 +44,7 @@ final class FastPathInstaller extends ChannelInboundHandlerAdapter {
   private void install(ChannelPipeline pipeline) {
     if (!Http2FastPath.install(pipeline, fastPath)) {
       Http1FastPath.install(pipeline, fastPath);
+      UpgradeWithExpect.decline(pipeline);
     }
   }
 

@@ -22,6 +22,7 @@ import dev.gamut.model.TableSpec;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -207,6 +208,31 @@ final class FastConnectionTest {
             assertEquals(HttpClient.Version.HTTP_2, response.version());
           });
     }
+  }
+
+  /// `curl --http2 -T FILE` sends these headers.
+  @Test
+  void aRequestThatExpectsContinueIsNotUpgraded() throws Exception {
+    String headers =
+        """
+        connection: Upgrade, HTTP2-Settings\r
+        upgrade: h2c\r
+        http2-settings: AAMAAABk\r
+        expect: 100-continue\r
+        content-length: 4\r
+        """;
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port())) {
+      OutputStream out = socket.getOutputStream();
+      out.write(request("PUT", ITEMS + "file", headers).getBytes(StandardCharsets.ISO_8859_1));
+      byte[] first = socket.getInputStream().readNBytes("HTTP/1.1 100".length());
+      assertEquals("HTTP/1.1 100", new String(first, StandardCharsets.ISO_8859_1));
+      String rest = "body" + request("HEAD", "/health", "connection: close\r\n");
+      out.write(rest.getBytes(StandardCharsets.ISO_8859_1));
+      byte[] others = socket.getInputStream().readAllBytes();
+      assertEquals(
+          List.of("200", "200"), statuses(new String(others, StandardCharsets.ISO_8859_1)));
+    }
+    assertEquals("body", admin.table("t").get("file").text().orElseThrow());
   }
 
   private static Key key(String text) {
