@@ -36,6 +36,10 @@ final class SnapshotReceiver {
   private long installed;
   private boolean wholeReceived;
   private boolean hasSenderExited;
+
+  /// False for a sender before release 0.5.0, which abandons its transfer when it steps down.
+  private boolean canSenderDetach;
+
   private long startNanos;
   private long progressNanos;
 
@@ -90,8 +94,11 @@ final class SnapshotReceiver {
     if (installed < received && wholeReceived) {
       return true;
     }
+    if (hasSenderExited || !canSenderDetach) {
+      return false;
+    }
     waitingSinceNanos = Math.min(waitingSinceNanos, state.nowNanos());
-    return !hasSenderExited && state.nowNanos() - waitingSinceNanos < patienceNanos();
+    return state.nowNanos() - waitingSinceNanos < patienceNanos();
   }
 
   private long patienceNanos() {
@@ -154,6 +161,7 @@ final class SnapshotReceiver {
     sender = from;
     senderTerm = chunk.term();
     senderSnapshotId = chunk.snapshotId();
+    canSenderDetach = chunk.estimatedBytes() > 0;
     point = chunk.point();
     received = 0;
     installed = 0;

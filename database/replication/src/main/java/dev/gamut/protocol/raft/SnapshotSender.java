@@ -6,6 +6,7 @@ import dev.gamut.protocol.raft.FollowerStatus.Stage;
 import dev.gamut.protocol.raft.message.RaftEffect;
 import dev.gamut.protocol.raft.message.RaftEvent.SnapshotChunkRead;
 import dev.gamut.protocol.raft.message.RaftMessage;
+import dev.gamut.protocol.raft.message.RaftMessage.AppendEntriesAccepted;
 import dev.gamut.protocol.raft.message.RaftMessage.InstallSnapshot;
 import dev.gamut.protocol.raft.message.RaftMessage.InstallSnapshotResponse;
 import dev.gamut.protocol.raft.message.RaftMessage.NonVotingResponse;
@@ -177,14 +178,21 @@ final class SnapshotSender {
     }
   }
 
-  /// Handles a response to a detached transfer, and returns false for any other message.
+  /// Handles a response to a detached transfer, and returns whether nothing else needs the message.
   boolean answeredDetached(NodeId from, RaftMessage message) {
     RaftMessage answer = message instanceof NonVotingResponse(var inner) ? inner : message;
-    if (!(answer instanceof InstallSnapshotResponse(long term, long id, long nextChunk))) {
+    Transfer transfer = transfers.get(from);
+    if (transfer == null || transfer.follower != null) {
       return false;
     }
-    Transfer transfer = transfers.get(from);
-    if (transfer == null || transfer.follower != null || transfer.term != term) {
+    if (answer instanceof AppendEntriesAccepted accepted
+        && accepted.matchIndex() >= transfer.index) {
+      // Within the transfer's term, the receiver reports completion only as it would to a leader.
+      // It would take further chunks for contact with a leader, and refuse to vote.
+      close(transfer);
+    }
+    if (!(answer instanceof InstallSnapshotResponse(long term, long id, long nextChunk))
+        || transfer.term != term) {
       return false;
     }
     if (transfer.id == id) {

@@ -87,6 +87,7 @@ final class StoryCluster implements TestScript.Player, TestReplica.Surroundings 
           replica(command.word(0)).step(new RaftEvent.PeerSilent(node(command.word(1))));
       case "snapshot-failed" -> snapshotFailed(command);
       case "defer" -> defer(command);
+      case "omit-size" -> replica(command.word(0)).snapshots.estimatedBytes = 0;
       case "show" -> replicas.values().forEach(replica -> output.add(RaftText.of(replica)));
       case "members" -> replicas.values().forEach(this::showMembers);
       case "followers" -> followers(replica(command.word(0)));

@@ -23,6 +23,9 @@ final class TestSnapshots {
 
   int entriesAChunk = 3;
 
+  /// 0 for a release before 0.5.0, which sends no size.
+  long estimatedBytes = 1;
+
   /// What came of the one being received.
   final ArrayList<Entry> received = new ArrayList<>();
 
@@ -60,7 +63,7 @@ final class TestSnapshots {
     }
     Bytes data = out.take();
     boolean end = to == all.size();
-    return new SnapshotChunkRead(read.to(), read.snapshotId(), point, read.chunk(), data, end, 1);
+    return new SnapshotChunkRead(read.to(), read.snapshotId(), point, read.chunk(), data, end, estimatedBytes);
   }
 
   void receive(Bytes data) {
