@@ -5,9 +5,9 @@ import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.Priority;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.admission.LoadSampler.RefusalEpisode;
+import dev.gamut.node.admission.WritePacer.Traffic;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
@@ -187,33 +187,32 @@ public final class Backpressure {
   }
 
   /// Calls `done` now or within [WritePacer#DELAY_NANOS_MAX]: with null when the write may proceed,
-  /// or with its rejection. Writes with priority `CONTROL` are never rejected.
+  /// or with its rejection. That includes the prepare requests of transactions, although they have
+  /// priority `CONTROL`: in an unbounded queue, each would wait until its coordinator had given up.
   public void pace(
       Request write,
       long deadlineNanos,
       PartitionDescriptor partition,
       TableSpec table,
       Consumer<Result.@Nullable Refused> done) {
-    Priority priority = write.envelope().priority();
+    Traffic traffic = Traffic.of(write.envelope().priority());
     // A site of a multi-site table does not depend on the others.
     double ofReplicas = pressure.ofReplicas(partition.siteOf(self, table));
     double highest = Math.max(pressure.local(), ofReplicas);
     long bytes = WRITE_OVERHEAD_BYTES + (long) write.operation().size();
     long delayNanosMax =
         Math.min(WritePacer.DELAY_NANOS_MAX, (deadlineNanos - clock.monotonicNanos()) / 2);
-    if (priority == Priority.CONTROL) {
-      pacer.submit(partition.id(), priority, highest, bytes, () -> done.accept(null));
-    } else if (partition.isLeaderless()
+    if (partition.isLeaderless()
         && pressure.local() >= StorePressure.LAGGING
         && ofReplicas < StorePressure.LAGGING) {
       done.accept(USE_OTHER_REPLICA);
     } else if (highest >= StorePressure.STALLED
-        || pacer.delayNanos(partition.id(), priority) > delayNanosMax) {
+        || pacer.delayNanos(partition.id(), traffic) > delayNanosMax) {
       done.accept(TOO_SLOW);
     } else {
       pacer.submit(
           partition.id(),
-          priority,
+          traffic,
           highest,
           bytes,
           () -> done.accept(pressure.local() >= StorePressure.STALLED ? TOO_SLOW : null));
@@ -225,13 +224,13 @@ public final class Backpressure {
   /// @param bytes that a step writes to each replica
   public void paceMaintenance(PartitionDescriptor partition, long bytes, Runnable step) {
     double highest = Math.max(pressure.local(), pressure.ofReplicas(partition.replicas()));
-    pacer.submit(partition.id(), Priority.BACKGROUND, highest, bytes, step);
+    pacer.submit(partition.id(), Traffic.BACKGROUND, highest, bytes, step);
   }
 
   /// Runs the next step of a snapshot or another transfer to this node, now or within
   /// [WritePacer#DELAY_NANOS_MAX]. The steps of a partition run in order.
   public void paceTransfer(PartitionId partition, long bytes, Runnable step) {
-    pacer.submit(partition, Priority.CONTROL, pressure.local(), bytes, step);
+    pacer.submit(partition, Traffic.TRANSFER, pressure.local(), bytes, step);
   }
 
   Metrics metrics() {

@@ -11,9 +11,9 @@ import java.util.Map;
 /// Delays the writes of one event loop, so that stores under pressure can catch up before they
 /// stall.
 ///
-/// Each partition has a queue for each priority, and the busy queues share the loop's rate equally.
-/// That rate falls exponentially with the pressure, so the pressure settles where the rate equals
-/// what the store can compact. No estimate of the disk's speed is needed.
+/// Each partition has a queue for each kind of [Traffic], and the busy queues share the loop's rate
+/// equally. That rate falls exponentially with the pressure, so the pressure settles where the rate
+/// equals what the store can compact. No estimate of the disk's speed is needed.
 ///
 /// See `docs/internals/decisions/0011-rocksdb.md`.
 final class WritePacer {
@@ -38,7 +38,32 @@ final class WritePacer {
   private long delayedWrites;
   private boolean isClosed;
 
-  private record QueueId(PartitionId partition, Priority priority) {}
+  /// The writes of one priority, or the steps of a transfer.
+  enum Traffic {
+    /// A snapshot must be faster than the writes that it catches up with.
+    TRANSFER(4),
+    CONTROL(4),
+    INTERACTIVE(1),
+    BATCH(0.5),
+    BACKGROUND(0.25);
+
+    private final double weight;
+
+    Traffic(double weight) {
+      this.weight = weight;
+    }
+
+    static Traffic of(Priority priority) {
+      return switch (priority) {
+        case CONTROL -> CONTROL;
+        case INTERACTIVE -> INTERACTIVE;
+        case BATCH -> BATCH;
+        case BACKGROUND -> BACKGROUND;
+      };
+    }
+  }
+
+  private record QueueId(PartitionId partition, Traffic traffic) {}
 
   private record Delayed(long dueNanos, Runnable write) {}
 
@@ -53,34 +78,25 @@ final class WritePacer {
   }
 
   /// Returns how long the next write to a queue would wait.
-  long delayNanos(PartitionId partition, Priority priority) {
-    Queue queue = queues.get(new QueueId(partition, priority));
+  long delayNanos(PartitionId partition, Traffic traffic) {
+    Queue queue = queues.get(new QueueId(partition, traffic));
     return queue == null ? 0 : Math.max(0, queue.nextNanos - clock.monotonicNanos());
   }
 
   /// Runs a write when it is due: immediately, or within [#DELAY_NANOS_MAX]. The writes of a queue
   /// run in order.
-  void submit(
-      PartitionId partition, Priority priority, double pressure, long bytes, Runnable write) {
+  void submit(PartitionId partition, Traffic traffic, double pressure, long bytes, Runnable write) {
     if (pressure == 0 && isIdle()) {
       write.run();
       return;
     }
-    Queue queue = queues.computeIfAbsent(new QueueId(partition, priority), _ -> new Queue());
-    double rate = bytesPerSecond(pressure, priority) / queues.size();
+    Queue queue = queues.computeIfAbsent(new QueueId(partition, traffic), _ -> new Queue());
+    double rate = bytesPerSecond(pressure, traffic) / queues.size();
     queue.add(pressure == 0 ? 0 : (long) (1e9 * bytes / rate), write);
   }
 
-  /// A snapshot has priority `CONTROL`. It must be faster than the writes that it catches up with.
-  private static double bytesPerSecond(double pressure, Priority priority) {
-    double weight =
-        switch (priority) {
-          case CONTROL -> 4;
-          case INTERACTIVE -> 1;
-          case BATCH -> 0.5;
-          case BACKGROUND -> 0.25;
-        };
-    return weight * BYTES_PER_SECOND_MAX * StrictMath.pow(2, -HALVINGS * pressure);
+  private static double bytesPerSecond(double pressure, Traffic traffic) {
+    return traffic.weight * BYTES_PER_SECOND_MAX * StrictMath.pow(2, -HALVINGS * pressure);
   }
 
   void removeIdleQueues() {
