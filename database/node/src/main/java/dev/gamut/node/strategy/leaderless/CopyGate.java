@@ -124,8 +124,8 @@ final class CopyGate {
     };
   }
 
-  private static long age(NodeCall call) {
-    return call.request().envelope().attempts().ageNanos();
+  private long age(NodeCall call) {
+    return call.ageNanos(host.monotonicNanos());
   }
 
   /// What became of a write in the table whose place this one has taken; null if it was not there.

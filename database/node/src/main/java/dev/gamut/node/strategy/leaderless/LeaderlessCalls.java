@@ -157,7 +157,7 @@ final class LeaderlessCalls {
         write.encodedKey(),
         ConditionEvaluator.written(write),
         name,
-        Math.max(1, envelope.attempts().ageNanos()),
+        Math.max(1, call.ageNanos(host.monotonicNanos())),
         envelope.attempts().isOfSite(),
         quorum,
         call.deadlineNanos());

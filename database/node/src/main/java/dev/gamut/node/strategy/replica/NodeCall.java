@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.replica;
 
 import dev.gamut.model.Receipt;
+import dev.gamut.wire.Attempts;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowDetails.Wait;
@@ -19,6 +20,13 @@ public interface NodeCall {
   /// When it came, by the same clock.
   default long arrivedNanos() {
     return deadlineNanos() - Math.min(request().envelope().remainingNanos(), TIME_NANOS_MAX);
+  }
+
+  /// Returns the time since the first attempt at this write was sent, including the time that this
+  /// attempt has waited on the node; 0 for a first attempt.
+  default long ageNanos(long nowNanos) {
+    long sentAge = Math.min(request().envelope().attempts().ageNanos(), Attempts.AGE_UNKNOWN);
+    return sentAge == 0 ? 0 : sentAge + Math.max(0, nowNanos - arrivedNanos());
   }
 
   void answer(Result result, @Nullable Receipt receipt);
