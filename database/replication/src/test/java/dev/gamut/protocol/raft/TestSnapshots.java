@@ -63,7 +63,8 @@ final class TestSnapshots {
     }
     Bytes data = out.take();
     boolean end = to == all.size();
-    return new SnapshotChunkRead(read.to(), read.snapshotId(), point, read.chunk(), data, end, estimatedBytes);
+    return new SnapshotChunkRead(
+        read.to(), read.snapshotId(), point, read.chunk(), data, end, estimatedBytes);
   }
 
   void receive(Bytes data) {
