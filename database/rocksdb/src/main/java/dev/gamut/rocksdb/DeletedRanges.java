@@ -5,6 +5,7 @@ import dev.gamut.rocksdb.LostKeys.Span;
 import dev.gamut.storage.Store.Batch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
@@ -18,12 +19,15 @@ import org.rocksdb.RocksDBException;
 /// range tombstone, which must continue to hide the keys in the remaining files.
 final class DeletedRanges {
   private final RocksDB database;
+  private final Lock compactionGate;
 
   /// Disjoint and in key order. Changed under this object's lock.
   private volatile List<Span> untouched = List.of();
 
-  DeletedRanges(RocksDB database) {
+  /// @param compactionGate a lock that every compaction acquires after choosing its files
+  DeletedRanges(RocksDB database, Lock compactionGate) {
     this.database = database;
+    this.compactionGate = compactionGate;
   }
 
   /// Before a batch is written, on the thread that writes it. Waits if the files of a range that it
@@ -93,7 +97,13 @@ final class DeletedRanges {
         database.flush(flush);
       }
       long before = RocksProperties.sizeBytes(database);
-      deleteFiles(droppable(due, SstFile.list(database)));
+      // A compaction that began after the listing could move a tombstone into a dropped file.
+      compactionGate.lock();
+      try {
+        deleteFiles(droppable(due, SstFile.list(database)));
+      } finally {
+        compactionGate.unlock();
+      }
       bytes = Math.max(0, before - RocksProperties.sizeBytes(database));
     }
     forget(due);

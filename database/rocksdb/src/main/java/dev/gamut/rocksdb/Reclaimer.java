@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.RocksDB;
@@ -53,6 +54,7 @@ final class Reclaimer {
   private final Clock clock;
   private final DeletionsFile file;
   private final Deletions deletions;
+  private final ReentrantLock compactionGate = new ReentrantLock();
   private final DeletedRanges ranges;
   private final CompactRangeOptions compaction =
       new CompactRangeOptions()
@@ -83,7 +85,7 @@ final class Reclaimer {
     this.clock = clock;
     file = new DeletionsFile(path);
     deletions = new Deletions(file.load());
-    ranges = new DeletedRanges(database);
+    ranges = new DeletedRanges(database, compactionGate);
     unlimitedFromNanos = clock.monotonicNanos();
     if (!deletions.all().isEmpty()) {
       context.tasks().later(this::schedule);
@@ -114,6 +116,11 @@ final class Reclaimer {
     deletions.recordEmptied(span);
     skippedEntries += entries;
     schedule();
+  }
+
+  /// Returns the lock that is held while files are dropped, when no compaction may begin.
+  ReentrantLock compactionGate() {
+    return compactionGate;
   }
 
   /// Called on RocksDB's thread before a flush. Until then the journal preserves the deletes.

@@ -1,8 +1,10 @@
 package dev.gamut.rocksdb;
 
+import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractEventListener;
+import org.rocksdb.CompactionJobInfo;
 import org.rocksdb.FlushJobInfo;
 import org.rocksdb.RocksDB;
 import org.rocksdb.Status;
@@ -24,6 +26,7 @@ final class RocksEvents extends AbstractEventListener {
     super(
         EnabledEventCallback.ON_FLUSH_BEGIN,
         EnabledEventCallback.ON_FLUSH_COMPLETED,
+        EnabledEventCallback.ON_COMPACTION_BEGIN,
         EnabledEventCallback.ON_STALL_CONDITIONS_CHANGED,
         EnabledEventCallback.ON_ERROR_RECOVERY_COMPLETED);
   }
@@ -58,6 +61,18 @@ final class RocksEvents extends AbstractEventListener {
     RocksStore receiver = store;
     if (receiver != null) {
       receiver.reclaimer().beforeFlush();
+    }
+  }
+
+  /// Waits while files are dropped. RocksDB has marked the input files, and has released its mutex.
+  @Override
+  @SuppressWarnings("LockNotBeforeTry") // Nothing runs under the lock.
+  public void onCompactionBegin(RocksDB database, CompactionJobInfo info) {
+    RocksStore receiver = store;
+    if (receiver != null) {
+      Lock gate = receiver.reclaimer().compactionGate();
+      gate.lock();
+      gate.unlock();
     }
   }
 

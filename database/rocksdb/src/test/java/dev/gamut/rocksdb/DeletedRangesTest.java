@@ -3,6 +3,7 @@ package dev.gamut.rocksdb;
 import static dev.gamut.rocksdb.RocksSubject.key;
 import static dev.gamut.rocksdb.RocksSubject.noise;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,6 +20,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -113,7 +117,8 @@ final class DeletedRangesTest {
       RocksDB database = store.database();
       database.setOptions(
           MutableColumnFamilyOptions.builder().setDisableAutoCompactions(true).build());
-      DeletedRanges ranges = new DeletedRanges(compactingDuringSecondListing(database));
+      DeletedRanges ranges =
+          new DeletedRanges(compactingDuringSecondListing(database), new ReentrantLock());
       Batch upper = new Batch().deleteRange(key(200), key(2 * KEYS));
       Batch lower = new Batch().deleteRange(key(100), key(200));
       store.write(new Batch().put(key(KEYS + 1), Bytes.EMPTY));
@@ -125,6 +130,46 @@ final class DeletedRangesTest {
       ranges.dropFiles(ranges.untouched());
       assertNull(database.get(key(150).toByteArray()));
       assertTrue(SstFile.list(database).stream().anyMatch(file -> file.level() == 4));
+    }
+  }
+
+  @Test
+  void noCompactionRunsBetweenTheListingAndTheDrop() throws Exception {
+    try (RocksStore store = fill()) {
+      RocksDB database = store.database();
+      ReentrantLock gate = store.reclaimer().compactionGate();
+      FutureTask<Boolean> compaction =
+          new FutureTask<>(
+              () -> {
+                database.compactRange();
+                return true;
+              });
+      RocksDB racing =
+          new RocksDB(database.getNativeHandle()) {
+            @Override
+            public ColumnFamilyHandle getDefaultColumnFamily() {
+              return database.getDefaultColumnFamily();
+            }
+
+            @Override
+            public void deleteFilesInRanges(
+                ColumnFamilyHandle family, List<byte[]> bounds, boolean includeEnd)
+                throws RocksDBException {
+              Thread.ofPlatform().start(compaction);
+              while (!gate.hasQueuedThreads() && !compaction.isDone()) {
+                Thread.onSpinWait();
+              }
+              assertFalse(compaction.isDone(), "a compaction ran after the listing");
+              database.deleteFilesInRanges(family, bounds, includeEnd);
+            }
+          };
+      DeletedRanges ranges = new DeletedRanges(racing, gate);
+      Batch all = new Batch().deleteRange(key(0), key(2 * KEYS));
+      store.write(all);
+      ranges.written(all);
+      ranges.dropFiles(ranges.untouched());
+      assertTrue(compaction.get(1, TimeUnit.MINUTES));
+      assertNull(database.get(key(150).toByteArray()));
     }
   }
 
@@ -161,7 +206,7 @@ final class DeletedRangesTest {
   void aWriteTouchesOnlyTheRangeThatContainsItsKey() throws Exception {
     try (RocksStore store = subject.open(RocksConfig.small())) {
       for (int written = 0; written < 18; written++) {
-        DeletedRanges ranges = new DeletedRanges(store.database());
+        DeletedRanges ranges = new DeletedRanges(store.database(), new ReentrantLock());
         List<Span> expected = new ArrayList<>();
         for (int from = 1; from < 16; from += 3) {
           ranges.written(new Batch().deleteRange(key(from), key(from + 2)));
