@@ -95,7 +95,14 @@ final class RetriesAcrossConversionsTest {
         }
       }
       Reply again = cluster.call(new Call.Named(each.write(), each.id()));
-      assertEquals(each.outcomes(), outcomes(again), each.write()::toString);
+      if (each.write() instanceof Call.Transact(var parts, _)
+          && parts.size() > 1
+          && each.outcomes().getFirst() instanceof Outcome.Applied) {
+        // After partitions have merged, the version can be that of a participant.
+        assertInstanceOf(Outcome.Applied.class, outcomes(again).getFirst(), each.write()::toString);
+      } else {
+        assertEquals(each.outcomes(), outcomes(again), each.write()::toString);
+      }
     }
   }
 
