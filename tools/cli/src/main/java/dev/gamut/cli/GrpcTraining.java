@@ -33,7 +33,7 @@ final class GrpcTraining {
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), 64 << 10));
     this.table = field(1, table.getBytes(UTF_8));
-    out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+    out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(UTF_8));
     frame(SETTINGS, 0, 0, new byte[0]);
     frame(WINDOW_UPDATE, 0, 0, ByteBuffer.allocate(4).putInt(1 << 30).array());
   }
