@@ -30,6 +30,9 @@ final class RaftWorld implements TestReplica.Surroundings {
   /// `-Draft.trace=true` tells everything that happens, for one seed at a time.
   private static final boolean TRACE = Boolean.getBoolean("raft.trace");
 
+  /// Duplicated messages multiply without limit if two replicas answer each other forever.
+  private static final int PENDING_EVENTS_MAX = 500_000;
+
   /// How bad network and disks are.
   ///
   /// @param straggle the chance that a message is held for seconds
@@ -152,6 +155,9 @@ final class RaftWorld implements TestReplica.Surroundings {
       Due due = agenda.remove();
       nowNanos = due.at();
       due.what().run();
+      if (agenda.size() > PENDING_EVENTS_MAX) {
+        throw new RaftInvariants.Broken("message storm: " + agenda.size() + " pending events");
+      }
     }
     nowNanos = end;
   }
