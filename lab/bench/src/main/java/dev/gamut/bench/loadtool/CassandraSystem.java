@@ -45,12 +45,16 @@ public final class CassandraSystem extends LoadToolSystem {
   /// of 10,000 keys need no more.
   private static final int HEAP_MEBIBYTES = 2048;
 
+  /// The part of `file_cache_size` that Cassandra does not use for its chunk cache.
+  private static final int RESERVED_CACHE_MEBIBYTES = 32;
+
   /// A third of the ring each. Where all nodes hold everything, more would only be looked through.
   private static final List<Long> TOKENS =
       List.of(-9223372036854775808L, -3074457345618258603L, 3074457345618258602L);
 
   private final PeerSettings settings;
   private final int heapMebibytes;
+  private final int chunkCacheMebibytes;
   private @Nullable Process client;
   private int clientPort;
 
@@ -61,14 +65,20 @@ public final class CassandraSystem extends LoadToolSystem {
     // Half is left for off-heap memtables, Bloom filters, buffers and the JVM itself.
     heapMebibytes =
         settings.memoryMebibytes() == 0 ? HEAP_MEBIBYTES : settings.memoryMebibytes() / 2;
+    // By default, Cassandra caches data only in the page cache, which a memory limit takes away.
+    chunkCacheMebibytes = settings.memoryMebibytes() / 6;
   }
 
   @Override
   public String setting() {
     return Text.format(
-        "three nodes, commitlog_sync batch, 1 token and a heap of %d MiB each; 3 replicas, reads"
-            + " and writes at QUORUM; its Java driver, prepared statements, connections to %s: %d",
-        heapMebibytes, settings.spread() ? "each node" : "one node", connections());
+        "three nodes, commitlog_sync batch, 1 token, a heap of %d MiB and a chunk cache of %d MiB"
+            + " each; 3 replicas, reads and writes at QUORUM; its Java driver, prepared statements,"
+            + " connections to %s: %d",
+        heapMebibytes,
+        chunkCacheMebibytes,
+        settings.spread() ? "each node" : "one node",
+        connections());
   }
 
   @Override
@@ -131,13 +141,7 @@ public final class CassandraSystem extends LoadToolSystem {
     Path home = Files.createDirectories(folder().resolve("node" + number));
     Files.createDirectories(home.resolve("triggers"));
     Path yaml = home.resolve("cassandra.yaml");
-    Files.writeString(
-        yaml,
-        resource("cassandra.yaml")
-            .replace("@TOKEN@", "" + TOKENS.get(number))
-            .replace("@ADDRESS@", address(number))
-            .replace("@STORAGE_PORT@", "" + ports.getFirst())
-            .replace("@PORT@", "" + ports.getLast()));
+    Files.writeString(yaml, configuration(number, ports));
     int cores = Runtime.getRuntime().availableProcessors();
     List<String> command = new ArrayList<>();
     // The script sets it so that many threads do not each keep an arena of memory.
@@ -159,6 +163,17 @@ public final class CassandraSystem extends LoadToolSystem {
     command.addAll(List.of("-cp", jars.resolve("*").toString()));
     command.add("org.apache.cassandra.service.CassandraDaemon");
     return command;
+  }
+
+  /// Returns the `cassandra.yaml` of a node.
+  String configuration(int number, List<Integer> ports) {
+    return resource("cassandra.yaml")
+        .replace("@TOKEN@", "" + TOKENS.get(number))
+        .replace("@ADDRESS@", address(number))
+        .replace("@STORAGE_PORT@", "" + ports.getFirst())
+        .replace("@PORT@", "" + ports.getLast())
+        .replace("@CACHES_CHUNKS@", "" + (chunkCacheMebibytes > 0))
+        .replace("@FILE_CACHE@", (chunkCacheMebibytes + RESERVED_CACHE_MEBIBYTES) + "MiB");
   }
 
   private static String resource(String name) {

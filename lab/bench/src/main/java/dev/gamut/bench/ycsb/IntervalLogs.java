@@ -1,9 +1,13 @@
 package dev.gamut.bench.ycsb;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,12 +35,16 @@ final class IntervalLogs {
     }
 
     boolean contains(Histogram interval) {
-      long middle = (interval.getStartTimeStamp() + interval.getEndTimeStamp()) / 2;
-      return middle >= fromMillis && middle <= toMillis;
+      return middle(interval) >= fromMillis && middle(interval) <= toMillis;
+    }
+
+    /// Includes the incomplete last interval, in which the operations of a final stall end.
+    Window untilTheEnd() {
+      return new Window(fromMillis, Long.MAX_VALUE);
     }
   }
 
-  /// Only intervals with at least one operation, by log name.
+  /// The intervals, by log name.
   private final Map<String, List<Histogram>> logs = new LinkedHashMap<>();
 
   IntervalLogs(Path directory) throws IOException {
@@ -49,25 +57,40 @@ final class IntervalLogs {
 
   private static List<Histogram> read(Path file) throws IOException {
     List<Histogram> intervals = new ArrayList<>();
-    if (Files.exists(file)) {
-      try (HistogramLogReader log = new HistogramLogReader(file.toFile())) {
-        while (log.nextIntervalHistogram() instanceof Histogram interval) {
-          if (interval.getTotalCount() > 0) {
-            intervals.add(interval);
-          }
-        }
+    if (!Files.exists(file)) {
+      return intervals;
+    }
+    // Every YCSB thread that races to create a log truncates it. If an interval was already
+    // written,
+    // that leaves NUL bytes, at which the reader would stop without an error.
+    String text = Files.readString(file, ISO_8859_1).replace("\0", "");
+    try (HistogramLogReader log =
+        new HistogramLogReader(new ByteArrayInputStream(text.getBytes(ISO_8859_1)))) {
+      while (log.nextIntervalHistogram() instanceof Histogram interval) {
+        intervals.add(interval);
       }
     }
     return intervals;
   }
 
   /// Returns the last complete intervals that cover this many seconds, or the whole run if it had
-  /// only one. Empty if no operation ended.
+  /// only one. The run ends with its last operation, whether that succeeded or failed. Empty if no
+  /// operation ended.
   Optional<Window> last(int seconds) {
+    // All logs get an interval at the same time, so the longest one covers the whole run.
+    List<Histogram> longest = Collections.max(logs.values(), Comparator.comparingInt(List::size));
     return logs.values().stream()
-        .max(Comparator.comparingInt(List::size))
+        .flatMap(List::stream)
+        .filter(interval -> interval.getTotalCount() > 0)
+        .map(IntervalLogs::middle)
+        .max(Comparator.naturalOrder())
+        .map(end -> longest.stream().filter(each -> each.getStartTimeStamp() <= end).toList())
         .filter(intervals -> !intervals.isEmpty())
         .map(intervals -> last(intervals, seconds));
+  }
+
+  private static long middle(Histogram interval) {
+    return (interval.getStartTimeStamp() + interval.getEndTimeStamp()) / 2;
   }
 
   private static Window last(List<Histogram> intervals, int seconds) {
@@ -76,7 +99,6 @@ final class IntervalLogs {
       return new Window(incomplete.getStartTimeStamp(), incomplete.getEndTimeStamp());
     }
     long to = incomplete.getStartTimeStamp();
-    // Starts at the last interval that is early enough, so that a stall is never left out.
     long latest = to - seconds * 1000L + 500;
     long from = intervals.getFirst().getStartTimeStamp();
     for (Histogram interval : intervals) {
@@ -87,12 +109,12 @@ final class IntervalLogs {
     return new Window(from, to);
   }
 
-  /// Returns the latencies of the operations that succeeded, by operation.
+  /// Returns the latencies of the operations that succeeded in or after the window, by operation.
   Map<String, Histogram> latencies(Window window) {
     Map<String, Histogram> latencies = new LinkedHashMap<>();
     for (String operation : OPERATIONS) {
       Histogram sum = new Histogram(3);
-      intervals(operation, window).forEach(sum::add);
+      intervals(operation, window.untilTheEnd()).forEach(sum::add);
       if (sum.getTotalCount() > 0) {
         latencies.put(operation.toLowerCase(Locale.ROOT), sum);
       }
@@ -107,13 +129,10 @@ final class IntervalLogs {
     return Math.max(0, all - 2 * count(READ_MODIFY_WRITE, window));
   }
 
+  /// Returns the number of operations that failed in or after the window.
   long failures(Window window) {
-    return OPERATIONS.stream().mapToLong(operation -> count(operation + FAILED, window)).sum();
-  }
-
-  /// Returns the number of successful inserts in the whole run.
-  long inserts() {
-    return count("INSERT", Window.ALL);
+    Window rest = window.untilTheEnd();
+    return OPERATIONS.stream().mapToLong(operation -> count(operation + FAILED, rest)).sum();
   }
 
   private long count(String name, Window window) {

@@ -1,5 +1,6 @@
 package dev.gamut.bench.ycsb;
 
+import dev.gamut.base.Text;
 import dev.gamut.bench.comparison.SystemUnderTest;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
 import dev.gamut.bench.ycsb.IntervalLogs.Window;
@@ -62,13 +63,20 @@ public final class YcsbClient {
       long limitMillis = isLoad ? Long.MAX_VALUE : plan.runSeconds() * 1000L + OVERRUN_MILLIS;
       samples = await(client, limitMillis, progress);
     }
-    IntervalLogs logs = new IntervalLogs(folder);
-    inserted += logs.inserts();
-    Optional<Window> measured = logs.last(isLoad ? Integer.MAX_VALUE : plan.seconds());
     // YCSB exits with 0 after most errors.
+    YcsbSummary summary =
+        YcsbSummary.parse(Files.readString(output(), StandardCharsets.ISO_8859_1));
+    if (summary.finishedThreads() < plan.threads()) {
+      String what =
+          Text.format("finished %d of %d threads", summary.finishedThreads(), plan.threads());
+      throw failure(what, NodeProcesses.lastWords(output()));
+    }
+    inserted += summary.inserts();
     if (inserted < plan.records()) {
       throw failure("loaded only " + inserted + " records", NodeProcesses.lastWords(output()));
     }
+    IntervalLogs logs = new IntervalLogs(folder);
+    Optional<Window> measured = logs.last(isLoad ? Integer.MAX_VALUE : plan.seconds());
     if (measured.isEmpty()) {
       throw failure("completed no operation", "the run ended before the client had connected");
     }
@@ -85,6 +93,8 @@ public final class YcsbClient {
   private List<String> command(Map<String, String> workload) {
     Map<String, String> properties = new LinkedHashMap<>(workload);
     properties.putAll(binding.properties());
+    // These would move failures into logs of other names.
+    properties.keySet().removeAll(List.of("reportlatencyforeacherror", "latencytrackederrors"));
     properties.put("status.interval", "1");
     properties.put("measurementtype", "hdrhistogram");
     properties.put("hdrhistogram.fileoutput", "true");

@@ -28,3 +28,5 @@ memtable:
 memtable_allocation_type: offheap_objects
 sstable:
   selected_format: bti
+file_cache_enabled: @CACHES_CHUNKS@
+file_cache_size: @FILE_CACHE@

@@ -6,6 +6,7 @@ import dev.gamut.bench.ycsb.IntervalLogs.Window;
 import dev.gamut.bench.ycsb.YcsbClient.Sample;
 import dev.gamut.bench.ycsb.YcsbResult.Latency;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +36,7 @@ final class IntervalLogsTest {
   }
 
   @Test
-  void theWarmUpAndTheIncompleteLastSecondAreNotMeasured() throws IOException {
+  void throughputExcludesTheWarmUpAndTheIncompleteLastSecond() throws IOException {
     log("READ", 1, 2, 100, 200, 7, 0, 0);
     log("INSERT", 1, 1, 10, 20, 1);
     log("READ-FAILED", 5, 0, 3);
@@ -44,10 +45,9 @@ final class IntervalLogsTest {
     assertEquals(2, window.seconds(), 0.01);
     assertEquals(330, logs.successes(window));
     assertEquals(3, logs.failures(window));
-    assertEquals(33, logs.inserts());
     assertEquals(
         List.of(
-            new Latency("read", 0.004, 0.004, 0.004), new Latency("insert", 0.004, 0.004, 0.004)),
+            new Latency("read", 0.004, 0.005, 0.005), new Latency("insert", 0.004, 0.005, 0.005)),
         Latency.of(logs.latencies(window)));
   }
 
@@ -56,7 +56,37 @@ final class IntervalLogsTest {
     log("READ", 100, 100, 0, 0, 0, 100, 1);
     IntervalLogs logs = new IntervalLogs(folder);
     Window window = logs.last(3).orElseThrow();
-    assertEquals(40, logs.successes(window) / window.seconds(), 0.1);
+    assertEquals(33.3, logs.successes(window) / window.seconds(), 0.1);
+  }
+
+  @Test
+  void aSystemThatFailsUntilTheEndIsMeasuredUntilTheEnd() throws IOException {
+    log("READ", 100, 100, 100, 100, 100, 0, 0, 0, 0);
+    log("READ-FAILED", 0, 0, 0, 0, 0, 9, 9, 9, 0);
+    IntervalLogs logs = new IntervalLogs(folder);
+    Window window = logs.last(3).orElseThrow();
+    assertEquals(100, logs.successes(window));
+    assertEquals(27, logs.failures(window));
+  }
+
+  @Test
+  void theOperationsOfAStallAtTheEndAreNotLost() throws IOException {
+    log("READ", 100, 100, 0, 0, 0, 60, 0);
+    log("READ-FAILED", 0, 0, 0, 0, 0, 4, 0);
+    IntervalLogs logs = new IntervalLogs(folder);
+    Window window = logs.last(4).orElseThrow();
+    assertEquals(4, logs.failures(window));
+    assertEquals(0.006, Latency.of(logs.latencies(window)).getFirst().p99Millis());
+  }
+
+  @Test
+  void aLogThatAnotherThreadTruncatedIsRead() throws IOException {
+    log("READ", 1, 20, 300);
+    Path file = folder.resolve("READ.hdr");
+    List<String> lines = Files.readAllLines(file);
+    String hole = "\0".repeat(lines.get(1).length() + 1);
+    Files.write(file, List.of(lines.get(0), hole + lines.get(2), lines.get(3)));
+    assertEquals(320, new IntervalLogs(folder).successes(Window.ALL));
   }
 
   @Test
@@ -70,6 +100,19 @@ final class IntervalLogsTest {
   @Test
   void aRunWithoutOperationsHasNoWindow() throws IOException {
     assertEquals(Optional.empty(), new IntervalLogs(folder).last(1));
+  }
+
+  @Test
+  void theSummaryShowsWhetherTheRunWasCompleted() {
+    String status = "3 sec: 70 operations; [INSERT: Count=9] [CLEANUP: Count=2]\n";
+    assertEquals(new YcsbSummary(0, 0), YcsbSummary.parse(status));
+    String totals =
+        """
+        [CLEANUP], Operations, 4
+        [INSERT-FAILED], Operations, 3
+        [INSERT], Operations, 100
+        """;
+    assertEquals(new YcsbSummary(4, 100), YcsbSummary.parse(status + totals));
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.gamut.lab.bench;
 
 import dev.gamut.bench.host.PageCacheEviction;
 import dev.gamut.cli.CommandException;
+import dev.gamut.server.config.MemoryPlan;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,8 @@ import picocli.CommandLine.Option;
 
 /// The option that gives the compared systems the same amount of memory.
 final class MemoryOption {
-  private static final int MEBIBYTES_MIN = 256;
+  /// A Gamut node takes this much even if it is given less, which the other system would not.
+  private static final int MEBIBYTES_MIN = (int) (MemoryPlan.of(0, 1).totalBytes() >> 20);
 
   @Option(
       names = "--memory",
