@@ -12,6 +12,7 @@ import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,12 +24,20 @@ import java.util.Map;
 /// Near replicas are what a quorum is counted of; a write is sent once to those of other sites, as
 /// long as they are heard. Where quorums are sloppy, handoff nodes are asked, and count, for a
 /// write that has waited for replicas, or would: too few of them are present.
+///
+/// Under load, an overdue write is usually still in a replica's queue, and a second copy would only
+/// lengthen that queue. As in TCP (RFC 8985), a write therefore counts as lost when the replica has
+/// acknowledged a later one. The newest writes have no later ones, and are retransmitted as probes.
 final class WriteCoordinator {
+  private static final int PROBE_WRITES = 32;
+
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;
   private final LeaderlessConfig config;
   private final Map<Long, Pending> pending = new LinkedHashMap<>();
   private final WriteDeduplication deduplication;
+  private final Map<NodeId, Long> highestAcknowledgedIds = new HashMap<>();
+  private long latestId;
 
   private static final class Pending {
     final Continuation.Write of;
@@ -39,6 +48,9 @@ final class WriteCoordinator {
     boolean handoffNodes;
 
     long resendNanos;
+
+    /// The id of the latest write at the time this one was last sent.
+    long latestIdWhenSent;
 
     Pending(Continuation.Write of, Write write) {
       this.of = of;
@@ -57,6 +69,8 @@ final class WriteCoordinator {
   void begin(Continuation.Write of, Write write) {
     long id = state.nextId();
     Pending begun = new Pending(of, write);
+    latestId = id;
+    begun.latestIdWhenSent = id;
     begun.stored.add(replicaSet.self());
     for (NodeId replica : replicaSet.others()) {
       if (!replicaSet.isFar(replica) || !state.unresponsive().isAway(replica)) {
@@ -98,6 +112,7 @@ final class WriteCoordinator {
   }
 
   void stored(NodeId from, long id) {
+    highestAcknowledgedIds.merge(from, id, Math::max);
     Pending one = pending.get(id);
     boolean again = one != null && one.stored.contains(from);
     DefensiveBranch.DUPLICATE_ACKNOWLEDGMENT_IGNORED.takenIf(again);
@@ -132,15 +147,22 @@ final class WriteCoordinator {
 
   void askAgain() {
     pending.values().forEach(one -> one.resendNanos = state.nowNanos());
-    timerFired();
+    checkPending(pending.size());
   }
 
   void timerFired() {
+    checkPending(PROBE_WRITES);
+  }
+
+  /// @param probes how many of the newest writes are retransmitted even if they do not seem lost
+  private void checkPending(int probes) {
     long next = Long.MAX_VALUE;
+    int newer = pending.size();
     Iterator<Map.Entry<Long, Pending>> all = pending.entrySet().iterator();
     while (all.hasNext()) {
       Map.Entry<Long, Pending> entry = all.next();
       Pending one = entry.getValue();
+      newer--;
       if (state.nowNanos() >= one.of.deadlineNanos()) {
         all.remove();
         deduplication.doubt(one.write.encodedKey(), one.write.sibling());
@@ -148,7 +170,7 @@ final class WriteCoordinator {
         continue;
       }
       if (state.nowNanos() >= one.resendNanos) {
-        resend(entry.getKey(), one);
+        resend(entry.getKey(), one, newer < probes);
         if (isDone(one)) {
           all.remove();
           continue;
@@ -161,16 +183,38 @@ final class WriteCoordinator {
     }
   }
 
-  private void resend(long id, Pending one) {
+  private void resend(long id, Pending one, boolean isProbe) {
     one.resendNanos = state.nowNanos() + config.resendNanos();
+    boolean isSent = isProbe || isLost(one);
+    if (isSent) {
+      one.latestIdWhenSent = latestId;
+    }
     for (NodeId replica : replicaSet.nearOthers()) {
       if (!one.stored.contains(replica)) {
         state.unresponsive().unresponsive(replica);
-        state.send(replica, new LeaderlessMessage.WriteRequest(id, one.write));
+        if (isSent) {
+          state.send(replica, new LeaderlessMessage.WriteRequest(id, one.write));
+        }
       }
     }
-    if (replicaSet.canHandOff()) {
+    if (replicaSet.canHandOff() && (isSent || !one.handoffNodes)) {
       useHandoffNode(id, one);
     }
+  }
+
+  private boolean isLost(Pending one) {
+    return isSkipped(one, replicaSet.nearOthers())
+        || (one.handoffNodes && isSkipped(one, replicaSet.handoffNodes()));
+  }
+
+  /// Returns whether one of the nodes has acknowledged a later write, but not this one.
+  private boolean isSkipped(Pending one, List<NodeId> nodes) {
+    for (NodeId node : nodes) {
+      if (!one.stored.contains(node)
+          && highestAcknowledgedIds.getOrDefault(node, Long.MIN_VALUE) > one.latestIdWhenSent) {
+        return true;
+      }
+    }
+    return false;
   }
 }
