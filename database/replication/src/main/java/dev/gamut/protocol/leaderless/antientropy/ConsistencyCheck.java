@@ -31,8 +31,16 @@ import org.jspecify.annotations.Nullable;
 /// not seen it, or has seen what superseded it and this one has not. So a value that the other had
 /// seen and dropped is only suspected, until this replica has seen all that the other had: then it
 /// must have dropped it as well. Each side finds what it holds itself and the other does not.
+///
+/// Writes in flight make buckets differ, and the cost of listing a bucket grows with the partition.
+/// While a large partition is being written, the check therefore compares hashes more often before
+/// it lists keys, and then lists them slowly.
 public final class ConsistencyCheck {
   private static final int LOOKS = 3;
+  private static final int THROTTLED_LOOKS = 30;
+
+  /// The number of keys to list above which concurrent writes throttle a comparison.
+  private static final int UNTHROTTLED_KEYS_MAX = 1_000;
 
   /// Keys that are suspected in one comparison; with so many it does not matter which.
   private static final int SUSPECT_COUNT_MAX = 1_000;
@@ -152,9 +160,12 @@ public final class ConsistencyCheck {
   }
 
   private void proceed(ConsistencyCheckRound one) {
+    double keysToList = tree.keys() * tree.buckets().shareToRead(one.buckets);
+    one.isThrottled = keysToList > UNTHROTTLED_KEYS_MAX && !one.seen.equals(antiEntropy.seen());
+    one.seen = antiEntropy.seen();
     if (one.isListed) {
       confirm(one);
-    } else if (one.looks < LOOKS) {
+    } else if (one.looks < (one.isThrottled ? THROTTLED_LOOKS : LOOKS)) {
       look(one);
     } else if (antiEntropy.isOutOfSync(one.peer)) {
       // What it lacks it fetches; until then all of that would be read and explained.
@@ -251,7 +262,7 @@ public final class ConsistencyCheck {
       whole(one);
     } else {
       ConsistencyCheckConfig paces = config.comparing();
-      due(one.isListed ? paces.lookNanos() : paces.pageNanos());
+      due(one.isListed || one.isThrottled ? paces.lookNanos() : paces.pageNanos());
     }
   }
 

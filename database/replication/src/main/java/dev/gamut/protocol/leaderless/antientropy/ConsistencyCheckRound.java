@@ -28,6 +28,12 @@ final class ConsistencyCheckRound {
 
   int looks;
 
+  /// This replica's frontier at the previous step.
+  Frontier seen = Frontier.EMPTY;
+
+  /// Whether writes are arriving, and the remaining buckets are expensive to list.
+  boolean isThrottled;
+
   /// The question under way; 0 for none.
   long asked;
 

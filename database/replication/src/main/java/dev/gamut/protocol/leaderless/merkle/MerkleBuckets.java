@@ -53,6 +53,11 @@ public final class MerkleBuckets {
     return buckets.get(of(encodedKey));
   }
 
+  /// Returns about what share of the partition must be read to list the keys of some buckets.
+  public double shareToRead(BitSet buckets) {
+    return together ? (double) buckets.cardinality() / COUNT : 1;
+  }
+
   /// Where to read on for what some buckets hold; null when that was all.
   ///
   /// @param from where the partition or the rest of it begins

@@ -35,6 +35,7 @@ import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// The comparisons of one replica with another, step by step: this replica holds a value that the
@@ -134,14 +135,18 @@ final class ConsistencyCheckTest {
   /// The looks, in which the other's hashes are those of nothing.
   private void looks(int count) {
     for (int i = 0; i < count; i++) {
-      pass(i == 0 ? 11 : 1);
-      LeaderlessMessage.MerkleTreeRequest asked = only(LeaderlessMessage.MerkleTreeRequest.class);
-      MerkleTree others = newTree();
-      build(others, List.of());
-      receive(
-          new LeaderlessMessage.MerkleTreeResponse(
-              asked.id(), true, others.differing(asked.groups())));
+      look(i == 0 ? 11 : 1);
     }
+  }
+
+  private void look(int afterSeconds) {
+    pass(afterSeconds);
+    LeaderlessMessage.MerkleTreeRequest asked = only(LeaderlessMessage.MerkleTreeRequest.class);
+    MerkleTree others = newTree();
+    build(others, List.of());
+    receive(
+        new LeaderlessMessage.MerkleTreeResponse(
+            asked.id(), true, others.differing(asked.groups())));
   }
 
   /// Up to where the value is suspected.
@@ -267,6 +272,52 @@ final class ConsistencyCheckTest {
     pass(1);
     assertEquals(List.of(), all(LeaderlessMessage.KeyHashesRequest.class));
     assertEquals(ConsistencyCheckResult.NEVER, compared());
+  }
+
+  private void startWithManyKeys() {
+    build(
+        tree,
+        IntStream.range(0, 2_000)
+            .mapToObj(i -> new MerkleTree.Held(Bytes.utf8("k" + i), ITEM))
+            .toList());
+    start(ALL);
+    receive(new LeaderlessMessage.FrontierUpdate(ALL, HybridTime.ZERO));
+  }
+
+  private void write() {
+    see(core.seen().with(new Dot(2, core.seen().last(2) + 1)));
+    receive(new LeaderlessMessage.FrontierUpdate(core.seen(), HybridTime.ZERO));
+  }
+
+  /// Answers the request for a page of keys, and returns the delay until the next one.
+  private long listPage() {
+    KeyPage page = new KeyPage(ALL, ALL, List.of(), PLACE);
+    long id = only(LeaderlessMessage.KeyHashesRequest.class).id();
+    receive(new LeaderlessMessage.KeyHashesResponse(id, page));
+    step(new LeaderlessEvent.KeysRead(only(LeaderlessEffect.ReadKeys.class).purpose(), page));
+    return only(LeaderlessEffect.SetTimer.class).atNanos() - now().monotonicNanos();
+  }
+
+  @Test
+  void aLargeIdlePartitionIsListedAtFullSpeed() {
+    startWithManyKeys();
+    looks(3);
+    pass(1);
+    assertEquals(ConsistencyCheckConfig.defaults().pageNanos(), listPage());
+  }
+
+  @Test
+  void aLargePartitionUnderWritesIsListedLateAndSlowly() {
+    startWithManyKeys();
+    for (int i = 0; i < 30; i++) {
+      write();
+      look(i == 0 ? 11 : 1);
+    }
+    write();
+    pass(1);
+    assertEquals(SECOND, listPage());
+    pass(1);
+    assertEquals(ConsistencyCheckConfig.defaults().pageNanos(), listPage(), "writes have ended");
   }
 
   @Test
