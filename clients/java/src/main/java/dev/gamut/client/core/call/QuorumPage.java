@@ -76,7 +76,7 @@ final class QuorumPage {
   void start(Consumer<Reply> whenDone) {
     done = whenDone;
     PartitionDescriptor partition = plan.table().table().locate(asked.scan().from());
-    List<NodeId> replicas = fit(nearest(partition.sites(plan.table().table().spec())));
+    List<NodeId> replicas = fit(partition, nearest(partition.sites(plan.table().table().spec())));
     ReadTerms each = terms(Level.eventual(), 0);
     // One that is silent must not use up the time that reading single keys takes.
     long now = dispatcher.now();
@@ -115,10 +115,11 @@ final class QuorumPage {
         .orElse(order.getFirst());
   }
 
-  /// Those that answer, if they are enough; else all.
-  private List<NodeId> fit(List<NodeId> replicas) {
+  /// Returns the replicas that can serve the scan, or all if those are too few. One that is being
+  /// rebuilt rejects every attempt, so the page would wait for it until the deadline.
+  private List<NodeId> fit(PartitionDescriptor partition, List<NodeId> replicas) {
     List<NodeId> fit = new ArrayList<>(replicas);
-    fit.removeIf(replica -> reached(List.of(replica)).isEmpty());
+    fit.removeIf(replica -> partition.isRebuilding(replica) || reached(List.of(replica)).isEmpty());
     return fit.size() >= readers ? fit : replicas;
   }
 

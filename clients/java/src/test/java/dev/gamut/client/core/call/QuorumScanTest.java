@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
@@ -16,10 +17,12 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionBy;
+import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -151,6 +154,35 @@ final class QuorumScanTest {
     Reply.Failed failed = assertInstanceOf(Reply.Failed.class, scan(PageRequest.first(9), REGULAR));
     String message = failed.failure().message();
     assertTrue(message.contains("1 replica responded") && message.contains("2"), message);
+  }
+
+  @Test
+  void aScanDoesNotWaitForAReplicaThatIsBeingRebuilt() {
+    Table table = Objects.requireNonNull(cluster.catalog.table("baskets"));
+    PartitionDescriptor old = table.partitions().getFirst();
+    var peers =
+        new PartitionDescriptor.Peers(
+            List.of(), old.peers().origins(), List.of(), null, List.of(new NodeId(3)));
+    var rebuilding =
+        new PartitionDescriptor(
+            old.id(), old.table(), 2, old.origin(), old.from(), null, old.replicas(), peers);
+    cluster.catalog =
+        cluster.catalog.with(
+            cluster.catalog.version() + 1,
+            new Table(table.id(), table.spec(), List.of(rebuilding)),
+            cluster.catalog.counters());
+    cluster.node(3).script =
+        received -> {
+          if (!cluster.aboutCatalog(cluster.node(3), received)) {
+            received.answer(ToyCluster.refused(Result.Reason.RECOVERING));
+          }
+        };
+    holdAllBut(3, "k", 7);
+
+    cluster.submit(new Call.Scan("baskets", new ScanRange.All(), PageRequest.first(9), REGULAR));
+    cluster.world.runMillis(50);
+
+    assertEquals(1, assertInstanceOf(Reply.Page.class, cluster.onlyReply()).rows().size());
   }
 
   @Test
