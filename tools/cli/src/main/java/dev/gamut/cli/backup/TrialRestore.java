@@ -65,9 +65,11 @@ final class TrialRestore {
       restore.publish(false);
       List<String> faults = new ArrayList<>();
       for (TableBackup table : manifest.tables()) {
+        TableFaults ofTable = new TableFaults(table.name());
         for (Region region : table.regions()) {
-          compare(client, table, pieces.lines(region), faults);
+          compare(client, table, pieces.lines(region), ofTable);
         }
+        faults.addAll(ofTable.messages());
       }
       return faults;
     } finally {
@@ -81,18 +83,18 @@ final class TrialRestore {
   }
 
   private static void compare(
-      TcpClient client, TableBackup table, List<String> lines, List<String> faults)
+      TcpClient client, TableBackup table, List<String> lines, TableFaults faults)
       throws InterruptedException {
     for (int i = 0; i < lines.size(); i += BATCH) {
       List<ExportedItem> items = new ArrayList<>();
       for (String line : lines.subList(i, Math.min(i + BATCH, lines.size()))) {
         ExportedItem item = ExportedItem.parse(Bytes.utf8(line));
         if (item == null) {
-          faults.add("table " + table.name() + ": a line is not a valid item: " + line);
+          faults.add("a line is not a valid item: " + line);
         } else if (Limit.fault(item.key()) == null) {
           items.add(item);
         } else if (!isSame(item, scan(client, table.name(), item.key()))) {
-          faults.add("table " + table.name() + ": " + item.key() + " differs from the backup");
+          faults.add(item.key() + " differs from the backup");
         }
       }
       Reply reply =
@@ -106,8 +108,7 @@ final class TrialRestore {
       }
       for (int k = 0; k < items.size(); k++) {
         if (!(found.get(k) instanceof Reply.Read(Item item, _)) || !isSame(items.get(k), item)) {
-          faults.add(
-              "table " + table.name() + ": " + items.get(k).key() + " differs from the backup");
+          faults.add(items.get(k).key() + " differs from the backup");
         }
       }
     }
