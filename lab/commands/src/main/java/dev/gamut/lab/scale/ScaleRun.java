@@ -24,6 +24,10 @@ record ScaleRun(List<StrategyKind> strategies, Set<Step> steps, int items, int m
   private static final double GROWTH_MAX = 1.5;
   private static final Duration COMMAND_TIMEOUT = Duration.ofHours(6);
 
+  /// The client stays in the first site. The last one is wiped, and rejects the requests of its
+  /// clients until it is rebuilt.
+  private static final List<String> SITES = List.of("east", "north", "west");
+
   /// A failed step ends the run, and is recorded in the report.
   ///
   /// @throws IOException if the cluster does not start
@@ -33,7 +37,7 @@ record ScaleRun(List<StrategyKind> strategies, Set<Step> steps, int items, int m
       String[] addresses =
           local.nodes().stream().map(node -> node.member().frameAddress()).toArray(String[]::new);
       Cli cli = new Cli(local.folder(), directory, COMMAND_TIMEOUT);
-      try (Gamut gamut = Gamut.connect(ClientOptions.of(addresses))) {
+      try (Gamut gamut = Gamut.connect(ClientOptions.of(addresses).inSite(SITES.getFirst()))) {
         run(new Testbed(directory, cluster, gamut, cli, new NodeUsage(local), report));
       } catch (IOException | GamutException failure) {
         report.error(Objects.toString(failure.getMessage()));
@@ -43,7 +47,7 @@ record ScaleRun(List<StrategyKind> strategies, Set<Step> steps, int items, int m
 
   private ScratchCluster start(Path directory) throws IOException, InterruptedException {
     return strategies.contains(StrategyKind.MULTI_LEADER)
-        ? ScratchCluster.startSites(directory, List.of("east", "north", "west"), memoryMebibytes)
+        ? ScratchCluster.startSites(directory, SITES, memoryMebibytes)
         : ScratchCluster.start(directory, 3, memoryMebibytes);
   }
 
