@@ -59,6 +59,19 @@ final class ClosedLoopTest {
   }
 
   @Test
+  void aStallThatOutlastsTheLoadIsItsLongestOperation() throws InterruptedException {
+    AtomicLong nanos = new AtomicLong();
+    ClosedLoop.Operation stalls =
+        (_, _) -> {
+          nanos.addAndGet(nanos.get() < 50_000_000 ? 1_000_000 : 3_000_000_000L);
+          return CompletableFuture.completedFuture(true);
+        };
+    LoadResult result = ClosedLoop.run(PLAN, stalls, nanos::get);
+    assertEquals(50, result.operations());
+    assertEquals(3e6, result.maxMicros(), 1e4);
+  }
+
+  @Test
   void wrongAnswersAndFailuresAreCountedAndNotMeasured() throws InterruptedException {
     LoadResult wrong = run(PLAN, (_, _) -> CompletableFuture.completedFuture(false));
     assertEquals(0, wrong.operations());

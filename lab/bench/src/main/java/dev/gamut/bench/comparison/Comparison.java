@@ -50,11 +50,13 @@ public final class Comparison {
   private final ComparisonPlan plan;
   private final List<SystemUnderTest> peers;
   private final Consumer<String> progress;
+  private long seed;
 
   public Comparison(ComparisonPlan plan, List<SystemUnderTest> peers, Consumer<String> progress) {
     this.plan = plan;
     this.peers = List.copyOf(peers);
     this.progress = progress;
+    this.seed = plan.load().seed();
   }
 
   /// The peers must have been started.
@@ -96,17 +98,22 @@ public final class Comparison {
         });
   }
 
+  /// Returns a load with a new sequence of keys. A repeated one would find them in the caches.
+  private LoadPlan nextLoad() {
+    return plan.load().seeded(++seed);
+  }
+
   private Map<String, Measured> measure(OperationType work)
       throws IOException, InterruptedException {
     Map<String, List<Round>> rounds = new LinkedHashMap<>();
     for (SystemUnderTest peer : peers) {
       progress.accept("warming up: " + peer.name() + " " + work.label());
       // A closed loop, because a cold JVM may not sustain the rate.
-      peer.load(work, plan.load().lasting(plan.warmUp()).atRate(0));
+      peer.load(work, nextLoad().lasting(plan.warmUp()).atRate(0));
     }
     for (int i = 0; i < plan.rounds(); i++) {
       for (SystemUnderTest peer : peers) {
-        Round round = round(peer, work, plan.load().seeded(plan.load().seed() + 1 + i));
+        Round round = round(peer, work, nextLoad());
         rounds.computeIfAbsent(peer.name(), _ -> new ArrayList<>()).add(round);
         progress.accept(
             Text.format(
@@ -133,7 +140,7 @@ public final class Comparison {
         awaitRest(peer);
         progress.accept("sampling what " + peer.name() + " " + work.label() + " spends time on");
         try (CpuProfile split = CpuProfile.start(peer.javaProcesses())) {
-          double operations = Math.max(1, peer.load(work, plan.load().seeded(0)).operations());
+          double operations = Math.max(1, peer.load(work, nextLoad()).operations());
           Map<Layer, Double> micros = split.stop();
           micros.replaceAll((_, seconds) -> seconds * 1e6 / operations);
           splits.put(peer.name(), micros);

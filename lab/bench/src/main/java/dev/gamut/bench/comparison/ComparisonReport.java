@@ -158,7 +158,7 @@ public record ComparisonReport(
             load.duration().toMillis() / 1e3));
     text.append(
         Text.format(
-            "%-18s %-10s %8s %17s %8s %8s %8s %15s %6s%n",
+            "%-18s %-10s %8s %17s %8s %8s %8s %8s %15s %6s%n",
             "work",
             "system",
             "op/s",
@@ -166,6 +166,7 @@ public record ComparisonReport(
             "p50 ms",
             "p99 ms",
             "p99.9 ms",
+            "max ms",
             "CPU µs/op",
             "ratio"));
     rows.forEach(row -> append(text, row));
@@ -203,7 +204,7 @@ public record ComparisonReport(
       Double ratio = ratios.get(entry.getKey());
       String line =
           Text.format(
-              "%-18s %-10s %8.0f %8.0f–%-8.0f %8.2f %8.2f %8s %6.0f + %-6.0f %6s",
+              "%-18s %-10s %8.0f %8.0f–%-8.0f %8.2f %8.2f %8s %8.0f %6.0f + %-6.0f %6s",
               row.work().label(),
               entry.getKey(),
               m.perSecond(),
@@ -212,6 +213,7 @@ public record ComparisonReport(
               m.p50Millis(),
               m.p99Millis(),
               Double.isNaN(m.p999Millis()) ? "–" : Text.format("%.2f", m.p999Millis()),
+              m.maxMillis(),
               m.clientCpuMicros(),
               m.serverCpuMicros(),
               ratio == null ? "" : Text.format("%.2f", ratio));
@@ -226,6 +228,7 @@ public record ComparisonReport(
   ///
   /// @param perSecond right answers a second
   /// @param lowest and `highest`: the slowest and the fastest round
+  /// @param maxMillis the longest operation of all rounds, which shows a stall that medians hide
   /// @param failures answers that were wrong or missing, in all rounds
   public record Measured(
       double perSecond,
@@ -234,6 +237,7 @@ public record ComparisonReport(
       double p50Millis,
       double p99Millis,
       double p999Millis,
+      double maxMillis,
       double clientCpuMicros,
       double serverCpuMicros,
       long failures,
@@ -246,6 +250,7 @@ public record ComparisonReport(
           Round.median(rounds, round -> round.load().p50Micros()) / 1e3,
           Round.median(rounds, round -> round.load().p99Micros()) / 1e3,
           Round.median(rounds, round -> round.load().p999Micros()) / 1e3,
+          rounds.stream().mapToDouble(round -> round.load().maxMicros()).max().orElseThrow() / 1e3,
           Round.median(rounds, Round::clientCpuMicros),
           Round.median(rounds, Round::serverCpuMicros),
           rounds.stream().mapToLong(round -> round.load().failures()).sum(),
@@ -262,6 +267,7 @@ public record ComparisonReport(
       if (!Double.isNaN(p999Millis)) {
         fields.put("p999Millis", rounded(p999Millis, 1000));
       }
+      fields.put("maxMillis", rounded(maxMillis, 1000));
       fields.put("clientCpuMicros", rounded(clientCpuMicros, 10));
       fields.put("serverCpuMicros", rounded(serverCpuMicros, 10));
       fields.put("failures", failures);

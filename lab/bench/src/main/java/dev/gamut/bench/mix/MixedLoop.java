@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -50,9 +51,11 @@ public final class MixedLoop {
   private volatile boolean isInterrupted;
 
   /// The times of one kind of operation: those since the last look, and all before.
-  private record Series(Recorder recent, Histogram all) {
+  ///
+  /// @param longestLate of the operations that succeeded after the deadline, which are not counted
+  private record Series(Recorder recent, Histogram all, AtomicLong longestLate) {
     Series() {
-      this(new Recorder(HIGHEST_NANOS, 3), new Histogram(HIGHEST_NANOS, 3));
+      this(new Recorder(HIGHEST_NANOS, 3), new Histogram(HIGHEST_NANOS, 3), new AtomicLong());
     }
   }
 
@@ -160,10 +163,12 @@ public final class MixedLoop {
     Histogram sum = new Histogram(HIGHEST_NANOS, 3);
     series.forEach(
         (kind, times) -> {
-          rows.add(MixReport.Row.of(kind.label(), seconds, times.all()));
+          rows.add(MixReport.Row.of(kind.label(), seconds, times.all(), times.longestLate().get()));
           sum.add(times.all());
         });
-    rows.add(MixReport.Row.of("all", seconds, sum));
+    long longestLate =
+        series.values().stream().mapToLong(times -> times.longestLate().get()).max().orElse(0);
+    rows.add(MixReport.Row.of("all", seconds, sum, longestLate));
     return new MixReport(plan, seconds, rows, counted, timeline);
   }
 
@@ -216,6 +221,8 @@ public final class MixedLoop {
         count(error, 1);
       } else if (now - deadline < 0) {
         times.recent().recordValue(Math.min(now - start, HIGHEST_NANOS));
+      } else {
+        times.longestLate().accumulateAndGet(now - start, Math::max);
       }
     }
   }
@@ -259,14 +266,14 @@ public final class MixedLoop {
 
     /// Operations of one kind that succeeded within the time.
     ///
-    /// @param micros at 50, 90, 99 and 99.9 percent, and the longest
+    /// @param micros at 50, 90, 99 and 99.9 percent, and the longest, even if it ended late
     public record Row(String operation, long count, double perSecond, List<Double> micros) {
-      static Row of(String operation, double seconds, Histogram nanos) {
+      static Row of(String operation, double seconds, Histogram nanos, long longestLateNanos) {
         List<Double> micros = new java.util.ArrayList<>();
         for (double percentile : PERCENTILES) {
           micros.add(nanos.getValueAtPercentile(percentile) / 1e3);
         }
-        micros.add(nanos.getMaxValue() / 1e3);
+        micros.add(Math.max(nanos.getMaxValue(), longestLateNanos) / 1e3);
         long count = nanos.getTotalCount();
         return new Row(operation, count, count / seconds, List.copyOf(micros));
       }

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +70,9 @@ final class ComparisonTest {
     private final LockService locks = new QueuedLocks();
     private boolean hasLostNode;
 
+    /// Of the plans that it was given.
+    private final List<Long> seeds = new ArrayList<>();
+
     MapPeer(String name, boolean forgets) {
       this.name = name;
       this.forgets = forgets;
@@ -91,6 +95,12 @@ final class ComparisonTest {
 
     @Override
     public void start() {}
+
+    @Override
+    protected int keys(LoadPlan load) {
+      seeds.add(load.seed());
+      return load.keys();
+    }
 
     @Override
     protected CompletableFuture<@Nullable Void> put(int client, byte[] key, byte[] value) {
@@ -178,6 +188,18 @@ final class ComparisonTest {
     assertTrue(report.toText().contains("open loop at 5000 op/s"), report.toText());
     String json = report.toMap().toString();
     assertTrue(json.matches(".*ratios=\\{gamut=[0-9.]+, gamut-grpc=[0-9.]+}.*p999Millis=.*"), json);
+    assertTrue(json.contains("maxMillis="), json);
+  }
+
+  /// Otherwise, a get would find in the caches what another API or the puts had just used.
+  @Test
+  void noLoadRepeatsTheKeysOfAnother() throws Exception {
+    MapPeer first = new MapPeer("gamut", false);
+    MapPeer second = new MapPeer("gamut-grpc", false);
+    var _ = new Comparison(PLAN, List.of(first, second), _ -> {}).run();
+    // The first plan of each only fills it.
+    List<Long> seeds = Stream.of(first, second).flatMap(p -> p.seeds.stream().skip(1)).toList();
+    assertEquals(seeds.stream().distinct().toList(), seeds);
   }
 
   @Test
