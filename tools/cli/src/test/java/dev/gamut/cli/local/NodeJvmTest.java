@@ -24,9 +24,15 @@ class NodeJvmTest {
 
     assertTrue(command.contains(REFUSED), command::toString);
     assertFalse(command.contains(ASKED_FOR), command::toString);
-    // The launcher trains nodes with the same options; a cache made with others is not used.
-    String launcher = Files.readString(Path.of("..", "launcher", "gamut"));
-    assertTrue(launcher.contains(REFUSED) && !launcher.contains(ASKED_FOR));
+  }
+
+  /// Backups and imports use the optimizing compiler too, and a cache of classes is used only with
+  /// the setting of its training run.
+  @Test
+  void everyJvmOfTheLauncherRefusesCompactObjectHeaders() throws IOException {
+    Path launcher = Path.of("..", "launcher");
+    assertTrue(Files.readAllLines(launcher.resolve("jvm.options")).contains(REFUSED));
+    assertFalse(Files.readString(launcher.resolve("gamut")).contains(ASKED_FOR));
   }
 
   @Test
