@@ -39,7 +39,8 @@ public final class CallerAttempt implements DecoratingHttpServiceFunction {
     responded(connection.channel());
   }
 
-  /// Records that an HTTP/1.1 response was sent, so the next request cannot be older.
+  /// Records that an HTTP/1.1 response was sent while no pipelined request was waiting, so the next
+  /// request cannot be older.
   public static void responded(Channel channel) {
     channel.attr(QUIET_SINCE).set(System.nanoTime());
   }
@@ -59,9 +60,6 @@ public final class CallerAttempt implements DecoratingHttpServiceFunction {
     Channel channel = context.log().partial().channel();
     if (channel != null) {
       context.setAttr(SENT_SINCE, sentSinceNanos(channel));
-      if (!context.sessionProtocol().isMultiplex()) {
-        var _ = context.log().whenComplete().thenRun(() -> responded(channel));
-      }
     }
     return service.serve(context, request);
   }

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// Offers the requests of an HTTP/1.1 connection to the [FastPath]. It sits between the codec and
 /// Armeria's request decoder.
 ///
-/// Responses must leave in the order of their requests. So a request takes the fast path only if
-/// all earlier ones were answered, and Armeria's responses to later ones wait for its response.
+/// A pipelined request waits here until the one before it has a response, whichever path serves
+/// them. Armeria would run them concurrently, which RFC 9112 §9.3.2 allows only for safe methods.
 final class Http1FastPath extends ChannelDuplexHandler {
   private static final String ARMERIA_DECODER = "Http1RequestDecoder#0";
 
@@ -48,7 +48,9 @@ final class Http1FastPath extends ChannelDuplexHandler {
 
   private final FastPath fastPath;
   private final FastConnection connection;
-  private final ArrayDeque<Write> laterResponses = new ArrayDeque<>();
+
+  /// The parts of the waiting requests. The socket is not read while there are any.
+  private final ArrayDeque<Object> pipelined = new ArrayDeque<>();
 
   /// A request whose body is being read.
   private @Nullable HttpRequest head;
@@ -61,8 +63,6 @@ final class Http1FastPath extends ChannelDuplexHandler {
 
   /// Whether Armeria is going to close the connection, and ignores further requests.
   private boolean isEnding;
-
-  private record Write(Object message, ChannelPromise promise) {}
 
   private Http1FastPath(FastPath fastPath, Channel channel) {
     this.fastPath = fastPath;
@@ -77,6 +77,38 @@ final class Http1FastPath extends ChannelDuplexHandler {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
+    if (pipelined.isEmpty() && !mustWait(message)) {
+      read(context, message);
+    } else {
+      pipelined.add(message);
+      context.channel().config().setAutoRead(false);
+    }
+  }
+
+  private boolean mustWait(Object message) {
+    return message instanceof HttpRequest && (isResponseDue || unansweredByArmeria > 0);
+  }
+
+  private void responded(ChannelHandlerContext context) {
+    if (pipelined.isEmpty()) {
+      CallerAttempt.responded(context.channel());
+    } else {
+      // In a task of its own, because Armeria may still be writing.
+      context.executor().execute(() -> readPipelined(context));
+    }
+  }
+
+  private void readPipelined(ChannelHandlerContext context) {
+    while (!pipelined.isEmpty() && !mustWait(pipelined.getFirst())) {
+      read(context, pipelined.remove());
+    }
+    if (pipelined.isEmpty()) {
+      context.channel().config().setAutoRead(true);
+    }
+    channelReadComplete(context);
+  }
+
+  private void read(ChannelHandlerContext context, Object message) {
     HttpRequest held = head;
     if (held != null && message instanceof HttpContent part && part.decoderResult().isSuccess()) {
       parts.add(part);
@@ -107,10 +139,7 @@ final class Http1FastPath extends ChannelDuplexHandler {
   }
 
   private boolean isCandidate(HttpRequest request) {
-    if (isResponseDue
-        || unansweredByArmeria > 0
-        || isEnding
-        || connection.looksIdle(fastPath.timeouts())) {
+    if (isEnding || connection.looksIdle(fastPath.timeouts())) {
       return false;
     }
     HttpHeaders headers = request.headers();
@@ -209,13 +238,8 @@ final class Http1FastPath extends ChannelDuplexHandler {
     request.addHeaders(response, message.headers()::add);
     running = null;
     isResponseDue = false;
-    CallerAttempt.responded(context.channel());
-    ChannelFuture written = context.write(message);
-    for (Write later = laterResponses.poll(); later != null; later = laterResponses.poll()) {
-      var _ = context.write(later.message(), later.promise());
-    }
-    context.flush();
-    return written;
+    responded(context);
+    return context.writeAndFlush(message);
   }
 
   @Override
@@ -227,12 +251,9 @@ final class Http1FastPath extends ChannelDuplexHandler {
     }
     if (message instanceof LastHttpContent && !isInterim) {
       unansweredByArmeria--;
+      responded(context);
     }
-    if (isResponseDue) {
-      laterResponses.add(new Write(message, promise));
-    } else {
-      var _ = context.write(message, promise);
-    }
+    var _ = context.write(message, promise);
   }
 
   /// After an upgrade to HTTP/2, the codec that this handler follows is gone.
@@ -252,6 +273,9 @@ final class Http1FastPath extends ChannelDuplexHandler {
 
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
+    if (!pipelined.isEmpty()) {
+      context.channel().config().setAutoRead(true);
+    }
     end();
   }
 
@@ -261,9 +285,7 @@ final class Http1FastPath extends ChannelDuplexHandler {
       running.cancel();
     }
     isResponseDue = false;
-    for (Write later = laterResponses.poll(); later != null; later = laterResponses.poll()) {
-      ReferenceCountUtil.release(later.message());
-      later.promise().tryFailure(new ClosedChannelException());
-    }
+    pipelined.forEach(ReferenceCountUtil::release);
+    pipelined.clear();
   }
 }

@@ -132,6 +132,23 @@ final class FastConnectionTest {
         () -> assertEquals(List.of("200", "404", "400", "200"), statuses(exchange(requests))));
   }
 
+  /// The pipeline is larger than one read from the socket. A chunked write is served by Armeria.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPipelinedRequestSeesTheWritesBeforeIt(boolean isChunked) throws Exception {
+    String item = ITEMS + "pipelined-" + isChunked;
+    String padding = "x-padding: " + "x".repeat(4_000) + "\r\n";
+    String put =
+        isChunked
+            ? request("PUT", item, "transfer-encoding: chunked\r\n") + "1\r\n1\r\n0\r\n\r\n"
+            : request("PUT", item, "content-length: 1\r\n") + "1";
+    String get = request("GET", item, padding) + request("HEAD", item, "");
+    String requests = (put + get + request("DELETE", item, "") + get).repeat(10);
+    String responses = exchange(requests + request("HEAD", "/health", "connection: close\r\n"));
+    assertEquals(
+        "200 200 200 200 404 404 ".repeat(10) + "200", String.join(" ", statuses(responses)));
+  }
+
   @Test
   void aMalformedRequestIsRejectedAfterTheResponseBeforeIt() throws Exception {
     String requests =
