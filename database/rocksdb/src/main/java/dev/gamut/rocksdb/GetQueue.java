@@ -24,6 +24,10 @@ import org.rocksdb.RocksDBException;
 /// can report an error as a missing key.
 final class GetQueue {
   private static final int JOB_READS_MAX = 64;
+
+  /// A job ends once its values reach this size, because no memory budget covers them yet.
+  private static final int JOB_BYTES_MAX = 1 << 20;
+
   private static final long JOB_NANOS_MIN = 400_000;
   private static final long FAST_READ_NANOS = 300_000;
 
@@ -89,7 +93,7 @@ final class GetQueue {
         reader.submit(
             () -> context.access().use(() -> run(job), Results.NONE),
             loop,
-            result -> finished(reader, result.get()));
+            result -> finished(reader, job, result.get()));
       }
     }
   }
@@ -110,27 +114,27 @@ final class GetQueue {
     return job;
   }
 
-  /// Runs on a reader thread.
+  /// Runs on a reader thread, and returns the answers to a prefix of the job.
   private Results run(List<Get> job) {
     long start = clock.monotonicNanos();
     List<Runnable> answers = new ArrayList<>(job.size());
-    for (Get get : job) {
-      answers.add(read(get));
+    long bytes = 0;
+    while (answers.size() < job.size() && bytes < JOB_BYTES_MAX) {
+      Get get = job.get(answers.size());
+      Bytes key = get.key();
+      try {
+        byte[] value = context.database().get(options, key.array(), key.offset(), key.length());
+        bytes += value == null ? 0 : value.length;
+        answers.add(() -> get.answer().accept(value == null ? null : Bytes.wrap(value)));
+      } catch (RocksDBException e) {
+        answers.add(() -> context.health().failed(e, "read"));
+      }
     }
     return new Results(answers, clock.monotonicNanos() - start);
   }
 
-  private Runnable read(Get get) {
-    Bytes key = get.key();
-    try {
-      byte[] value = context.database().get(options, key.array(), key.offset(), key.length());
-      return () -> get.answer().accept(value == null ? null : Bytes.wrap(value));
-    } catch (RocksDBException e) {
-      return () -> context.health().failed(e, "read");
-    }
-  }
-
-  private void finished(Worker reader, Results results) {
+  private void finished(Worker reader, List<Get> job, Results results) {
+    job.subList(results.answers().size(), job.size()).reversed().forEach(waiting::addFirst);
     idle.push(reader);
     for (Runnable answer : results.answers()) {
       if (context.tasks().isClosed()) {

@@ -17,6 +17,7 @@ import dev.gamut.storage.Store.Range;
 import dev.gamut.storage.TestLoop;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
@@ -179,6 +180,41 @@ final class ScanQueueTest {
       assertEquals(List.of("empty true", "missing true", "dropped"), events);
     } finally {
       blocked.release();
+    }
+  }
+
+  /// The callers leave at the first answer, so only values that were already read are delivered.
+  @Test
+  void concurrentGetsOfLargeValuesAreNotAllInMemoryAtOnce() throws Exception {
+    List<Bytes> keys = ALL_KEYS.subList(0, 40);
+    try (RocksStore store = subject.open(RocksConfig.small())) {
+      Batch batch = new Batch();
+      keys.forEach(key -> batch.put(key, Bytes.wrap(new byte[512 << 10])));
+      store.write(batch);
+      store.database().compactRange();
+    }
+    try (RocksStore store = subject.open(RocksConfig.small())) {
+      Store.Caller untilFirstAnswer =
+          new Store.Caller() {
+            @Override
+            public boolean isWaiting() {
+              return events.isEmpty();
+            }
+
+            @Override
+            public void dropped() {
+              events.add("dropped");
+            }
+          };
+      keys.forEach(key -> store.get(key, untilFirstAnswer, _ -> events.add("value")));
+      loop.runUntil(() -> events.size() == keys.size());
+      assertEquals(4, Collections.frequency(events, "value"), "1 MiB for each of two threads");
+
+      List<Bytes> answered = new ArrayList<>();
+      keys.forEach(key -> store.get(key, _ -> answered.add(key)));
+      loop.runUntil(() -> answered.size() == keys.size());
+      assertEquals(keys, answered.stream().sorted().toList());
+      assertEquals(0, requireNonNull(store.metrics()).gets().queued());
     }
   }
 
