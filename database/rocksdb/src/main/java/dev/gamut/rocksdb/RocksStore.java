@@ -65,7 +65,10 @@ public final class RocksStore implements Store {
     stalled = new StalledWrites(database, health, tasks);
     pressure =
         new WritePressure(
-            database, tuning.options.writeBufferSize(), world.clock()::monotonicNanos);
+            database,
+            tuning.options.writeBufferSize(),
+            tuning.options.hardPendingCompactionBytesLimit(),
+            world.clock()::monotonicNanos);
     flushes = new Flushes(database, tuning.flush, health, stalled, tasks);
     health.onRecovered(this::proceed);
     StoreContext context = new StoreContext(database, access, tasks, health);

@@ -8,10 +8,11 @@ import java.util.function.LongSupplier;
 import org.rocksdb.RocksDB;
 
 /// Measures how close RocksDB is to a write stall; see [dev.gamut.storage.Store#pressure]. The
-/// pressure is the highest of four terms:
+/// pressure is the highest of five terms:
 ///
 ///     level 0     the number of files, up to the one at which RocksDB stops writes
 ///     debt        the data that the next compaction of level 0 must rewrite beyond the usual
+///     pending     the compaction work in all levels, from half of what stops writes
 ///     memtables   the unflushed data, up to the capacity of all memtables
 ///     stall       the duration of a stall, whatever its cause
 ///
@@ -33,13 +34,17 @@ final class WritePressure {
 
   private final RocksDB database;
   private final double memtableBytes;
+  private final double pendingBytesStop;
   private final LongSupplier monotonicNanos;
   private boolean wasStopped;
   private long stoppedNanos;
 
-  WritePressure(RocksDB database, long memtableBytes, LongSupplier monotonicNanos) {
+  /// @param pendingBytesStop the estimate of pending compaction at which RocksDB stops writes
+  WritePressure(
+      RocksDB database, long memtableBytes, long pendingBytesStop, LongSupplier monotonicNanos) {
     this.database = database;
     this.memtableBytes = (double) memtableBytes;
+    this.pendingBytesStop = (double) pendingBytesStop;
     this.monotonicNanos = monotonicNanos;
   }
 
@@ -49,13 +54,15 @@ final class WritePressure {
 
   private double ofLevels() {
     long files = RocksProperties.spelled(database, "rocksdb.num-files-at-level0");
-    if (RocksProperties.number(database, "rocksdb.estimate-pending-compaction-bytes") == 0) {
+    long pending = RocksProperties.number(database, "rocksdb.estimate-pending-compaction-bytes");
+    if (pending == 0) {
       return ofLevelZero((double) files);
     }
     long[] levelBytes = RocksProperties.levelBytes(database);
     int base = (int) RocksProperties.number(database, "rocksdb.base-level");
     double baseMemtables = base > 0 && base < LEVELS - 1 ? levelBytes[base] / memtableBytes : 0;
-    return ofLevels(files, levelBytes[0] / memtableBytes, baseMemtables);
+    double ofPending = SLOWDOWN_MAX * Math.min(1, 2 * pending / pendingBytesStop - 1);
+    return Math.max(ofPending, ofLevels(files, levelBytes[0] / memtableBytes, baseMemtables));
   }
 
   /// Returns the pressure for the given sizes of level 0 and the base level, in memtables.

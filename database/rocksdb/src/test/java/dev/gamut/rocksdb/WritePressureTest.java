@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.RocksDB;
 
 final class WritePressureTest {
   private final TestLoop loop = new TestLoop();
@@ -62,6 +63,20 @@ final class WritePressureTest {
   }
 
   @Test
+  void aStoreThatIsOpenedWithAFullLevelZeroRecovers() throws Exception {
+    try (RocksStore store = subject.open()) {
+      disableCompaction(store);
+      addLevelZeroFiles(store, RocksTuning.LEVEL_0_FILES_STOP + 6);
+    }
+    try (RocksStore store = subject.open(RocksSubject.TINY.withOpenFiles(64))) {
+      List<Long> written = new ArrayList<>();
+      store.onWritable(() -> written.add(store.write(put(10))));
+      loop.runUntil(() -> !written.isEmpty() && store.pressure() == 0);
+      assertTrue(written.getFirst() > 0);
+    }
+  }
+
+  @Test
   void requestedFlushesDoNotStallWrites() throws Exception {
     try (RocksStore store = subject.open()) {
       List<Integer> flushed = new ArrayList<>();
@@ -89,6 +104,20 @@ final class WritePressureTest {
   }
 
   @Test
+  void pendingCompactionSlowsWritesBeforeItStopsThem() throws Exception {
+    try (RocksStore store = subject.open()) {
+      disableCompaction(store);
+      addLevelZeroFiles(store, 16);
+      RocksDB database = store.database();
+      long pending = RocksProperties.number(database, "rocksdb.estimate-pending-compaction-bytes");
+      assertEquals(0, new WritePressure(database, 1 << 30, 2 * pending, () -> 0).measure());
+      assertEquals(
+          0.3, new WritePressure(database, 1 << 30, pending * 4 / 3, () -> 0).measure(), 0.01);
+      assertEquals(0.6, new WritePressure(database, 1 << 30, pending, () -> 0).measure());
+    }
+  }
+
+  @Test
   void aStallReachesFullPressureOnlyIfItLasts() throws Exception {
     try (RocksStore store = subject.open()) {
       subject.beginStall(store);
@@ -97,7 +126,8 @@ final class WritePressureTest {
       }
       assertTrue(store.pressure() > 0, "full memtables cause pressure");
       long[] nowNanos = {0};
-      WritePressure pressure = new WritePressure(store.database(), 1 << 30, () -> nowNanos[0]);
+      WritePressure pressure =
+          new WritePressure(store.database(), 1 << 30, 1 << 30, () -> nowNanos[0]);
       assertEquals(0, pressure.measure());
       nowNanos[0] = 500_000_000;
       assertEquals(1, pressure.measure());
