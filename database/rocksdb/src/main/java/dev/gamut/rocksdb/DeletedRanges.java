@@ -87,12 +87,14 @@ final class DeletedRanges {
     return untouched;
   }
 
-  /// Drops the files of those ranges that are still untouched, and returns their size. Blocks.
+  /// Drops the files of those ranges that are still untouched, and returns their size. Blocks. A
+  /// range that overlaps a running compaction is kept, so that the next call examines it again.
   ///
   /// @param due ranges whose deletion precedes every open view
   long dropFiles(List<Span> due) throws RocksDBException {
     long bytes = 0;
-    if (!due.isEmpty() && !droppable(due, SstFile.list(database)).isEmpty()) {
+    List<SstFile> files = due.isEmpty() ? List.of() : SstFile.list(database);
+    if (!droppable(due, files).isEmpty()) {
       try (FlushOptions flush = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
         database.flush(flush);
       }
@@ -100,18 +102,26 @@ final class DeletedRanges {
       // A compaction that began after the listing could move a tombstone into a dropped file.
       compactionGate.lock();
       try {
-        deleteFiles(droppable(due, SstFile.list(database)));
+        files = SstFile.list(database);
+        deleteFiles(droppable(due, files));
       } finally {
         compactionGate.unlock();
       }
       bytes = Math.max(0, before - RocksProperties.sizeBytes(database));
     }
-    forget(due);
+    forget(withoutCompaction(due, files));
     return bytes;
   }
 
-  /// RocksDB drops no level-0 files. A range is left to compaction if its tombstone has reached, or
-  /// may be about to reach, a file inside it.
+  private static List<Span> withoutCompaction(List<Span> spans, List<SstFile> files) {
+    List<SstFile> inputs = files.stream().filter(SstFile::isBeingCompacted).toList();
+    return spans.stream()
+        .filter(span -> inputs.stream().noneMatch(file -> file.overlaps(span)))
+        .toList();
+  }
+
+  /// RocksDB drops no level-0 files and no inputs of a compaction. A range is not droppable if its
+  /// tombstone has reached, or may be about to reach, a file inside it.
   private static List<Span> droppable(List<Span> spans, List<SstFile> files) {
     List<Span> found = new ArrayList<>();
     for (Span span : spans) {
@@ -119,7 +129,7 @@ final class DeletedRanges {
       boolean isSafe = true;
       for (SstFile file : files) {
         boolean isDropped = file.level() > 0 && file.isInside(span);
-        hasFiles |= isDropped;
+        hasFiles |= isDropped && !file.isBeingCompacted();
         if (file.mayHaveRangeDeletions() && file.overlaps(span)) {
           isSafe &= !isDropped && !file.isBeingCompacted();
         }

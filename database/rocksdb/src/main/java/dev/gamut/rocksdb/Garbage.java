@@ -17,14 +17,17 @@ final class Garbage {
   private static final int PROBE_BYTES_MAX = 4 << 20;
   private static final long PROBE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
+  /// RocksDB's default for `max_compaction_bytes`, as a multiple of the target size of a file.
+  private static final int STEP_FILES_MAX = 25;
+
   private final RocksDB database;
   private final Clock clock;
   private final List<SstFile> files;
 
-  Garbage(RocksDB database, Clock clock) throws RocksDBException {
+  Garbage(RocksDB database, List<SstFile> files, Clock clock) {
     this.database = database;
     this.clock = clock;
-    files = SstFile.list(database);
+    this.files = files;
   }
 
   /// Returns the live and deleted bytes of a span, in files and memtables.
@@ -79,5 +82,18 @@ final class Garbage {
         .filter(file -> file.level() <= baseLevel || file.overlaps(span))
         .mapToLong(SstFile::bytes)
         .sum();
+  }
+
+  /// Returns the most free space that a compaction needs. It replaces its files in steps, but
+  /// merges level 0 into the base level in one.
+  long stepBytes() {
+    long baseLevel = RocksProperties.number(database, "rocksdb.base-level");
+    long upperBytes = 0;
+    long fileBytesMax = 0;
+    for (SstFile file : files) {
+      upperBytes += file.level() <= baseLevel ? file.bytes() : 0;
+      fileBytesMax = Math.max(fileBytesMax, file.level() > 0 ? file.bytes() : 0);
+    }
+    return Math.max(upperBytes, STEP_FILES_MAX * fileBytesMax);
   }
 }

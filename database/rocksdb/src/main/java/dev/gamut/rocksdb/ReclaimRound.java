@@ -18,9 +18,6 @@ final class ReclaimRound {
   /// Due regions with fewer bytes between them are compacted together.
   private static final long GAP_BYTES_MAX = 1 << 20;
 
-  /// A compaction replaces its files in steps, and needs at most this much free space.
-  private static final long STEP_BYTES_MAX = 1 << 30;
-
   /// What a round may spend.
   ///
   /// @param isIdle whether deletes have ceased, so that waiting would not make compaction cheaper
@@ -115,7 +112,7 @@ final class ReclaimRound {
     }
     long input = garbage.inputBytes(target.span());
     long excess = input - bytes - budget.justifiedBy(bytes);
-    boolean fits = Math.min(input - dueBytes, STEP_BYTES_MAX) <= budget.freeBytes();
+    boolean fits = Math.min(input - dueBytes, garbage.stepBytes()) <= budget.freeBytes();
     if (fits && excess <= budget.extraBytes()) {
       targets.add(target);
       usesExtraBytes |= excess > 0;

@@ -137,40 +137,56 @@ final class Reclaimer {
 
   private void begin() {
     List<Span> untouched = ranges.untouched();
-    // A view pins the data, and compactions that writes are waiting for take precedence.
-    if (store.hasViewBefore(deletedAt) || store.pressure() > 0) {
-      scheduled = false;
-      schedule();
-      return;
+    if (store.hasViewBefore(deletedAt)) {
+      scheduleNext();
+    } else if (store.pressure() > 0) {
+      // The compactions that writes are waiting for take precedence. Dropping files only helps
+      // them, and on a full disk they cannot run without the space.
+      runInBackground(
+          () -> {
+            dropFiles(untouched);
+            context.tasks().later(this::scheduleNext);
+          });
+    } else {
+      beginRound(untouched);
     }
+  }
+
+  private void beginRound(List<Span> untouched) {
     Deletions.Round round = deletions.beginRound();
     boolean isIdle = round.deletes() <= IDLE_DELETES_MAX;
     boolean isUnlimited = isIdle && clock.monotonicNanos() - unlimitedFromNanos >= 0;
     long extraBytes = isUnlimited ? Long.MAX_VALUE : skippedEntries * BYTES_PER_SKIPPED_ENTRY;
     Set<Region> known = settled;
-    Runnable job =
+    runInBackground(
         () -> {
-          Result result = run(untouched, round.regions(), known, isIdle, extraBytes);
+          dropFiles(untouched);
+          Result result = run(round.regions(), known, isIdle, extraBytes);
           deletions.endRound(result.remaining());
           if (result.remaining().size() < round.regions().size()) {
             file.save(deletions);
           }
           context.tasks().later(() -> ended(result, isUnlimited));
-        };
+        });
+  }
+
+  private void runInBackground(Runnable job) {
     Thread.ofPlatform().name("reclaimer").daemon(true).start(() -> context.access().run(job));
   }
 
-  private Result run(
-      List<Span> untouched,
-      List<Region> regions,
-      Set<Region> known,
-      boolean isIdle,
-      long extraBytes) {
+  private void dropFiles(List<Span> untouched) {
     try {
       reclaimedBytes.addAndGet(ranges.dropFiles(untouched));
+    } catch (RocksDBException e) {
+      logFailure(e);
+    }
+  }
+
+  private Result run(List<Region> regions, Set<Region> known, boolean isIdle, long extraBytes) {
+    try {
       ReclaimRound.Budget budget =
           new ReclaimRound.Budget(isIdle, extraBytes, path.toFile().getUsableSpace());
-      Garbage garbage = new Garbage(database, clock);
+      Garbage garbage = new Garbage(database, SstFile.list(database), clock);
       ReclaimRound round = new ReclaimRound(regions, known, garbage, budget);
       for (ReclaimRound.Target target : round.targets) {
         compact(target.span(), garbage);
@@ -179,10 +195,14 @@ final class Reclaimer {
       remaining.addAll(round.settled);
       return new Result(remaining, Set.copyOf(round.settled), round.usesExtraBytes);
     } catch (RocksDBException e) {
-      if (!compaction.canceled()) {
-        LOG.warn(LogLine.of("deleted-ranges-kept", "reason", e.getMessage()));
-      }
+      logFailure(e);
       return new Result(regions, known, true);
+    }
+  }
+
+  private void logFailure(RocksDBException e) {
+    if (!compaction.canceled()) {
+      LOG.warn(LogLine.of("deleted-ranges-kept", "reason", e.getMessage()));
     }
   }
 
@@ -204,6 +224,10 @@ final class Reclaimer {
         pause();
       }
     }
+    scheduleNext();
+  }
+
+  private void scheduleNext() {
     scheduled = false;
     schedule();
   }

@@ -95,6 +95,59 @@ final class DeletedRangesTest {
     }
   }
 
+  /// On a full disk, compaction cannot catch up until the files are dropped.
+  @Test
+  void filesAreDroppedWhileCompactionIsBehind() throws Exception {
+    try (RocksStore store = fill();
+        FlushOptions flush = new FlushOptions()) {
+      store
+          .database()
+          .setOptions(MutableColumnFamilyOptions.builder().setDisableAutoCompactions(true).build());
+      while (store.pressure() == 0) {
+        store.write(new Batch().put(key(2 * KEYS), Bytes.EMPTY));
+        store.database().flush(flush);
+      }
+      store.write(new Batch().deleteRange(Bytes.utf8("key"), key(KEYS)));
+      loop.runUntil(() -> tableBytes(store) < 300 * VALUE_SIZE);
+      assertTrue(store.pressure() > 0);
+    }
+  }
+
+  @Test
+  void aRangeThatIsBeingCompactedIsExaminedAgain() throws Exception {
+    try (RocksStore store = fill()) {
+      RocksDB database = store.database();
+      DeletedRanges ranges = new DeletedRanges(database, new ReentrantLock());
+      Batch all = new Batch().deleteRange(key(0), key(2 * KEYS));
+      store.write(all);
+      ranges.written(all);
+      ReentrantLock gate = store.reclaimer().compactionGate();
+      FutureTask<Boolean> compaction = compaction(database);
+      gate.lock();
+      try {
+        Thread.ofPlatform().start(compaction);
+        while (!gate.hasQueuedThreads() && !compaction.isDone()) {
+          Thread.onSpinWait();
+        }
+        assertEquals(0, ranges.dropFiles(ranges.untouched()));
+        assertEquals(1, ranges.untouched().size());
+      } finally {
+        gate.unlock();
+        assertTrue(compaction.get(1, TimeUnit.MINUTES));
+      }
+      ranges.dropFiles(ranges.untouched());
+      assertEquals(List.of(), ranges.untouched());
+    }
+  }
+
+  private static FutureTask<Boolean> compaction(RocksDB database) {
+    return new FutureTask<>(
+        () -> {
+          database.compactRange();
+          return true;
+        });
+  }
+
   @Test
   void whatIsWrittenThereAfterTheDeletionStays() throws Exception {
     try (RocksStore store = fill()) {
@@ -138,12 +191,7 @@ final class DeletedRangesTest {
     try (RocksStore store = fill()) {
       RocksDB database = store.database();
       ReentrantLock gate = store.reclaimer().compactionGate();
-      FutureTask<Boolean> compaction =
-          new FutureTask<>(
-              () -> {
-                database.compactRange();
-                return true;
-              });
+      FutureTask<Boolean> compaction = compaction(database);
       RocksDB racing =
           new RocksDB(database.getNativeHandle()) {
             @Override
