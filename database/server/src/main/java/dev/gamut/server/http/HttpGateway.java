@@ -67,6 +67,10 @@ public final class HttpGateway implements AutoCloseable {
   /// A key of 4 KiB may take three characters a byte in a path.
   private static final int FIRST_LINE_MAX = 32 << 10;
 
+  /// A gRPC client resets every call that misses its deadline. At Armeria's default of 400 resets a
+  /// minute, a brief stall would close a busy connection and fail all of its other calls.
+  private static final int RESETS_PER_SECOND_MAX = 10_000;
+
   private static final long CLOSE_SECONDS_MAX = 10;
   private static final long LOOK_NANOS = 1_000_000;
 
@@ -145,6 +149,7 @@ public final class HttpGateway implements AutoCloseable {
             .http1MaxInitialLineLength(FIRST_LINE_MAX)
             .http1MaxHeaderSize(FIRST_LINE_MAX)
             .http2MaxHeaderListSize(FIRST_LINE_MAX)
+            .http2MaxResetFramesPerWindow(RESETS_PER_SECOND_MAX, 1)
             .idleTimeout(IDLE_MAX)
             .requestTimeout(TIME_MAX)
             .disableServerHeader()

@@ -113,6 +113,20 @@ final class Http2FastPathTest {
     }
   }
 
+  /// A gRPC client resets the stream of every call whose deadline has passed.
+  @Test
+  void manyCancelledRequestsDoNotCloseTheirConnection() throws Exception {
+    try (Http2Frames client = connect(WINDOW_SIZE)) {
+      int streamId = 1;
+      for (int i = 0; i < 1_000; i++, streamId += 2) {
+        client.headers(streamId, request("PUT"), false);
+        client.cancel(streamId);
+      }
+      assertUsable(client, streamId);
+    }
+    awaitNoMemory();
+  }
+
   @Test
   void closingTheConnectionReleasesTheMemoryOfUnreadResponses() throws Exception {
     try (Http2Frames client = connect(0)) {
