@@ -54,6 +54,11 @@ public final class TableTimes {
   private final List<@Nullable DurationHistogram> found = new ArrayList<>();
 
   private final List<Slow> slowest = new ArrayList<>(SLOW_MAX);
+
+  /// The duration of the request that each table last lost to a limit. A faster request would be
+  /// dropped too, which matters under overload, when every request is slow.
+  private final Map<TableId, Long> evictedNanos = new TreeMap<>();
+
   private Map<TableId, TableSpec> specs = Map.of();
 
   /// @param endedNanos when it was answered, by the monotonic clock
@@ -101,8 +106,7 @@ public final class TableTimes {
     }
     long nanos = nowNanos - begunNanos;
     forgetSlow(nowNanos);
-    List<Slow> ofTable = slowestOf(table);
-    if (ofTable.size() == SLOW_PER_TABLE_MAX && ofTable.getLast().nanos >= nanos) {
+    if (nanos <= evictedNanos.getOrDefault(table, 0L)) {
       return;
     }
     SlowRequest slow =
@@ -127,10 +131,6 @@ public final class TableTimes {
     return current == null ? table.name() : visibleName(current);
   }
 
-  private List<Slow> slowestOf(TableId table) {
-    return slowest.stream().filter(each -> each.id.equals(table)).toList();
-  }
-
   /// Drops the fastest request of the table with the most, if a limit is exceeded.
   private void evict() {
     Map<TableId, Integer> counts = new TreeMap<>();
@@ -145,11 +145,14 @@ public final class TableTimes {
     }
     if (most > SLOW_PER_TABLE_MAX || slowest.size() > SLOW_MAX) {
       slowest.remove(surplus);
+      evictedNanos.put(surplus.id, surplus.nanos);
     }
   }
 
   public void forgetSlow(long nowNanos) {
-    slowest.removeIf(slow -> nowNanos - slow.endedNanos > SLOW_KEPT_NANOS);
+    if (slowest.removeIf(slow -> nowNanos - slow.endedNanos > SLOW_KEPT_NANOS)) {
+      evictedNanos.clear();
+    }
   }
 
   /// Follows the catalog. Dropped tables lose their histograms but keep their slow requests.
