@@ -95,6 +95,7 @@ final class Router {
   private void pace(NodeCall call, Shard shard) {
     Request request = call.request();
     Backpressure backpressure = shard.load().backpressure();
+    backpressure.countRequest();
     Replica replica =
         backpressure.appliesTo(request)
             ? shard.replicas().get(request.envelope().partition())

@@ -73,6 +73,7 @@ public final class Backpressure {
   private boolean isStalled;
   private long stalledNanos;
   private long stalls;
+  private long requestCount;
 
   /// @param delayedWrites since the start
   /// @param stalls how often the pressure of the loop's store has reached 1
@@ -165,6 +166,16 @@ public final class Backpressure {
     }
   }
 
+  /// Counts a request to one of the loop's replicas.
+  public void countRequest() {
+    requestCount++;
+  }
+
+  /// Returns the number of requests so far, by which background work can tell that it should yield.
+  public long requestCount() {
+    return requestCount;
+  }
+
   /// Returns whether a request must pass [#pace]. It is cheap while there is no pressure.
   public boolean appliesTo(Request request) {
     return !(pressure.isAbsent() && pacer.isIdle())
@@ -219,7 +230,8 @@ public final class Backpressure {
     }
   }
 
-  /// Runs the next step of an index build or of expiry, now or within [WritePacer#DELAY_NANOS_MAX].
+  /// Runs the next step of an index build, of expiry or of a tombstone sweep, now or within
+  /// [WritePacer#DELAY_NANOS_MAX].
   ///
   /// @param bytes that a step writes to each replica
   public void paceMaintenance(PartitionDescriptor partition, long bytes, Runnable step) {

@@ -19,13 +19,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An entry of an index changes in the same batch as its item, so that the two always agree. A note
 /// is only a hint to look at an item when a time has come: it stays when the item is written again,
-/// which so need not be read first. Its time is rounded up to an eighth of the time to live, so
-/// that an item that is renewed at every touch has few of them.
+/// which so need not be read first. Its time is rounded to an eighth of the time to live, so that
+/// an item that is renewed at every touch has few of them. It is rounded up unless that could delay
+/// reclamation by more than [#NOTE_DELAY_MILLIS_MAX]. Otherwise it is rounded down, and the note is
+/// replaced by a precise one when it is due.
 public final class DerivedEntries {
   /// The number of the notes among the indexes, whose ids are greater.
   static final long EXPIRY = 0;
 
   private static final int NOTES_PER_TTL = 8;
+  private static final long NOTE_DELAY_MILLIS_MAX = 1 << 15;
   private static final int FORMAT = 1;
 
   /// How far one is built of which there are no entries yet.
@@ -170,11 +173,30 @@ public final class DerivedEntries {
       Item.Sibling sibling = item.siblings().get(i);
       if (sibling.value().expires()) {
         notes = notes.isEmpty() ? new TreeSet<>() : notes;
-        long step = Long.highestOneBit(Math.max(1, sibling.value().ttlMillis() / NOTES_PER_TTL));
-        notes.add(noteAt((sibling.deadlineMillis() / step + 1) * step));
+        notes.add(noteAt(firstNoteMillis(sibling)));
       }
     }
     return notes;
+  }
+
+  private static long firstNoteMillis(Item.Sibling sibling) {
+    long step = Long.highestOneBit(Math.max(1, sibling.value().ttlMillis() / NOTES_PER_TTL));
+    long before = sibling.deadlineMillis() / step * step;
+    return step <= NOTE_DELAY_MILLIS_MAX ? before + step : before;
+  }
+
+  /// Returns precise notes for the values whose first note is due before they have expired.
+  static Entries preciseNotesOf(Item item, long nowMillis) {
+    Set<Bytes> notes = new TreeSet<>();
+    for (Item.Sibling sibling : item.siblings()) {
+      long deadline = sibling.deadlineMillis();
+      if (sibling.value().expires()
+          && firstNoteMillis(sibling) <= nowMillis
+          && nowMillis < deadline) {
+        notes.add(noteAt((deadline / NOTE_DELAY_MILLIS_MAX + 1) * NOTE_DELAY_MILLIS_MAX));
+      }
+    }
+    return Entries.of(notes, false);
   }
 
   static long millisOf(Bytes note) {

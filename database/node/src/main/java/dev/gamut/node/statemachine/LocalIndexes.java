@@ -107,12 +107,7 @@ public final class LocalIndexes {
   /// @param before what the key held; null for nothing, or when nobody had to know
   void changed(Bytes encodedKey, @Nullable Item before, @Nullable Item after, Store.Batch batch) {
     deleteDropped(batch);
-    DerivedEntries.Entries notes = expiry.entriesOf(after);
-    expiry.put(partition, notes, DerivedEntries.Entries.NONE, encodedKey, batch);
-    for (Bytes note : notes.earlier().keySet()) {
-      nextExpiryMillis = Math.min(nextExpiryMillis, DerivedEntries.millisOf(note));
-      lowerFirstNote(DerivedEntries.millisOf(note));
-    }
+    putNotes(encodedKey, expiry.entriesOf(after), batch);
     for (int i = 0; i < indexes.size(); i++) {
       DerivedEntries index = indexes.get(i);
       if (index.covers(encodedKey)) {
@@ -135,6 +130,25 @@ public final class LocalIndexes {
       }
     }
     index.put(partition, next, old, encodedKey, batch);
+  }
+
+  /// Deletes a note that is due although no value of its item has expired. A value that would be
+  /// left without a note gets a later one.
+  ///
+  /// @param item null if it no longer exists
+  public void dismissNote(Bytes note, @Nullable Item item, long nowMillis, Store.Batch batch) {
+    batch.delete(note);
+    if (item != null) {
+      putNotes(encodedKeyOfNote(note), DerivedEntries.preciseNotesOf(item, nowMillis), batch);
+    }
+  }
+
+  private void putNotes(Bytes encodedKey, DerivedEntries.Entries notes, Store.Batch batch) {
+    expiry.put(partition, notes, DerivedEntries.Entries.NONE, encodedKey, batch);
+    for (Bytes note : notes.earlier().keySet()) {
+      nextExpiryMillis = Math.min(nextExpiryMillis, DerivedEntries.millisOf(note));
+      lowerFirstNote(DerivedEntries.millisOf(note));
+    }
   }
 
   private void lowerFirstNote(long millis) {

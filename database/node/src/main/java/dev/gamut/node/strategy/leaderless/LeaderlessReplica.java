@@ -108,15 +108,12 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     this.timers =
         new ReplicaTimers<>(
             host.loop(), LeaderlessTimer.class, kind -> step(new LeaderlessEvent.TimerFired(kind)));
+    this.log = new LeaderlessLog(host, machine, descriptor.id(), origin.log(), this::recovered);
+    int page = config.fetchBytesMax();
     this.collector =
         new TombstoneCollector(
-            host,
-            descriptor,
-            machine,
-            config.fetchBytesMax(),
-            record -> log(record, new Continuation.Housekeeping()));
+            host, descriptor, machine, page, log, r -> log(r, new Continuation.Housekeeping()));
     this.treeBuilder = new MerkleTreeBuilder(host, descriptor, machine, config.comparing());
-    this.log = new LeaderlessLog(host, machine, descriptor.id(), origin.log(), this::recovered);
     this.paxos =
         new PaxosParticipant(
             host,
@@ -124,7 +121,6 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
             new PaxosParticipant.Shared(
                 machine, core, log, transferReader, calls, PAXOS, this::seenMore),
             origin.collecting());
-    int page = config.fetchBytesMax();
     var moves = new ReplicaMoveTask.Shared(machine, core, log, paxos, MOVING, page, this::seenMore);
     this.moveTask = new ReplicaMoveTask(host, descriptor, moves);
     this.changes = new FollowedReplica(host, descriptor, machine, log);
@@ -149,6 +145,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     core.start(machine.seen(), left, host.now(), effects);
     left = List.of();
     changes.begin();
+    collector.begin();
     effects.forEach(this::execute);
     treeBuilder.begin();
     calls.open().forEach(this::handle);
@@ -443,7 +440,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       return;
     }
     // What expires in a copy, or in what is left of its table, nobody would hear of.
-    collector.runMaintenance(log, !gate.isBeingFilled() && !gate.isReplaced());
+    collector.runMaintenance(!gate.isBeingFilled() && !gate.isReplaced());
     copying.runMaintenance();
     paxos.runMaintenance();
     moveTask.runMaintenance();
@@ -485,6 +482,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     closed = true;
     timers.close();
     treeBuilder.close();
+    collector.close();
     log.close();
     calls.close();
     changes.close();

@@ -1,50 +1,71 @@
 package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.storage.Store;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Finds tombstones that have done their work and that the dot log does not know any more: after a
-/// start, or because it was bounded while another replica was away. Looks at a few items at a time.
+/// Sweeps a replica's items for untracked tombstones, which are those that the dot log does not
+/// have: they predate the process, were evicted from the dot log, or arrived in a full sync.
+///
+/// A sweep reads the whole partition, so it starts only once an untracked dot is collectable. It
+/// reads one page at a time, and the next one when the tombstones have been removed. On a busy loop
+/// it slows down to one page per maintenance interval wherever tombstones are sparse.
 final class TombstoneCleanup {
   private static final int COUNT_MAX = 256;
   private static final int BYTES_MAX = 256 << 10;
 
-  private final Store store;
+  /// About how much the removal of a tombstone writes.
+  private static final int DELETE_BYTES = 64;
+
+  /// After this many requests, a loop counts as busy for the rest of a maintenance interval.
+  private static final int IDLE_REQUESTS_MAX = 32;
+
+  /// Tombstones are sparse in a page that has more items than this for each of them.
+  private static final int ITEMS_PER_TOMBSTONE_MAX = 8;
+
+  private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
   private final Collector collector;
 
-  /// Where it goes on; null between two sweeps.
+  /// By origin, a range that contains the untracked tombstones left for the next sweep.
+  private final Map<Long, Range> untracked = new TreeMap<>();
+
+  /// The untracked dots that the current sweep is responsible for.
+  private Frontier sought = Frontier.EMPTY;
+
+  /// The start of the next page; null between two sweeps.
   private @Nullable Bytes from;
 
   private Frontier collectable = Frontier.EMPTY;
+  private long requestsBeforeInterval;
+  private boolean isPageInFlight;
+  private boolean isClosed;
 
-  /// What was collectable when the sweep under way began.
-  private Frontier sweeping = Frontier.EMPTY;
-
-  /// The same of the last sweep since whose begin nothing has become due.
-  private Frontier sweptFor = Frontier.EMPTY;
-
-  /// Whether there may be something to find.
-  private boolean due = true;
-
-  private boolean found;
-  private boolean reading;
-
-  /// Collects what has done its work of some keys.
+  /// Removes the collectable tombstones of some keys.
   interface Collector {
-    void collect(List<Bytes> encodedKeys, Frontier collectable);
+    /// @param done called once they are removed
+    void collect(List<Bytes> encodedKeys, Frontier collectable, Runnable done);
   }
 
-  TombstoneCleanup(Store store, PartitionDescriptor descriptor, Collector collector) {
-    this.store = store;
+  private record Range(long first, long last) {
+    Range hull(Range other) {
+      return new Range(Math.min(first, other.first), Math.max(last, other.last));
+    }
+  }
+
+  TombstoneCleanup(ReplicaHost host, PartitionDescriptor descriptor, Collector collector) {
+    this.host = host;
     this.descriptor = descriptor;
     this.collector = collector;
   }
@@ -53,50 +74,91 @@ final class TombstoneCleanup {
     collectable = passed;
   }
 
-  /// There may be tombstones again that nobody else will find.
-  void due() {
-    due = true;
-    found = true;
-    sweptFor = Frontier.EMPTY;
+  /// Registers dots that may be untracked tombstones. Their writes must be in the store.
+  void addUntracked(Frontier dots) {
+    dots.forEach(this::addUntracked);
   }
 
-  /// Looks at the next few items.
-  void step() {
-    if (reading || collectable.isEmpty()) {
+  /// Registers a dot that may be an untracked tombstone. Its write must be in the store.
+  void addUntracked(Dot dot) {
+    addUntracked(dot.origin(), dot.sequence(), dot.sequence());
+  }
+
+  private void addUntracked(long origin, long first, long last) {
+    untracked.merge(origin, new Range(first, last), Range::hull);
+  }
+
+  /// Starts a sweep if one is due, or resumes one that has yielded.
+  void runMaintenance() {
+    requestsBeforeInterval = host.backpressure().requestCount();
+    if (from == null) {
+      startIfDue();
+    }
+    readPage();
+  }
+
+  private void startIfDue() {
+    Frontier dots = Frontier.EMPTY;
+    for (Map.Entry<Long, Range> entry : untracked.entrySet()) {
+      Range range = entry.getValue();
+      dots = dots.join(Frontier.ofRange(entry.getKey(), range.first(), range.last()));
+    }
+    if (dots.intersects(collectable)) {
+      sought = dots;
+      untracked.clear();
+      from = StoreKeys.itemsFrom(descriptor);
+    }
+  }
+
+  private void readPage() {
+    Bytes start = from;
+    if (start == null || isPageInFlight || isClosed) {
       return;
     }
-    Bytes start = from;
-    if (start == null) {
-      if (!due || sweptFor.equals(collectable)) {
-        return;
-      }
-      sweeping = collectable;
-      sweptFor = collectable;
-      found = false;
-      start = StoreKeys.itemsFrom(descriptor);
-    }
-    reading = true;
-    store.scan(
-        new Store.Range(start, StoreKeys.itemsTo(descriptor), COUNT_MAX, BYTES_MAX), this::poll);
+    isPageInFlight = true;
+    int countMax = host.limits().page(COUNT_MAX);
+    Store.Range range = new Store.Range(start, StoreKeys.itemsTo(descriptor), countMax, BYTES_MAX);
+    host.store().scan(range, this::sweep);
   }
 
-  private void poll(Store.Page page) {
-    reading = false;
+  private void sweep(Store.Page page) {
     List<Bytes> encodedKeys = new ArrayList<>();
     for (Store.Entry entry : page.entries()) {
       Item item = ItemWriter.decode(entry.value());
-      Item rest = item.withoutTombstones(sweeping);
+      Item rest = item.withoutTombstones(collectable);
       if (!rest.equals(item)) {
         encodedKeys.add(StoreKeys.encodedKeyOf(entry.key()));
       }
-      found |= rest.live().size() < rest.siblings().size();
-    }
-    if (!encodedKeys.isEmpty()) {
-      collector.collect(encodedKeys, sweeping);
+      for (Item.Sibling sibling : rest.siblings()) {
+        if (sibling.value().isTombstone() && sought.covers(sibling.dot())) {
+          addUntracked(sibling.dot());
+        }
+      }
     }
     from = page.next();
-    if (from == null) {
-      due = found;
+    boolean isSparse = page.entries().size() > encodedKeys.size() * ITEMS_PER_TOMBSTONE_MAX;
+    long bytes = (long) encodedKeys.size() * DELETE_BYTES;
+    Runnable next = () -> host.loop().post(() -> endPage(isSparse));
+    if (encodedKeys.isEmpty()) {
+      next.run();
+    } else {
+      collector.collect(
+          encodedKeys,
+          collectable,
+          () -> host.backpressure().paceMaintenance(descriptor, bytes, next));
     }
+  }
+
+  private void endPage(boolean isSparse) {
+    isPageInFlight = false;
+    long requests = host.backpressure().requestCount() - requestsBeforeInterval;
+    boolean yields = isSparse && requests > IDLE_REQUESTS_MAX;
+    if (!yields && host.hasDiskSpace()) {
+      readPage();
+    }
+  }
+
+  void close() {
+    isClosed = true;
   }
 }

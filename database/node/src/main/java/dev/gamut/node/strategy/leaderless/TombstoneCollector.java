@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
+import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.Expiry;
@@ -34,6 +35,7 @@ final class TombstoneCollector {
   private final PartitionDescriptor descriptor;
   private final LeaderlessStateMachine machine;
   private final int recordBytesMax;
+  private final LeaderlessLog applied;
   private final Consumer<LogRecord> log;
   private final TombstoneCleanup cleanup;
   private @Nullable ItemMaintenance items;
@@ -50,13 +52,27 @@ final class TombstoneCollector {
       PartitionDescriptor descriptor,
       LeaderlessStateMachine machine,
       int recordBytesMax,
+      LeaderlessLog applied,
       Consumer<LogRecord> log) {
     this.host = host;
     this.descriptor = descriptor;
     this.machine = machine;
     this.recordBytesMax = recordBytesMax;
+    this.applied = applied;
     this.log = log;
-    this.cleanup = new TombstoneCleanup(host.store(), descriptor, this::collect);
+    this.cleanup =
+        new TombstoneCleanup(
+            host,
+            descriptor,
+            (encodedKeys, passed, done) -> {
+              collect(encodedKeys, passed);
+              applied.onceApplied(done);
+            });
+  }
+
+  /// Called after recovery. Any write of an earlier process may be an untracked tombstone.
+  void begin() {
+    cleanup.addUntracked(machine.applied().withoutGaps());
   }
 
   void collectable(Frontier passed) {
@@ -77,16 +93,18 @@ final class TombstoneCollector {
     if (record instanceof LogRecord.Collect) {
       pendingRecords--;
       collectNext();
-    } else if (record instanceof LogRecord.PartialMerge merge && hasTombstone(merge.items())) {
-      // The dot log does not have unlisted tombstones.
-      cleanup.due();
+    } else if (record instanceof LogRecord.PartialMerge merge) {
+      merge.items().forEach(this::addUnlistedTombstones);
     }
   }
 
-  private static boolean hasTombstone(List<TransferredItem> items) {
-    return items.stream()
-        .map(TransferredItem::item)
-        .anyMatch(item -> item.live().size() < item.siblings().size());
+  /// The dot log does not have unlisted tombstones.
+  private void addUnlistedTombstones(TransferredItem merged) {
+    for (Item.Sibling sibling : merged.item().siblings()) {
+      if (sibling.value().isTombstone()) {
+        cleanup.addUntracked(sibling.dot());
+      }
+    }
   }
 
   /// Values whose time is up are as good as tombstones, and go when those could. Returns whether
@@ -144,7 +162,7 @@ final class TombstoneCollector {
   /// Keeps a replica's dot log in its bound.
   ///
   /// @param expires whether values go whose time is up
-  void runMaintenance(LeaderlessLog applied, boolean expires) {
+  void runMaintenance(boolean expires) {
     isExpiring = expires;
     if (items == null) {
       Expiry expiry = Expiry.byClock(host);
@@ -168,10 +186,10 @@ final class TombstoneCollector {
     }
     if (machine.rules().replica()) {
       long bytesMax = host.dotLogBytesMax(machine.dotLog().sizeBytes());
-      if (machine.dotLog().bound(bytesMax, host.logPressure(), applied.writtenIndex())) {
-        cleanup.due();
-      }
-      cleanup.step();
+      machine
+          .dotLog()
+          .bound(bytesMax, host.logPressure(), applied.writtenIndex(), cleanup::addUntracked);
+      cleanup.runMaintenance();
     }
   }
 
@@ -182,5 +200,9 @@ final class TombstoneCollector {
       nextTrimMillis = now + EXPIRED_KEPT_MILLIS;
       log.accept(new LogRecord.Expire(List.of(), now - EXPIRED_KEPT_MILLIS, collectable));
     }
+  }
+
+  void close() {
+    cleanup.close();
   }
 }

@@ -38,6 +38,9 @@ public final class AppliedStateReader {
   /// Items looked at for one page, so that a prefix that matches little cannot hold the loop.
   private static final int EXAMINED_MAX = 2_000;
 
+  /// A scan that finds only tombstones and expired items reads again, this many times as far.
+  private static final int WIDENING = 16;
+
   private static final Result GONE =
       Result.Refused.forNow(
           Result.Reason.RECOVERING, "the replica discarded its data during the read");
@@ -263,15 +266,18 @@ public final class AppliedStateReader {
     }
     int countMax = scan.prefix().isEmpty() ? scan.countMax() : host.limits().page(EXAMINED_MAX);
     Bytes end = to == null ? StoreKeys.itemsTo(descriptor) : StoreKeys.item(descriptor.table(), to);
+    Store.Range range =
+        new Store.Range(
+            StoreKeys.item(descriptor.table(), from),
+            end,
+            Math.min(countMax, Limits.PAGE_COUNT_MAX),
+            Math.min(scan.sizeMax(), Limits.PAGE_SIZE_MAX));
+    scan(call, scan, given, range);
+  }
+
+  private void scan(NodeCall call, Operation.Scan scan, Given given, Store.Range range) {
     host.store()
-        .scan(
-            new Store.Range(
-                StoreKeys.item(descriptor.table(), from),
-                end,
-                Math.min(countMax, Limits.PAGE_COUNT_MAX),
-                Math.min(scan.sizeMax(), Limits.PAGE_SIZE_MAX)),
-            new ReadDeadline(host, call),
-            page -> page(call, scan, given, page));
+        .scan(range, new ReadDeadline(host, call), page -> page(call, scan, given, range, page));
   }
 
   private void stored(NodeCall call, Operation.ScanStored scan, Given given) {
@@ -319,10 +325,12 @@ public final class AppliedStateReader {
     return new Result.Page(items, next == null ? null : StoreKeys.encodedKeyOf(next));
   }
 
-  private void page(NodeCall call, Operation.Scan scan, Given given, Store.Page page) {
+  private void page(
+      NodeCall call, Operation.Scan scan, Given given, Store.Range range, Store.Page page) {
     long now = expiry.now();
     Result.EncodedItem expired = null;
     List<Result.EncodedItem> items = new ArrayList<>();
+    long sizeLeft = scan.sizeMax();
     // Only hash tables are asked for a prefix: on a range table it is a range.
     Bytes prefix = Key.placePrefix(scan.prefix());
     for (Store.Entry entry : page.entries()) {
@@ -330,7 +338,8 @@ public final class AppliedStateReader {
       if (!prefix.isEmpty() && !Key.isAtHashPlace(prefix, encodedKey)) {
         continue;
       }
-      if (items.size() == scan.countMax()) {
+      int size = entry.key().length() + entry.value().length();
+      if (items.size() == scan.countMax() || (!items.isEmpty() && size > sizeLeft)) {
         answer(call, given, new Result.Page(items, encodedKey), expired);
         return;
       }
@@ -339,13 +348,30 @@ public final class AppliedStateReader {
       if (shown.siblings().isEmpty()) {
         expired = IndexReader.later(expired, new Result.EncodedItem(encodedKey, held));
       } else {
+        sizeLeft -= size;
         items.add(
             new Result.EncodedItem(encodedKey, scan.keysOnly() ? withoutValues(shown) : shown));
       }
     }
     Bytes next = page.next();
+    Store.Range wider = items.isEmpty() && next != null ? widen(range, page) : null;
+    if (wider != null && !given.isGone().getAsBoolean()) {
+      // From the start again, so that the page reflects a single state.
+      scan(call, scan, given, wider);
+      return;
+    }
     Bytes behind = next == null ? null : StoreKeys.encodedKeyOf(next);
     answer(call, given, new Result.Page(items, behind), expired);
+  }
+
+  /// Returns the range with higher limits, or null if the one that ended the page is at its
+  /// maximum.
+  private Store.@Nullable Range widen(Store.Range range, Store.Page page) {
+    int count = Math.min(range.countMax() * WIDENING, host.limits().page(EXAMINED_MAX));
+    int bytes = Math.min(range.bytesMax() * WIDENING, Limits.PAGE_SIZE_MAX);
+    int read = page.entries().size();
+    boolean readsMore = count > read && (read == range.countMax() || bytes > range.bytesMax());
+    return readsMore ? new Store.Range(range.from(), range.to(), count, bytes) : null;
   }
 
   /// Retains the versions and the context, by which clients compare replicas, and the TTLs.

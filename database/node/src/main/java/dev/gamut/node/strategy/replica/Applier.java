@@ -51,6 +51,10 @@ public final class Applier {
   /// stream of entries with slow reads cannot delay its results indefinitely.
   private int batchEntriesMax;
 
+  /// The entries that were queued when the last task ended. They are applied before the next task,
+  /// so that a series of tasks cannot starve them.
+  private int entriesBeforeTask;
+
   private boolean machineBusy;
   private boolean storeStalled;
   private boolean pumping;
@@ -129,7 +133,7 @@ public final class Applier {
     }
     pumping = true;
     while (!machineBusy && !storeStalled && !closed && !(queue.isEmpty() && between.isEmpty())) {
-      if (!between.isEmpty()) {
+      if (!between.isEmpty() && entriesBeforeTask == 0) {
         beginTask();
       } else if (isBatchFull()) {
         write();
@@ -156,6 +160,7 @@ public final class Applier {
       batchEntriesMax = queue.size();
     }
     LogEntry entry = queue.remove();
+    entriesBeforeTask = Math.max(0, entriesBeforeTask - 1);
     machineBusy = true;
     machine.apply(entry, batch, result -> finished(entry, result));
   }
@@ -170,6 +175,7 @@ public final class Applier {
   }
 
   private void taskDone() {
+    entriesBeforeTask = queue.size();
     machineBusy = false;
     pump();
   }

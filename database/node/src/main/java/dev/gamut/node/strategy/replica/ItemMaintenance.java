@@ -144,7 +144,7 @@ public final class ItemMaintenance {
                 if (item != null && !item.at(millis).equals(item)) {
                   due.add(new EncodedItem(encodedKey, item));
                 } else {
-                  batch.delete(note);
+                  indexes.dismissNote(note, item, millis, batch);
                 }
                 readOne();
               });

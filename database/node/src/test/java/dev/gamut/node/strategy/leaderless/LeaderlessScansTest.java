@@ -36,8 +36,12 @@ final class LeaderlessScansTest {
   }
 
   private static int scan(LoneHome home) {
-    Result page = send(home, new Operation.Scan(Bytes.EMPTY, null, Bytes.EMPTY, 10, 1_000));
-    return assertInstanceOf(Result.Page.class, page).items().size();
+    return scan(home, Bytes.EMPTY, 10, 1_000).items().size();
+  }
+
+  private static Result.Page scan(LoneHome home, Bytes from, int countMax, int sizeMax) {
+    Result page = send(home, new Operation.Scan(from, null, Bytes.EMPTY, countMax, sizeMax));
+    return assertInstanceOf(Result.Page.class, page);
   }
 
   /// The second replica never responds, so the tombstone is not collected.
@@ -53,6 +57,31 @@ final class LeaderlessScansTest {
     assertEquals(1, scan(home));
     send(home, new Operation.Delete(key, new Condition.Always()));
     assertEquals(0, scan(home));
+  }
+
+  @Test
+  void aScanWithSmallLimitsSkipsManyTombstonesButNotAllOfThem() {
+    LoneHome home = new LoneHome(LoneHome.table(2, 1));
+    for (int i = 0; i < 2_500; i++) {
+      Operation delete = new Operation.Delete(key(i), new Condition.Always());
+      home.replica()
+          .handle(
+              new Asked(Requests.to(LoneHome.ID).asks(delete, Level.OF_TABLE), new ArrayList<>()));
+    }
+    send(home, Requests.put(key(2_500), "v"));
+    send(home, Requests.put(key(2_501), "v"));
+    for (int[] limits : new int[][] {{1, 1_000}, {1_000, 1}}) {
+      Result.Page first = scan(home, Bytes.EMPTY, limits[0], limits[1]);
+      assertEquals(new Result.Page(List.of(), key(2_000)), first);
+      Result.Page second = scan(home, key(2_000), limits[0], limits[1]);
+      assertEquals(
+          List.of(key(2_500)), second.items().stream().map(each -> each.encodedKey()).toList());
+      assertEquals(key(2_501), second.next());
+    }
+  }
+
+  private static Bytes key(int number) {
+    return Key.of("k" + (10_000 + number)).place(PartitionBy.RANGE);
   }
 
   /// The replica lacks the third write of origin 7, and has shown the fourth.

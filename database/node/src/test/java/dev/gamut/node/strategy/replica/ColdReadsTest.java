@@ -155,6 +155,18 @@ final class ColdReadsTest {
   }
 
   @Test
+  void aSeriesOfExclusiveTasksDoesNotStarveEntries() {
+    disk.cool();
+    List<Runnable> running = new ArrayList<>();
+    applier.exclusively(running::add);
+    add(KEYS, i -> put(i, new Condition.Absent()));
+    running.removeFirst().run();
+    applier.exclusively(running::add);
+    assertTrue(disk.roundsUntil(() -> !running.isEmpty()) > 0);
+    assertEquals(KEYS, applier.position().index());
+  }
+
+  @Test
   void conditionalWrites() {
     assertOverlapped(KEYS, KEYS, i -> put(i, new Condition.Absent()));
   }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /// Which key each dot wrote, from when it is applied until every replica has seen it: how a replica
 /// finds what another has missed. It is as durable as the entries of the log that it stands for,
@@ -42,19 +43,21 @@ public final class DotLog {
   }
 
   /// Forgets the oldest that is more than there is room for, though others may lack it: those walk
-  /// through everything instead. Returns whether a tombstone may be among it, which a sweep must
-  /// find: so what is not in the store yet is not forgotten.
+  /// through everything instead. A sweep must find the tombstones among it, so what is not in the
+  /// store yet is not forgotten.
   ///
   /// @param needless entries of the log up to here must not be needed any more
   /// @param written entries of the log up to here are in the store
-  public boolean bound(long bytesMax, long needless, long written) {
-    boolean unsettled = false;
+  /// @param untracked receives each forgotten dot that may be a tombstone
+  public void bound(long bytesMax, long needless, long written, Consumer<Dot> untracked) {
     for (DotChunk first = chunks.peek();
         first != null
             && first.index(first.from()) <= written
             && (sizeBytes > bytesMax || first.index(first.from()) <= needless);
         first = chunks.peek()) {
-      unsettled |= first.isUnsettled(first.from());
+      if (first.isUnsettled(first.from())) {
+        untracked.accept(first.dot(first.from()));
+      }
       count--;
       sizeBytes -= first.sizeBytes(first.from());
       first.removeFirst();
@@ -62,7 +65,6 @@ public final class DotLog {
         chunks.remove();
       }
     }
-    return unsettled;
   }
 
   public int count() {

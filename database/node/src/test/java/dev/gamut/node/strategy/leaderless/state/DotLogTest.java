@@ -1,8 +1,6 @@
 package dev.gamut.node.strategy.leaderless.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
@@ -81,11 +79,12 @@ final class DotLogTest {
     log.add(8, new Dot(1, 2), A, true);
     log.add(9, new Dot(1, 3), A, false);
     long size = log.sizeBytes();
-    assertFalse(log.bound(size, 0, 9));
+    assertEquals(List.of(), bound(size, 0, 9));
     assertEquals(3, log.count());
-    assertFalse(log.bound(size - 1, 0, 9), "what went had nothing to collect");
+    assertEquals(List.of(), bound(size - 1, 0, 9), "what went had nothing to collect");
     assertEquals(8, log.firstIndex());
-    assertTrue(log.bound(size, 8, 9), "a tombstone went that nobody else will find");
+    assertEquals(
+        List.of(new Dot(1, 2)), bound(size, 8, 9), "a tombstone went that nobody else will find");
     assertEquals(9, log.firstIndex());
   }
 
@@ -112,7 +111,7 @@ final class DotLogTest {
       kept.removeIf(gone::covers);
       if (entropy.chance(0.3) && !kept.isEmpty()) {
         long needless = kept.get(entropy.below(kept.size())).sequence();
-        log.bound(Long.MAX_VALUE, needless, Long.MAX_VALUE);
+        assertEquals(List.of(), bound(Long.MAX_VALUE, needless, Long.MAX_VALUE));
         kept.removeIf(dot -> dot.sequence() <= needless);
       }
       assertEquals(kept, List.copyOf(log.all().keySet()));
@@ -141,9 +140,16 @@ final class DotLogTest {
   void whatIsNotInTheStoreYetIsNotForgotten() {
     log.add(7, new Dot(1, 1), A, true);
     log.add(8, new Dot(1, 2), B, true);
-    assertFalse(log.bound(0, 8, 6));
+    assertEquals(List.of(), bound(0, 8, 6));
     assertEquals(2, log.count());
-    assertTrue(log.bound(0, 8, 7));
+    assertEquals(List.of(new Dot(1, 1)), bound(0, 8, 7));
     assertEquals(8, log.firstIndex());
+  }
+
+  /// Returns the forgotten dots that may be tombstones.
+  private List<Dot> bound(long bytesMax, long needless, long written) {
+    List<Dot> untracked = new ArrayList<>();
+    log.bound(bytesMax, needless, written, untracked::add);
+    return untracked;
   }
 }
