@@ -40,7 +40,7 @@ final class RocksTuning implements AutoCloseable {
   private static final int UNCOMPRESSED_LEVELS = 2;
   private static final int LEVEL_0_FILES_COMPACT = 12;
   private static final int LEVEL_SIZE_RATIO = 8;
-  private static final long PENDING_COMPACTION_BYTES_STOP = 64L << 30;
+  private static final long PENDING_COMPACTION_BYTES_STOP = 256L << 30;
 
   /// A get of a missing key checks the filter of every level-0 file, so false positives add up.
   private static final int FILTER_BITS_PER_KEY = 14;
