@@ -9,8 +9,8 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.Condition;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
-import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
+import dev.gamut.node.Partitions;
 import dev.gamut.node.Requests;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest;
@@ -25,16 +25,7 @@ final class BackpressureTest {
   private static final long PREPARE_NANOS = 700 * MILLISECOND;
   private static final NodeId SELF = new NodeId(1);
   private static final TableSpec TABLE = TableSpec.consensus("t").withReplicas(1);
-  private static final PartitionDescriptor PARTITION =
-      new PartitionDescriptor(
-          new PartitionId(7),
-          new TableId(1),
-          PartitionDescriptor.FIRST_EPOCH,
-          1,
-          Bytes.EMPTY,
-          null,
-          List.of(SELF),
-          new PartitionDescriptor.Peers(List.of(), List.of()));
+  private static final PartitionDescriptor PARTITION = Partitions.on(SELF);
 
   private final StepLoop loop = new StepLoop();
   private final Backpressure backpressure = new Backpressure(SELF, loop, loop, () -> 0, 0, _ -> {});

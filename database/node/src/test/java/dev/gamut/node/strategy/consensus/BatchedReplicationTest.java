@@ -1,68 +1,47 @@
 package dev.gamut.node.strategy.consensus;
 
-import static java.util.Objects.requireNonNull;
+import static dev.gamut.node.strategy.consensus.RaftReplicaFixture.DESCRIPTOR;
+import static dev.gamut.node.strategy.consensus.RaftReplicaFixture.ID;
+import static dev.gamut.node.strategy.consensus.RaftReplicaFixture.PEER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.base.ByteReader;
-import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
-import dev.gamut.base.NodeId;
-import dev.gamut.base.PartitionId;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionBy;
-import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
-import dev.gamut.model.TableId;
 import dev.gamut.model.Value;
 import dev.gamut.node.Requests;
 import dev.gamut.node.statemachine.Command;
-import dev.gamut.node.statemachine.LocalIndexes;
+import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.node.statemachine.SingleLeaderStateMachine;
 import dev.gamut.node.statemachine.TableStateMachine;
-import dev.gamut.node.strategy.Asked;
 import dev.gamut.node.strategy.LoneReplicaHost;
-import dev.gamut.node.strategy.ReplicaStarter;
-import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.protocol.raft.log.Entry;
-import dev.gamut.protocol.raft.message.RaftCodec;
 import dev.gamut.protocol.raft.message.RaftConfig;
 import dev.gamut.protocol.raft.message.RaftMessage;
-import dev.gamut.storage.MemoryStore;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
-import dev.gamut.world.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Replication that no client waits for is batched, and all other replication is not delayed.
 final class BatchedReplicationTest {
-  private static final NodeId PEER = new NodeId(1);
-  private static final NodeId SELF = new NodeId(2);
-  private static final PartitionId ID = new PartitionId(7);
   private static final Bytes KEY = Key.of("k").place(PartitionBy.RANGE);
   private static final Operation PUT = Requests.put(KEY, "v");
   private static final Operation GET = new Operation.Get(KEY);
   private static final long HEARTBEAT_NANOS = RaftConfig.defaults().heartbeatNanos();
-  private static final PartitionDescriptor DESCRIPTOR =
-      new PartitionDescriptor(
-          ID, new TableId(1), 1, 1, Bytes.EMPTY, null, List.of(PEER, SELF, new NodeId(3)));
 
-  private final StepLoop loop = new StepLoop();
-  private final MemoryStore store =
-      new MemoryStore(loop, MemoryStore.Options.of(MemoryStore.Flushing.NEXT_TURN));
-  private final LoneReplicaHost host = new LoneReplicaHost(SELF, loop, store);
-  private @Nullable Replica started;
+  private final RaftReplicaFixture node = new RaftReplicaFixture();
   private long sentIndex;
   private long round;
 
@@ -73,7 +52,7 @@ final class BatchedReplicationTest {
       append(PUT);
     }
     assertEquals(List.of(), acknowledged());
-    loop.pass(AppendCoalescer.DELAY_NANOS);
+    node.loop.pass(AppendCoalescer.DELAY_NANOS);
     assertEquals(List.of(10L), acknowledged());
   }
 
@@ -96,16 +75,16 @@ final class BatchedReplicationTest {
   void aFollowerAppendsWhatItHoldsWhenItsLeaderFails() throws MalformedException {
     follow(Acknowledgement.ASYNC);
     append(PUT);
-    replica().peerEnded(PEER);
-    assertEquals(1, lastIndex());
+    node.replica().peerEnded(PEER);
+    assertEquals(1, node.lastIndex());
   }
 
   @Test
   void aFollowerAppendsWhatItHoldsBeforeItHandlesAnotherMessage() throws MalformedException {
     follow(Acknowledgement.ASYNC);
     append(PUT);
-    receive(new RaftMessage.TimeoutNow(1));
-    assertEquals(1, lastIndex());
+    node.receive(new RaftMessage.TimeoutNow(1));
+    assertEquals(1, node.lastIndex());
   }
 
   @Test
@@ -136,12 +115,12 @@ final class BatchedReplicationTest {
   void readsThatWaitOnAnAsyncLeaderAreAnnouncedOnce() throws MalformedException {
     lead(Acknowledgement.ASYNC);
     assertEquals(1, handle(Requests.to(ID).asks(PUT)).size());
-    host.sent.clear();
+    node.host.sent.clear();
     List<Result> read = handle(Requests.to(ID).asks(GET, Level.LINEARIZABLE));
     assertEquals(List.of(), read);
     List<RaftMessage.Heartbeat> heartbeats = sent(RaftMessage.Heartbeat.class);
     assertEquals(2, heartbeats.size());
-    receive(new RaftMessage.HeartbeatResponse(2, heartbeats.getFirst().round(), 0, 0));
+    node.receive(new RaftMessage.HeartbeatResponse(2, heartbeats.getFirst().round(), 0, 0));
     handle(Requests.to(ID).asks(GET, Level.LINEARIZABLE));
     assertEquals(heartbeats, sent(RaftMessage.Heartbeat.class));
   }
@@ -159,7 +138,7 @@ final class BatchedReplicationTest {
   void aFinishIsReplicatedTogetherWithTheNextWrite() throws MalformedException {
     long before = leadAndFinish();
     handle(Requests.to(ID).asks(PUT));
-    assertEquals(before + 2, lastIndex());
+    assertEquals(before + 2, node.lastIndex());
     List<RaftMessage.AppendEntries> appends = sent(RaftMessage.AppendEntries.class);
     assertEquals(List.of(2), appends.stream().map(each -> each.entries().size()).toList());
   }
@@ -168,58 +147,48 @@ final class BatchedReplicationTest {
   void aFinishIsProposedWhenAReadArrives() throws MalformedException {
     long before = leadAndFinish();
     handle(Requests.to(ID).asks(GET, Level.LINEARIZABLE));
-    assertEquals(before + 1, lastIndex());
+    assertEquals(before + 1, node.lastIndex());
   }
 
   @Test
   void aFinishIsProposedAloneIfNothingFollows() throws MalformedException {
     long before = leadAndFinish();
-    loop.pass(PendingWrites.FINISH_DELAY_NANOS);
-    replica().endTurn();
-    assertEquals(before + 1, lastIndex());
+    node.loop.pass(PendingWrites.FINISH_DELAY_NANOS);
+    node.replica().endTurn();
+    assertEquals(before + 1, node.lastIndex());
   }
 
   /// Returns the last index, after checking that the finish is deferred.
   private long leadAndFinish() throws MalformedException {
     lead(Acknowledgement.NONE);
-    host.sent.clear();
-    long before = lastIndex();
+    node.host.sent.clear();
+    long before = node.lastIndex();
     TransactionRequest.TransactionId id = new TransactionRequest.TransactionId(9, 1, 1);
     handle(
         Requests.to(ID).asks(new Operation.OfTransaction(new TransactionRequest.Finish(id, true))));
-    assertTrue(host.sent.isEmpty(), "the finish is deferred");
+    assertTrue(node.host.sent.isEmpty(), "the finish is deferred");
     return before;
   }
 
   private void follow(Acknowledgement acknowledgement) throws MalformedException {
-    TableStateMachine table =
-        new TableStateMachine(store, DESCRIPTOR, new LocalIndexes(DESCRIPTOR, List.of(), 0));
-    new ReplicaStarter(
-            host,
-            DESCRIPTOR,
-            new SingleLeaderStateMachine(store, DESCRIPTOR, table, acknowledgement),
-            null,
-            LoneReplicaHost.tuning(RaftConfig.defaults(), 3))
-        .start(StrategyKind.SINGLE_LEADER, replica -> started = replica);
-    loop.settle();
-    receive(new RaftMessage.AppendEntries(1, 0, 0, 0, 0, HybridTime.ZERO, List.of()));
-    host.sent.clear();
+    TableStateMachine table = node.newTable(ReplicaLimits.DEFAULT);
+    node.start(
+        StrategyKind.SINGLE_LEADER,
+        new SingleLeaderStateMachine(node.store, DESCRIPTOR, table, acknowledgement));
+    node.receive(new RaftMessage.AppendEntries(1, 0, 0, 0, 0, HybridTime.ZERO, List.of()));
+    node.host.sent.clear();
   }
 
   private void lead(Acknowledgement acknowledgement) throws MalformedException {
     follow(acknowledgement);
-    receive(new RaftMessage.TimeoutNow(1));
-    receive(new RaftMessage.RequestVoteResponse(2, true));
-    receive(new RaftMessage.AppendEntriesAccepted(2, lastIndex(), 0));
-    receive(new RaftMessage.AppendEntriesAccepted(2, lastIndex(), 0));
-    assertEquals("leader", replica().status().role());
+    node.elect();
+    node.acknowledgeAll();
+    node.acknowledgeAll();
   }
 
   private List<Result> handle(Request request) {
     List<Result> answers = new ArrayList<>();
-    replica().handle(new Asked(request, answers));
-    replica().endTurn();
-    loop.settle();
+    node.handle(request, answers);
     return answers;
   }
 
@@ -228,21 +197,14 @@ final class BatchedReplicationTest {
     Bytes command = new Command(1, Requests.name(9, sentIndex, 1), write).encode();
     Entry entry =
         new Entry(sentIndex, 1, HybridTime.ofMillis(sentIndex), Entry.Kind.COMMAND, command);
-    receive(
+    node.receive(
         new RaftMessage.AppendEntries(
             1, previous, previous == 0 ? 0 : 1, 0, round, HybridTime.ZERO, List.of(entry)));
   }
 
   private void heartbeatAfter(long nanos) throws MalformedException {
-    loop.pass(nanos);
-    receive(new RaftMessage.Heartbeat(1, 0, ++round, HybridTime.ZERO, 0));
-  }
-
-  private void receive(RaftMessage message) throws MalformedException {
-    ByteWriter out = new ByteWriter(64);
-    RaftCodec.write(out, message);
-    replica().receive(PEER, new ByteReader(out.take()));
-    loop.settle();
+    node.loop.pass(nanos);
+    node.receive(new RaftMessage.Heartbeat(1, 0, ++round, HybridTime.ZERO, 0));
   }
 
   private List<Long> acknowledged() {
@@ -252,18 +214,10 @@ final class BatchedReplicationTest {
   }
 
   private <M> List<M> sent(Class<M> kind) {
-    return host.sent.stream()
+    return node.host.sent.stream()
         .map(LoneReplicaHost.Sent::ofRaft)
         .filter(kind::isInstance)
         .map(kind::cast)
         .toList();
-  }
-
-  private long lastIndex() {
-    return host.recovered(ID).lastIndex();
-  }
-
-  private Replica replica() {
-    return requireNonNull(started);
   }
 }

@@ -5,9 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
-import dev.gamut.base.PartitionId;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableId;
+import dev.gamut.node.Partitions;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.storage.MemoryStore;
@@ -20,16 +19,7 @@ import org.junit.jupiter.api.Test;
 final class LogArchiveTest {
   private static final NodeId SELF = new NodeId(1);
   private static final int PAGE_BYTES = 1 << 10;
-  private static final PartitionDescriptor PARTITION =
-      new PartitionDescriptor(
-          new PartitionId(7),
-          new TableId(1),
-          PartitionDescriptor.FIRST_EPOCH,
-          1,
-          Bytes.EMPTY,
-          null,
-          List.of(SELF),
-          new PartitionDescriptor.Peers(List.of(), List.of()));
+  private static final PartitionDescriptor PARTITION = Partitions.on(SELF);
 
   private final StepLoop loop = new StepLoop();
   private final MemoryStore store =
