@@ -26,6 +26,7 @@ import dev.gamut.model.LossReports;
 import dev.gamut.model.Member;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableIdentity;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.CopyStep;
 import dev.gamut.wire.CopyRequest;
@@ -140,8 +141,7 @@ final class CopyTurn implements Backfill.Target {
 
   /// @param noted how far earlier turns have come; empty when none has written anything
   private void goOn(Bytes noted) {
-    Backfill backfill =
-        new Backfill(turn, reader, TablePages.parallel(worker.original, this::page), this);
+    Backfill backfill = new Backfill(turn, reader, pages(), this);
     if (noted.isEmpty()) {
       // Its number says when it began.
       backfill.begin(turn.surroundings().nowMillis());
@@ -165,7 +165,16 @@ final class CopyTurn implements Backfill.Target {
     }
   }
 
-  private void page(Bytes from, Consumer<Reply.Page> done) {
+  /// A worker of release 0.4.0 may resume a migration that this release did not start. It cannot
+  /// read the progress of a parallel backfill, and would restart the migration.
+  Backfill.Pages pages() {
+    return TableIdentity.recorded(worker.copy.spec()) == null
+        ? TablePages.sequential(worker.original, this::page)
+        : TablePages.parallel(worker.original, this::page);
+  }
+
+  private void page(@Nullable Bytes resume, Consumer<Reply.Page> done) {
+    Bytes from = resume == null ? Bytes.EMPTY : resume;
     if (leftOver.keyCount() > ItemConversion.LEFT_OVER_COUNT_MAX) {
       turn.pause(() -> done.accept(new Reply.Page(List.of(), from)));
     } else {

@@ -68,10 +68,13 @@ final class CopyTurnTest {
     if (call instanceof TableBoundCall(_, CopyCall.AskOfCopy asked)) {
       requests.add(asked.request());
       done.accept(new Reply.Part(new Result.CopyState(Bytes.EMPTY, Version.NONE)));
+    } else if (call instanceof TableBoundCall(_, CopyCall.ScanStored _)) {
+      done.accept(new Reply.Page(List.of(), Bytes.utf8("next")));
     }
   }
 
-  private void followChangeAt(Bytes next) {
+  /// Returns a turn of a migration without a recorded table identity, as release 0.4.0 starts it.
+  private CopyTurn newTurn() {
     StepLoop loop = new StepLoop();
     Surroundings surroundings =
         new Surroundings(
@@ -82,7 +85,11 @@ final class CopyTurnTest {
             Catalog.first(new UUID(1, 1), List.of()),
             table(1, TableSpec.consensus("source")),
             table(2, TableSpec.consensus("target")));
-    CopyTurn turn = new CopyTurn(worker, Turns.granted(surroundings));
+    return new CopyTurn(worker, Turns.granted(surroundings));
+  }
+
+  private void followChangeAt(Bytes next) {
+    CopyTurn turn = newTurn();
     turn.begun(BuildProgress.begin(1, 1, CHECKPOINT), requests::clear);
     Item item = Item.of(Version.NONE, Value.text("value"));
     TableChange change =
@@ -99,6 +106,15 @@ final class CopyTurnTest {
     assertTrue(resumed.isOfReplica());
     assertFalse(List.of(23L, 24L).contains(resumed.origin()), "a replica would resume by index");
     assertInstanceOf(CopyRequest.Adopt.class, requests.getLast());
+  }
+
+  @Test
+  void aMigrationThatRelease040StartedKeepsProgressFormat1() {
+    List<BuildProgress> saved = new ArrayList<>();
+    newTurn().pages().next(BuildProgress.begin(1, 1, CHECKPOINT), (_, next) -> saved.add(next));
+
+    assertEquals(Bytes.utf8("next"), saved.getFirst().resume());
+    assertEquals(1, saved.getFirst().encode().get(0));
   }
 
   @Test
