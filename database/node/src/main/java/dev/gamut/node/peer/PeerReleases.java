@@ -102,12 +102,12 @@ public final class PeerReleases {
             .toList();
   }
 
-  /// Whether all members have said since this node was started that they know every [Command] of
-  /// release 0.4.0. One that is silent may come back with an earlier one, and end at it.
-  public boolean knowCommands() {
+  /// Returns whether every other member has reported that it supports a [Command] format. A member
+  /// that has not reported since this node started may return with an earlier release.
+  public boolean allKnowCommandFormat(int format) {
     for (NodeId other : others) {
       Release release = releases.get(other);
-      if (release == null || release.command < Command.FORMAT_PRESENT) {
+      if (release == null || release.command < format) {
         return false;
       }
     }

@@ -296,8 +296,8 @@ public final class PartitionHost implements ReplicaHost {
   }
 
   @Override
-  public boolean areCommandsKnown() {
-    return shard.releases().knowCommands();
+  public boolean allKnowCommandFormat(int format) {
+    return shard.releases().allKnowCommandFormat(format);
   }
 
   @Override

@@ -25,6 +25,7 @@ import dev.gamut.wire.TransactionRequest;
 /// | 4, 5 | no command, see [LogEntry] |
 /// | 6 | a change of a document, a step of a transaction, or the end of a table |
 /// | 7 | the start of a conversion whose copy records the table's identity |
+/// | 8 | as 6, of a prepare whose outcome is stored without a timestamp |
 ///
 /// In format 6 a repeated change is known whatever its table has become since, and a transaction is
 /// judged by the log and the items alone. [EarlierTransactions] judges those in format 1. A dropped
@@ -44,8 +45,11 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
   /// See [dev.gamut.model.TableIdentity].
   public static final int FORMAT_IDENTITY = 7;
 
+  /// See [InheritedOutcome].
+  public static final int FORMAT_UNTIMED_PREPARE = 8;
+
   /// The last format that this release knows.
-  public static final int LAST_FORMAT = FORMAT_IDENTITY;
+  public static final int LAST_FORMAT = FORMAT_UNTIMED_PREPARE;
 
   /// The same of the releases that do not say it.
   public static final int LAST_FORMAT_OF_EARLIER_RELEASES = FORMAT_REPEATED;
@@ -57,6 +61,9 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
   private static int format(Operation operation) {
     if (operation instanceof CatalogChange.CopyTable) {
       return FORMAT_IDENTITY;
+    }
+    if (operation instanceof Operation.OfTransaction(TransactionRequest.Prepare _)) {
+      return FORMAT_UNTIMED_PREPARE;
     }
     return operation instanceof Operation.Update
             || operation instanceof Operation.OfTransaction
@@ -76,6 +83,16 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
   /// The same, of a write without a condition that an earlier leader may have had, too.
   public Command repeated() {
     return new Command(epoch, id, operation, FORMAT_REPEATED);
+  }
+
+  /// Returns this command in format 6 if it has format 8, which release 0.4.0 cannot apply.
+  public Command withTimedPrepare() {
+    return isUntimedPrepare() ? new Command(epoch, id, operation, FORMAT_PRESENT) : this;
+  }
+
+  /// Returns whether this is a prepare whose outcome is stored without a timestamp.
+  public boolean isUntimedPrepare() {
+    return format == FORMAT_UNTIMED_PREPARE;
   }
 
   /// The same in a form that earlier releases know.
@@ -101,7 +118,7 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
 
   /// Whether earlier releases do not know the format.
   public boolean isPresent() {
-    return format == FORMAT_PRESENT;
+    return format == FORMAT_PRESENT || isUntimedPrepare();
   }
 
   /// Returns whether an entry starts a conversion whose copy records the table's identity.

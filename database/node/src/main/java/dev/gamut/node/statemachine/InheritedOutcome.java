@@ -20,8 +20,9 @@ record InheritedOutcome(Outcome outcome, int fingerprint) {
     if (equals(AMBIGUOUS) || other.equals(AMBIGUOUS)) {
       return AMBIGUOUS;
     }
-    // A participant stores "applied" when it prepares. The home's decision overrides that: it is
-    // an abort, or usually has a later version. Either version reports a commit.
+    // A participant stores "applied" when it prepares, with timestamp zero. The coordinator's
+    // decision overrides that: it is an abort, or has a later version. Before command format 8, a
+    // prepare stored its own timestamp, which can be the later one. Both versions report a commit.
     Version own = outcome.written();
     Version theirs = other.outcome.written();
     if (own != null && theirs != null) {

@@ -251,12 +251,15 @@ public final class Transactions {
             return;
           }
           keep(request, judgement, command, entry, batch);
-          Outcome ready = new Outcome.Applied(version(entry));
-          if (Defect.FORGET_WHAT_WAS_PREPARED.isPlanted()) {
-            done.result(new Result.Written(ready));
-            return;
+          Version version = version(entry);
+          if (!Defect.FORGET_WHAT_WAS_PREPARED.isPlanted()) {
+            // Without a timestamp it never replaces the decision, see InheritedOutcome.
+            Version stored =
+                command.isUntimedPrepare() ? new Version(HybridTime.ZERO, version.dot()) : version;
+            outcomes.remember(
+                command.id(), new Outcome.Applied(stored), retries.fingerprint(command, entry));
           }
-          settle(ready, command, entry, done);
+          done.result(new Result.Written(new Outcome.Applied(version)));
         });
   }
 

@@ -74,7 +74,8 @@ final class PeerReleasesTest {
   void aConversionWaitsForTheUpgradeFromRelease040ButItsCommandsDoNot() {
     PeerReleases mixed = withCommandFormat(Command.FORMAT_PRESENT);
     TableId table = new TableId(3);
-    assertTrue(mixed.knowCommands());
+    assertTrue(mixed.allKnowCommandFormat(Command.FORMAT_PRESENT));
+    assertFalse(mixed.allKnowCommandFormat(Command.FORMAT_UNTIMED_PREPARE));
     assertNotNull(mixed.check(new CatalogChange.CopyTable(TableSpec.consensus("t").forNodes(2))));
     assertNotNull(mixed.check(new CatalogChange.ProceedCopy(table, CopyStep.ACCEPT_LOSS, 0)));
     assertNull(mixed.check(new CatalogChange.ProceedCopy(table, CopyStep.REPLACE, 9)));

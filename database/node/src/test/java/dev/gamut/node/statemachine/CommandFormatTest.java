@@ -5,18 +5,42 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.Condition;
 import dev.gamut.model.OperationId;
+import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class CommandFormatTest {
   /// Golden bytes: logs contain them, and later releases read them.
   private static final String FORMAT_7 =
       "0702ac0205010000000000000000320563617274730400080300020200000000000106000000";
+
+  private static final String FORMAT_8 = "0802ac02050100000000000000001e0206090000000100030200016b";
+
+  @Test
+  void format8IsWrittenAndReadAsInItsSample() throws MalformedException {
+    TransactionRequest prepare =
+        new TransactionRequest.Prepare(
+            new PartitionId(6),
+            9,
+            List.of(
+                new TransactionRequest.Step(
+                    0, new TableId(3), Bytes.utf8("k"), new Condition.Present(), null)));
+    Command command =
+        new Command(
+            2, new OperationId(300, 5, 4, HybridTime.ZERO), new Operation.OfTransaction(prepare));
+    assertEquals(FORMAT_8, command.encode().toHex());
+    assertEquals(command, Command.decode(Bytes.wrap(HexFormat.of().parseHex(FORMAT_8))));
+    assertEquals("06" + FORMAT_8.substring(2), command.withTimedPrepare().encode().toHex());
+    assertEquals("01" + FORMAT_8.substring(2), command.forEarlierReleases().encode().toHex());
+  }
 
   @Test
   void format7IsWrittenAndReadAsInItsSample() throws MalformedException {

@@ -158,6 +158,32 @@ final class TransactionsTest {
     assertEquals(0, begin(name(4), new Operation.OfTransaction(prepare(unlessThere))).size());
   }
 
+  /// The participant's clock is ahead, so its prepare has a later timestamp than the decision.
+  @Test
+  void aDecisionOverridesAPrepareWhenTheirPartitionsMerge() {
+    Outcome decided = new Outcome.Applied(new Version(HybridTime.ofMillis(1), new Dot(6, 1)));
+    InheritedOutcome decision = new InheritedOutcome(decided, REQUEST);
+    index = 100;
+    InheritedOutcome prepared = new InheritedOutcome(storedPrepare(Command.LAST_FORMAT), REQUEST);
+    assertEquals(decision, decision.merge(prepared));
+    assertEquals(decision, prepared.merge(decision));
+  }
+
+  @Test
+  void aPrepareInFormat6IsStoredAsInRelease040() {
+    Version version = new Version(HybridTime.ofMillis(1), new Dot(DESCRIPTOR.origin(), 1));
+    assertEquals(new Outcome.Applied(version), storedPrepare(Command.FORMAT_PRESENT));
+  }
+
+  /// Applies a prepare twice, and returns the stored outcome that the duplicate receives.
+  private Outcome storedPrepare(int format) {
+    Operation prepare = new Operation.OfTransaction(prepare(writing("a", ALWAYS, "new")));
+    Bytes command = new Command(1, name(1), prepare, format).encode();
+    machine.apply(new LogEntry(++index, 1, HybridTime.ofMillis(index), command), batch, _ -> {});
+    loop.settle();
+    return ((Result.Written) apply(name(1), prepare)).outcome();
+  }
+
   private static TransactionRequest prepare(Step... steps) {
     return new TransactionRequest.Prepare(OTHER, REQUEST, List.of(steps));
   }

@@ -11,6 +11,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.OperationId;
 import dev.gamut.node.admission.Backpressure;
+import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.strategy.replica.OtherPartitions;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -58,7 +59,7 @@ public final class LoneReplicaHost implements ReplicaHost {
   public final List<String> lost = new ArrayList<>();
   public final List<String> events = new ArrayList<>();
   public OtherPartitions others = new NoOthers();
-  public boolean areCommandsKnown = true;
+  public int commandFormat = Command.LAST_FORMAT;
 
   /// A message that left.
   public record Sent(NodeId to, Bytes body) {
@@ -283,8 +284,8 @@ public final class LoneReplicaHost implements ReplicaHost {
   }
 
   @Override
-  public boolean areCommandsKnown() {
-    return areCommandsKnown;
+  public boolean allKnowCommandFormat(int format) {
+    return format <= commandFormat;
   }
 
   @Override

@@ -95,17 +95,7 @@ final class RetriesAcrossConversionsTest {
         }
       }
       Reply again = cluster.call(new Call.Named(each.write(), each.id()));
-      if (each.write() instanceof Call.Transact(var parts, _)
-          && parts.size() > 1
-          && each.outcomes().getFirst() instanceof Outcome.Applied first) {
-        // Merged partitions keep the greater version, which is a participant's if the times tie.
-        Outcome.Applied retried =
-            assertInstanceOf(Outcome.Applied.class, outcomes(again).getFirst());
-        assertEquals(first.version().time(), retried.version().time(), each.write()::toString);
-        assertTrue(retried.version().compareTo(first.version()) >= 0, each.write()::toString);
-      } else {
-        assertEquals(each.outcomes(), outcomes(again), each.write()::toString);
-      }
+      assertEquals(each.outcomes(), outcomes(again), each.write()::toString);
     }
   }
 

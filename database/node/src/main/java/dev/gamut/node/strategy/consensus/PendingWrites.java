@@ -171,7 +171,12 @@ final class PendingWrites {
     Transactions transactions = machine.transactions();
     boolean isKnown =
         (transactions != null && transactions.isFormatKnown()) || host.areCommandsKnown();
-    return isKnown ? command : command.forEarlierReleases();
+    if (!isKnown) {
+      return command.forEarlierReleases();
+    }
+    return command.isUntimedPrepare() && !host.allKnowCommandFormat(command.format())
+        ? command.withTimedPrepare()
+        : command;
   }
 
   private Stream<NodeCall> unapplied() {

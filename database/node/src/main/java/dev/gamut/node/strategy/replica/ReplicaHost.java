@@ -7,6 +7,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
 import dev.gamut.model.Catalog;
 import dev.gamut.node.admission.Backpressure;
+import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.CatalogChange;
@@ -131,9 +132,13 @@ public interface ReplicaHost {
     task.run();
   }
 
-  /// Whether all nodes know every [dev.gamut.node.statemachine.Command] of this release, and so all
-  /// that leaders ask each other.
+  /// Returns whether all nodes support the commands and transaction steps of release 0.4.0.
   default boolean areCommandsKnown() {
+    return allKnowCommandFormat(Command.FORMAT_PRESENT);
+  }
+
+  /// Returns whether all nodes have reported that they support a [Command] format.
+  default boolean allKnowCommandFormat(int format) {
     return true;
   }
 

@@ -189,10 +189,10 @@ final class TransactionCoordinatorTest {
   @Test
   void aRetryThatOvertakesTheDecisionOfAFormerLeaderIsNotRejected() {
     whenPrepared = APPLIED;
-    host.areCommandsKnown = false;
+    host.commandFormat = Command.LAST_FORMAT_OF_EARLIER_RELEASES;
     Caller original = commitUpdate();
     coordinator = coordinator();
-    host.areCommandsKnown = true;
+    host.commandFormat = Command.LAST_FORMAT;
     Caller retry = commitUpdate();
 
     apply(1, true);
@@ -208,12 +208,12 @@ final class TransactionCoordinatorTest {
   @Test
   void aRetryIsRecognizedAfterTheCommandFormatHasBecomeKnown() {
     whenPrepared = APPLIED;
-    host.areCommandsKnown = false;
+    host.commandFormat = Command.LAST_FORMAT_OF_EARLIER_RELEASES;
     commitUpdate();
     Request decision = log.getLast().request();
     apply(1, true);
 
-    host.areCommandsKnown = true;
+    host.commandFormat = Command.LAST_FORMAT;
     commitUpdate();
 
     assertEquals(2, log.size());
@@ -222,10 +222,10 @@ final class TransactionCoordinatorTest {
 
   @Test
   void aRetryJoinsAnAttemptThatBeganBeforeTheCommandFormatWasKnown() {
-    host.areCommandsKnown = false;
+    host.commandFormat = Command.LAST_FORMAT_OF_EARLIER_RELEASES;
     commitUpdate();
 
-    host.areCommandsKnown = true;
+    host.commandFormat = Command.LAST_FORMAT;
     commitUpdate();
 
     assertEquals(1, asked.size());
