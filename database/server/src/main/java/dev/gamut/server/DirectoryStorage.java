@@ -54,6 +54,7 @@ public record DirectoryStorage(
     NodeIdentityFile.claim(config);
     RealWorld world = RealWorld.open(configuration, fatal);
     try {
+      NodeIdentityFile.upgrade(config);
       LoopIncrease.run(config, (source, target) -> StoreClone.create(source, target, rocks));
     } catch (IOException | RuntimeException e) {
       world.close();

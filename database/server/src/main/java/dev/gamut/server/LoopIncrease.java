@@ -59,7 +59,7 @@ final class LoopIncrease {
       cloner.create(
           DirectoryStorage.store(config, loop % previous), DirectoryStorage.store(config, loop));
     }
-    NodeIdentityFile.write(config);
+    NodeIdentityFile.write(config, config.loops());
     remove(marker);
     LOG.info(LogLine.of("loops-increased", "from", previous, "to", config.loops()));
   }

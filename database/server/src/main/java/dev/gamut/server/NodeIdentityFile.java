@@ -13,16 +13,20 @@ import java.util.List;
 
 /// The identity of a data directory, in the file `identity`. A directory of another
 /// cluster or node is refused before anything of it is read: its votes and entries are not ours.
-/// Only [LoopIncrease] rewrites the file.
+/// Only [#upgrade] and [LoopIncrease] rewrite the file.
 ///
-///     gamut data 1
+///     gamut data 2
 ///     cluster 0123456789abcdef
 ///     node n1
 ///     loops 1
 final class NodeIdentityFile {
   private static final String NAME = StoredLoops.FILE;
   private static final String FORMAT_NAME = "gamut data ";
-  private static final int FORMAT = 1;
+
+  /// The format of releases up to 0.4.0. Format 2 only adds records, so no data is converted.
+  private static final int FORMAT_OLDEST = 1;
+
+  private static final int FORMAT = 2;
   private static final String RESTORE =
       "restore the entire directory, or empty it and rebuild the node under a new id";
 
@@ -49,15 +53,15 @@ final class NodeIdentityFile {
     Path file = directory.resolve(NAME);
     if (!Files.exists(file)) {
       requireUnused(directory);
-      write(config);
+      write(config, config.loops());
       return;
     }
-    List<String> expected = lines(config, StoredLoops.read(directory).orElse(config.loops()));
     List<String> found = read(file);
+    int loops = StoredLoops.read(directory).orElse(config.loops());
+    List<String> expected = lines(format(directory, found), config, loops);
     if (found.equals(expected)) {
       return;
     }
-    checkFormat(directory, found);
     for (int i = 0; i < expected.size(); i++) {
       String line = i < found.size() ? found.get(i) : "nothing";
       if (!line.equals(expected.get(i))) {
@@ -90,9 +94,20 @@ final class NodeIdentityFile {
     return stored;
   }
 
-  /// Atomically replaces the file with the configured identity.
-  static void write(NodeConfig config) throws IOException {
-    String content = String.join("\n", lines(config, config.loops())) + "\n";
+  /// Raises a claimed directory to the current format, so that an older release rejects it instead
+  /// of misreading newer records. Call it with the directory locked, before any data is written.
+  ///
+  /// @throws IOException if the node cannot start with its loops; the format is then unchanged
+  static void upgrade(NodeConfig config) throws IOException {
+    Path directory = config.dataDirectory();
+    if (format(directory, read(directory.resolve(NAME))) < FORMAT) {
+      write(config, storedLoops(config));
+    }
+  }
+
+  /// Atomically replaces the file with the configured identity and a number of loops.
+  static void write(NodeConfig config, int loops) throws IOException {
+    String content = String.join("\n", lines(FORMAT, config, loops)) + "\n";
     DurableFile.write(config.dataDirectory().resolve(NAME), content);
   }
 
@@ -104,19 +119,21 @@ final class NodeIdentityFile {
     }
   }
 
-  private static void checkFormat(Path directory, List<String> found) throws IOException {
+  private static int format(Path directory, List<String> found) throws IOException {
     String first = found.isEmpty() ? "" : found.getFirst();
-    if (first.equals(FORMAT_NAME + FORMAT)) {
-      return;
+    for (int format = FORMAT_OLDEST; format <= FORMAT; format++) {
+      if (first.equals(FORMAT_NAME + format)) {
+        return format;
+      }
     }
     if (!first.startsWith(FORMAT_NAME)) {
       throw new IOException(directory.resolve(NAME) + " is damaged: " + RESTORE);
     }
     throw new IOException(
         Text.format(
-                "%s has data format %s, but this version of Gamut supports only format %d:"
+                "%s has data format %s, but this version of Gamut supports only formats %d to %d:"
                     + " nothing was",
-                directory, first.substring(FORMAT_NAME.length()), FORMAT)
+                directory, first.substring(FORMAT_NAME.length()), FORMAT_OLDEST, FORMAT)
             + " changed; start the version that wrote it, or give this node an empty directory");
   }
 
@@ -136,9 +153,9 @@ final class NodeIdentityFile {
     }
   }
 
-  private static List<String> lines(NodeConfig config, int loops) {
+  private static List<String> lines(int format, NodeConfig config, int loops) {
     return List.of(
-        FORMAT_NAME + FORMAT,
+        FORMAT_NAME + format,
         "cluster " + config.clusterName(),
         "node " + config.nodeId(),
         "loops " + loops);

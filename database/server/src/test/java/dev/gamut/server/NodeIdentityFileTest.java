@@ -20,6 +20,13 @@ final class NodeIdentityFileTest {
   private static final String RESTORE =
       "restore the entire directory, or empty it and rebuild the node under a new id";
 
+  /// Samples of the file. Releases up to 0.4.0 reject any first line but that of format 1.
+  private static final String FORMAT_1 =
+      "gamut data 1\ncluster 000000000000000a\nnode n1\nloops 1\n";
+
+  private static final String FORMAT_2 =
+      "gamut data 2\ncluster 000000000000000a\nnode n1\nloops 1\n";
+
   @TempDir private Path data = Path.of("replaced");
 
   private NodeConfig config(long cluster, int node) {
@@ -46,6 +53,25 @@ final class NodeIdentityFileTest {
   void aDirectoryIsClaimedOnceAndKnownAgain() throws IOException {
     NodeIdentityFile.claim(config(10, 1));
     NodeIdentityFile.claim(config(10, 1));
+    assertEquals(FORMAT_2, Files.readString(data.resolve("identity")));
+  }
+
+  /// A claim precedes the lock, so an older release may still be running in the directory.
+  @Test
+  void format1IsUpgradedButNotByAClaim() throws IOException {
+    Path file = Files.writeString(data.resolve("identity"), FORMAT_1);
+    NodeIdentityFile.claim(config(10, 1));
+    assertEquals(FORMAT_1, Files.readString(file));
+    NodeIdentityFile.upgrade(config(10, 1));
+    assertEquals(FORMAT_2, Files.readString(file));
+  }
+
+  @Test
+  void aNodeWithAnInvalidNumberOfLoopsLeavesTheFormatUnchanged() throws IOException {
+    String twoLoops = FORMAT_1.replace("loops 1", "loops 2");
+    Path file = Files.writeString(data.resolve("identity"), twoLoops);
+    assertThrows(IOException.class, () -> NodeIdentityFile.upgrade(config(10, 1)));
+    assertEquals(twoLoops, Files.readString(file));
   }
 
   @Test
@@ -69,14 +95,14 @@ final class NodeIdentityFileTest {
   void anotherFormatIsRefused() throws IOException {
     NodeIdentityFile.claim(config(10, 1));
     Path file = data.resolve("identity");
-    for (String format : List.of("0", "2")) {
+    for (String format : List.of("0", "3")) {
       Files.writeString(
           file, Files.readString(file).replaceFirst("gamut data .", "gamut data " + format));
       assertEquals(
           data
               + " has data format "
               + format
-              + ", but this version of Gamut supports only format 1: nothing was changed; "
+              + ", but this version of Gamut supports only formats 1 to 2: nothing was changed; "
               + NEW_DIRECTORY,
           refused(10, 1));
     }

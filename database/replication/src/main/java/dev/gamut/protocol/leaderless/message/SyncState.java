@@ -9,18 +9,20 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What a replica's frontier does not say about its items while it catches up. It is a function of
-/// the log, and is stored in the same batch as the frontier.
+/// The state that supplements a replica's frontier while it catches up. It is a function of the
+/// log, and is stored in the same batch as the frontier.
 ///
 /// A [LogRecord.PartialMerge] applies writes without adding their dots to the frontier. Only the
 /// highest of these *unlisted* dots is retained for each origin, until the base reaches it.
 ///
-/// `unlisted frontier · has position u8 · (target frontier · next key bytes)`
+/// `format u8 = 1 · unlisted frontier · has position u8 · (target frontier · next key bytes)`
 ///
 /// @param unlisted for each origin that may have unlisted dots, the highest of them
 /// @param position of the latest unfinished full sync, or null
 public record SyncState(Frontier unlisted, @Nullable SyncPosition position) {
   public static final SyncState NONE = new SyncState(Frontier.EMPTY, null);
+
+  private static final int FORMAT = 1;
 
   /// The frontier and the sync state after a record.
   public record Step(Frontier seen, SyncState sync) {}
@@ -79,11 +81,15 @@ public record SyncState(Frontier unlisted, @Nullable SyncPosition position) {
   }
 
   public void write(ByteWriter out) {
-    unlisted.write(out);
+    unlisted.write(out.u8(FORMAT));
     out.optional(position, present -> present.write(out));
   }
 
   public static SyncState read(ByteReader in) throws MalformedException {
+    int format = in.u8();
+    if (format != FORMAT) {
+      throw new MalformedException("sync state format " + format + " is not supported");
+    }
     return new SyncState(Frontier.read(in), in.bool() ? SyncPosition.read(in) : null);
   }
 }

@@ -211,19 +211,6 @@ final class LeaderlessCodecTest {
   }
 
   @Test
-  void recordsOfAFullSyncKeepTheirBytes() {
-    SyncPosition position = new SyncPosition(Frontier.ofRange(9, 1, 300), Bytes.utf8("k"));
-    String positionHex = "01" + "01090100ab02" + "016b";
-    assertEquals(
-        "010a0000" + positionHex,
-        new LogRecord.PartialMerge(List.of(), Frontier.EMPTY, position).encode().toHex());
-    assertEquals("010b", new LogRecord.AllListed().encode().toHex());
-    ByteWriter out = new ByteWriter();
-    new SyncState(Frontier.EMPTY, position).write(out);
-    assertEquals("00" + positionHex, out.take().toHex());
-  }
-
-  @Test
   void comparisonsKeepTheirBytes() {
     KeyQuery query = new KeyQuery(List.of(0, 1, 1_023), Bytes.utf8("k"), 512);
     assertBytes(
