@@ -1,7 +1,7 @@
 package dev.gamut.server.config;
 
 /// Divides a node's memory limit among everything that counts toward the resident memory of its
-/// process. The parts add up to the limit even if all are full at once.
+/// process. The parts add up to the limit even if all are full at the same time.
 ///
 ///     JVM       libraries, compiled code, stacks, classes, and working memory for each core
 ///     heap      with the collector's tables; holds requests, replicas and recently read values
@@ -175,6 +175,13 @@ public record MemoryPlan(int loops, long totalBytes) {
   /// Replicas for which the heap has room beside the rest.
   public int replicasMax() {
     return (int) Math.min(Integer.MAX_VALUE, heapBytes() / 5 / REPLICA_BYTES);
+  }
+
+  /// Returns the resident memory of the process when every part is full.
+  long sumBytes() {
+    long heap = heapBytes() + heapBytes() / HEAP_BYTES_PER_COLLECTOR_BYTE;
+    long cache = blockCacheBytes() + blockCacheBytes() / CACHE_BYTES_PER_WASTED_BYTE;
+    return jvmBytes() + heap + bufferBytes() + cache + writeBufferBytes() * WRITE_BUFFERS * loops;
   }
 
   /// What is bounded within the heap.

@@ -15,6 +15,8 @@ final class MemoryPlanTest {
       for (int memory = 64; memory <= 1 << 20; memory = memory * 21 / 20) {
         MemoryPlan plan = MemoryPlan.of(memory, loops);
         String what = Text.format("%d MiB, %d loops: %s", memory, loops, plan);
+        assertTrue(plan.sumBytes() <= plan.totalBytes(), what);
+        assertTrue(plan.sumBytes() > plan.totalBytes() - MEBIBYTE, what);
         assertTrue(plan.heapSumBytes() <= plan.heapBytes(), what);
         assertTrue(plan.writeBufferBytes() >= 4 * MEBIBYTE, what);
         assertTrue(plan.blockCacheBytes() >= 16 * MEBIBYTE, what);
