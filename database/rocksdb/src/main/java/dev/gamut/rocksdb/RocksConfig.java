@@ -6,7 +6,7 @@ import static dev.gamut.base.Invariant.require;
 /// write buffers, and some hundred bytes for every open file.
 ///
 /// @param blockCache blocks, indexes and filters in memory, shared by all stores with this
-///   configuration. A read that finds its block here is answered at once; one that does not costs a
+///   configuration. A read that finds its block here returns immediately; one that does not costs a
 ///   hand-over to a reader thread.
 /// @param writeBufferBytes what gathers in memory before it is flushed by itself. Larger buffers
 ///   write less to disk in all, but pin more of the journal and make the first flush after a stall

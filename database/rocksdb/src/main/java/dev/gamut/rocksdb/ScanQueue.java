@@ -139,7 +139,7 @@ final class ScanQueue {
   }
 
   private void finished(int count) {
-    // Scans that are added by the answers wait until the queue is in order again.
+    // Scans that are added by the callbacks wait until the queue is in order again.
     List<Scan> job = running;
     job.subList(count, job.size()).reversed().forEach(waiting::addFirst);
     for (Scan scan : job.subList(0, count)) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param permille of the table that was read; 0 when that is not known
 /// @param knownMillis up to when it has the changes of these, in milliseconds since 1970
 /// @param position of the changes that it has
-/// @param resume where the rest of the table begins; null before the first page, and if there is no
+/// @param resume where the rest of the table starts; null before the first page, and if there is no
 ///   rest
 /// @param started the first unread key of each partition before `resume` that is partly read
 public record BuildProgress(

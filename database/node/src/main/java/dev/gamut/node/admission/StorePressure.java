@@ -21,8 +21,8 @@ public final class StorePressure {
   /// The pressure at which a store accepts no writes.
   static final double STALLED = 1;
 
-  /// From this pressure on, pacing has failed to relieve a store. Its node gives up leadership, and
-  /// the other replicas no longer slow down for it.
+  /// From this pressure on, pacing has failed to relieve a store. Its node transfers leadership,
+  /// and the other replicas no longer slow down for it.
   static final double LAGGING = 0.75;
 
   /// Below this pressure, a node may be given leadership. The gap to [#LAGGING] keeps leadership
@@ -83,7 +83,7 @@ public final class StorePressure {
     return local;
   }
 
-  /// Returns whether this node should give up leadership.
+  /// Returns whether this node should transfer leadership.
   public boolean isLagging() {
     return local >= LAGGING;
   }

@@ -188,7 +188,7 @@ final class SnapshotSender {
     if (answer instanceof AppendEntriesAccepted accepted
         && accepted.matchIndex() >= transfer.index) {
       // Within the transfer's term, the receiver reports completion only as it would to a leader.
-      // It would take further chunks for contact with a leader, and refuse to vote.
+      // It would count further chunks as contact with a leader, and reject vote requests.
       close(transfer);
     }
     if (!(answer instanceof InstallSnapshotResponse(long term, long id, long nextChunk))

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param dataDirectory where journal and store lie; made if it does not exist
 /// @param loops event loops, each of which keeps one core busy under load; more than there are
 ///   cores make every loop slower
-/// @param memoryMebibytes the one budget that every bound of the node is a part of: caches, write
-///   buffers, requests under way. The resident memory of the process stays within it
+/// @param memoryMebibytes the limit on the resident memory of the process. Caches, write buffers
+///   and requests in flight are sized from it
 /// @param log where it logs; null for standard output, or wherever the program around it logs
 /// @param allowedOrigins web pages that may use its HTTP port
 /// @param tls null for connections that are not encrypted, on which callers are not known

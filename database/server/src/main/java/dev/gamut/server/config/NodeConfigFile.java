@@ -53,7 +53,7 @@ public final class NodeConfigFile {
     return read(file, Host::current);
   }
 
-  /// @param host is asked only if the file omits a setting
+  /// @param host is queried only if the file omits a setting
   static NodeConfig read(Path file, Supplier<Host> host) throws IOException {
     Fields fields = Fields.read(file);
     fields.allow(

@@ -59,8 +59,8 @@ public final class GatewayClient implements AutoCloseable {
     this.catalog = catalog;
   }
 
-  /// Opens a client on the event loop of each worker. This node is asked first, and the others when
-  /// it does not answer. Close the result before the workers, and not from one of them.
+  /// Opens a client on the event loop of each worker. Requests go to this node first, and fail over
+  /// to the others. Close the result before the workers, and not on a worker's thread.
   public static GatewayClient open(
       ServerNode node, ClientApi api, Iterable<? extends EventExecutor> workers) {
     NodeConfig config = node.config();
@@ -126,7 +126,7 @@ public final class GatewayClient implements AutoCloseable {
                 level.isEmpty() ? Level.OF_TABLE : Level.parse(level), false, timeoutNanos));
   }
 
-  /// Carries out a call for the Armeria request that this thread works on, if there is one.
+  /// Executes a call on behalf of the current thread's Armeria request, if there is one.
   public CompletableFuture<Reply> ask(Call call) {
     GatewayRequest request = GatewayRequest.current();
     if (request != null) {
@@ -136,8 +136,9 @@ public final class GatewayClient implements AutoCloseable {
     return gamut.send(call).thenCompose(reply -> explained(gamut, null, call, named(call, reply)));
   }
 
-  /// Carries out a call, and gives its writes up when the caller goes away: it may have written
-  /// elsewhere since. The future completes on the client's event loop, which must not be kept.
+  /// Executes a call, and abandons its writes if the caller disconnects, because a late write could
+  /// overwrite the caller's newer one. The future completes on the client's event loop, so
+  /// callbacks must not block.
   public CompletableFuture<Reply> ask(GatewayRequest request, Call asked) {
     Call call =
         CallerAttempt.dated(request, IdempotencyKey.apply(request.headers(), asked, catalog.get()));
@@ -152,8 +153,8 @@ public final class GatewayClient implements AutoCloseable {
     return reply.thenCompose(answered -> explained(gamut, principal, call, named(call, answered)));
   }
 
-  /// A client on this thread starts a call immediately, and may complete other calls meanwhile.
-  /// Their callbacks must not see the Armeria context of this one, so it starts in a later task.
+  /// A client on this thread starts a call immediately, which can complete other calls. Their
+  /// callbacks must not see this call's Armeria context, so it starts in a later task.
   private static CompletableFuture<Reply> send(
       Gamut gamut, Call call, @Nullable CompletionStage<?> gone, @Nullable String principal) {
     ServiceRequestContext context = ServiceRequestContext.currentOrNull();

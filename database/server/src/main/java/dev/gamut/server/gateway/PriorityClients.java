@@ -12,11 +12,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A client for each priority that callers ask for with the header `gamut-priority`, of HTTP and
-/// gRPC alike, and another for its large writes: a client has one thread, one connection to a node
-/// and a bound on the bytes under way there, and small calls would wait behind megabytes. Each
-/// worker has a client for usual calls on its own event loop. The other clients have their own
-/// threads, are shared by the workers, and are opened when they are first needed.
+/// The clients of a gateway: one for each priority that HTTP and gRPC callers request with the
+/// header `gamut-priority`, and a second one for large writes. A client has one thread, one
+/// connection per node and a limit on the bytes in flight, so large writes would delay small calls.
+///
+/// Each worker has a default client on its own event loop. The other clients have their own
+/// threads, are shared by the workers, and are opened on first use.
 final class PriorityClients implements AutoCloseable {
   private static final String HEADER = "gamut-priority";
   private static final Kind USUAL = new Kind(Priority.INTERACTIVE, false);
@@ -29,7 +30,7 @@ final class PriorityClients implements AutoCloseable {
 
   private record Kind(Priority priority, boolean isLarge) {}
 
-  /// A client for usual calls.
+  /// A worker's default client.
   ///
   /// @param isCurrent whether the calling thread is the one that the client runs on
   record Worker(Gamut client, BooleanSupplier isCurrent) {}
@@ -44,7 +45,7 @@ final class PriorityClients implements AutoCloseable {
     this(List.of(new Worker(connect.apply(Priority.INTERACTIVE), () -> false)), connect);
   }
 
-  /// Returns the client for usual calls: this thread's, or the first worker's on other threads.
+  /// Returns the default client of the current worker, or of the first worker on other threads.
   Gamut usual() {
     for (Worker worker : workers) {
       if (worker.isCurrent().getAsBoolean()) {

@@ -102,7 +102,7 @@ final class FastRequest extends GatewayRequest {
                 });
   }
 
-  /// Gives up the request's writes, because its caller no longer waits for them.
+  /// Abandons the request's writes, because its caller no longer waits for them.
   void cancel() {
     gone.complete(null);
   }

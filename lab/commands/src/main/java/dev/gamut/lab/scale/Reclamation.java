@@ -13,7 +13,7 @@ final class Reclamation {
   /// The share of the table's space that may remain.
   private static final double REMAINDER = 0.25;
 
-  /// Below this size, growth of the store cannot be told from the effects of compaction.
+  /// Below this size, growth of the store is indistinguishable from the effects of compaction.
   private static final long MEASURABLE_BYTES_MIN = 64L << 20;
 
   private final Testbed testbed;

@@ -86,8 +86,8 @@ final class LinearizableReads {
     begin(round, step);
   }
 
-  /// Tells the followers that clients are reading, unless a recent round has done so already. See
-  /// [AppendCoalescer].
+  /// Notifies the followers that clients are reading, unless a recent round has done so already.
+  /// See [AppendCoalescer].
   void announce(Consumer<RaftEvent> step) {
     if (host.monotonicNanos() - lastRoundNanos >= AppendCoalescer.SUSPENSION_NANOS / 2) {
       // Acknowledged writes are not committed yet, so this round must not bound staleness.

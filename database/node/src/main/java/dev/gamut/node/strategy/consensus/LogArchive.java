@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// A copy, in the store, of applied log entries that a replica needs after its snapshot and for
-/// which the journal has no room. All partitions of a node share the journal, so retaining the
+/// which the journal has no space. All partitions of a node share the journal, so retaining the
 /// entries there would eventually block all writes.
 ///
 /// The archive is not durable state: its bounds exist only in memory, and a restart discards it.

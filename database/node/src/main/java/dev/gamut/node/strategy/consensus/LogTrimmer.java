@@ -96,7 +96,7 @@ final class LogTrimmer {
     }
   }
 
-  /// Discards the archive without notifying Raft, which gives up its whole log for a snapshot.
+  /// Discards the archive without notifying Raft, which replaces its whole log with a snapshot.
   void discardArchive() {
     archivedUpTo = 0;
     archive.clear();

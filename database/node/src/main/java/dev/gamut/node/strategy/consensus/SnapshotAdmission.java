@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Starts an incoming snapshot only when the replica holds one of its node's snapshot slots.
 ///
 /// If no slot is free, the first chunk is discarded and the leader is asked to wait. The replica
-/// keeps its old state meanwhile. Three kinds of snapshots need no slot: those of the catalog,
+/// keeps its old state until then. Three kinds of snapshots need no slot: those of the catalog,
 /// those of one chunk, and those from a release before 0.5.0, which cannot be deferred.
 final class SnapshotAdmission {
   /// A snapshot of at most this many chunks is small.
@@ -53,7 +53,7 @@ final class SnapshotAdmission {
   private boolean isLarge;
   private int idleRounds;
 
-  /// Identifies the current request; answers to earlier ones are ignored.
+  /// Identifies the current request; responses to earlier ones are ignored.
   private long requestId;
 
   SnapshotAdmission(

@@ -235,7 +235,7 @@ final class ReplicaMoveTask {
   /// What this acceptor holds, with all that it was about to when it was asked.
   ///
   /// The caller takes the page's frontier for all writes that this replica has. There is therefore
-  /// no response while dots are unlisted, and the caller asks again.
+  /// no response while dots are unlisted, and the caller retries.
   private void page(long id, Bytes from, Consumer<AcceptorStateReader.Page> answer) {
     replica
         .log()

@@ -6,16 +6,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// The reads of items that are under way, so that one whose item changes meanwhile is known: its
-/// answer may be of before or of after the change.
+/// Tracks item reads in flight, to detect those whose item changes concurrently. Such a read may
+/// return either the old or the new item.
 public final class PendingItemReads {
-  /// The changed keys that a scan tracks. Beyond them, it treats every key as changed.
+  /// The maximum number of changed keys per scan. Above it, every key counts as changed.
   private static final int SCAN_CHANGES_MAX = 4_096;
 
   private final List<Look> all = new ArrayList<>();
   private final List<Scan> scans = new ArrayList<>();
 
-  /// A read of an item, from when it is asked for until it is answered.
+  /// A read of one item, from its request until its response.
   public static final class Look {
     private final Bytes encodedKey;
     private boolean changed;
@@ -50,20 +50,20 @@ public final class PendingItemReads {
     scans.remove(scan);
   }
 
-  /// The item of a place is about to be read from the store.
+  /// Starts to track changes for an item that is about to be read from the store.
   public Look begin(Bytes encodedKey) {
     Look look = new Look(encodedKey);
     all.add(look);
     return look;
   }
 
-  /// Whether what was read may be of before or after a change; the look is over.
+  /// Stops tracking a read, and returns whether its item changed concurrently.
   public boolean end(Look look) {
     all.remove(look);
     return look.changed;
   }
 
-  /// Items of these places change in the store now.
+  /// Records that the items with these keys are being written to the store.
   void changing(Set<Bytes> encodedKeys) {
     for (Look look : all) {
       look.changed |= encodedKeys.contains(look.encodedKey);
