@@ -6,6 +6,7 @@ import dev.gamut.base.TestMode;
 import dev.gamut.node.NodeRemovedException;
 import dev.gamut.real.network.SiteLinks;
 import dev.gamut.server.config.FileDescriptorPlan;
+import dev.gamut.server.config.Host;
 import dev.gamut.server.config.LogConfig;
 import dev.gamut.server.config.MemoryPlan;
 import dev.gamut.server.config.NodeConfig;
@@ -14,6 +15,7 @@ import dev.gamut.server.http.HttpGateway;
 import dev.gamut.server.log.NodeLog;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicReference;
@@ -88,7 +90,7 @@ public final class Main {
             : SiteLinksFollower.start(linksFolder, config.self().site(), config.members());
     DirectoryStorage storage = DirectoryStorage.production(config);
     logFileDescriptors(FileDescriptorPlan.of(config, storage.journal()));
-    warnOfMemory(config);
+    memoryWarnings(config.memoryMebibytes(), config.loops(), Host.current()).forEach(LOG::warn);
     NodeProcess node = new NodeProcess(config, storage, links, Main::halt);
     node.start();
     Runtime.getRuntime()
@@ -138,19 +140,33 @@ public final class Main {
     }
   }
 
-  private static void warnOfMemory(NodeConfig config) {
-    long needed = MemoryPlan.of(config).totalBytes() >> 20;
-    if (needed > config.memoryMebibytes()) {
-      LOG.warn(
+  static List<String> memoryWarnings(int memoryMebibytes, int loops, Host host) {
+    List<String> warnings = new ArrayList<>();
+    long needed = MemoryPlan.of(memoryMebibytes, loops).totalBytes() >> 20;
+    if (needed > memoryMebibytes) {
+      warnings.add(
           LogLine.of(
               "memory-limit-low",
               "memoryMebibytes",
-              config.memoryMebibytes(),
+              memoryMebibytes,
               "reason",
               "this node needs at least " + needed + " MiB, and uses that much regardless",
               "help",
               "raise memoryMebibytes, and the container's memory limit with it"));
     }
+    long available = host.memoryBytes() >> 20;
+    if (needed > available) {
+      warnings.add(
+          LogLine.of(
+              "memory-limit-high",
+              "hostMebibytes",
+              available,
+              "reason",
+              "this node grows to " + needed + " MiB, more than its host or container allows",
+              "help",
+              "lower memoryMebibytes, or raise the container's memory limit"));
+    }
+    return warnings;
   }
 
   private static String starts(NodeConfig config) {

@@ -2,6 +2,7 @@ package dev.gamut.server.config;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 
 /// The resources of the machine or container, from which a node derives the settings that its
 /// configuration omits.
@@ -18,8 +19,14 @@ public record Host(int cores, long memoryBytes) {
   /// Returns the resources of this process. The JVM applies the CPU and memory limits of its
   /// control group, in versions 1 and 2.
   public static Host current() {
+    return current(Path.of("/"));
+  }
+
+  /// @param root the root of the file system
+  static Host current(Path root) {
     OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-    return new Host(Runtime.getRuntime().availableProcessors(), system.getTotalMemorySize());
+    long memory = Math.min(system.getTotalMemorySize(), ControlGroup.memoryHighBytes(root));
+    return new Host(Runtime.getRuntime().availableProcessors(), memory);
   }
 
   /// Returns the share of one of several nodes on this host. They can share the cores, but not the

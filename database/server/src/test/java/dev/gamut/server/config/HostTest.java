@@ -48,6 +48,20 @@ final class HostTest {
   }
 
   @Test
+  void theLowestMemoryHighOfAControlGroupLimitsTheHost() throws IOException {
+    long unlimited = Host.current(directory).memoryBytes();
+    Path unit = Files.createDirectories(directory.resolve("sys/fs/cgroup/db.slice/gamut.service"));
+    Path process = Files.createDirectories(directory.resolve("proc/self"));
+    Files.writeString(process.resolve("cgroup"), "1:name=systemd:/\n0::/db.slice/gamut.service\n");
+    Files.writeString(unit.resolve("memory.high"), "max\n");
+    assertEquals(unlimited, Host.current(directory).memoryBytes());
+    Files.writeString(unit.resolve("memory.high"), "8192\n");
+    assertEquals(8192, Host.current(directory).memoryBytes());
+    Files.writeString(unit.resolveSibling("memory.high"), "4096\n");
+    assertEquals(4096, Host.current(directory).memoryBytes());
+  }
+
+  @Test
   void configuredValuesTakePrecedence() throws IOException {
     assertEquals(List.of(3, 8192), sized(16, 16384, "\"loops\": 3,"));
     assertEquals(List.of(4, 2048), sized(16, 16384, "\"memoryMebibytes\": 2048,"));
