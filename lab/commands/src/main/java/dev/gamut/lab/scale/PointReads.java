@@ -35,11 +35,12 @@ final class PointReads {
     testbed.report().progress(table + ": get");
     int cachedKeys = Math.min(items, CACHED_KEYS);
     rate(items, round.multipliedBy(4));
-    rate(cachedKeys, round);
     double[] all = new double[ROUNDS];
     double[] cached = new double[ROUNDS];
     for (int i = 0; i < ROUNDS; i++) {
       all[i] = rate(items, round);
+      // The previous round has evicted the cached keys.
+      rate(cachedKeys, round.multipliedBy(2));
       cached[i] = rate(cachedKeys, round);
     }
     testbed.report().add(table, "get: all keys", median(all), "per s");
