@@ -46,7 +46,7 @@ final class RocksTuning implements AutoCloseable {
   private static final int FILTER_BITS_PER_KEY = 14;
 
   /// Compared with 4 KiB, compaction takes a third less CPU time, and indexes are much smaller.
-  private static final int BLOCK_BYTES = 16 << 10;
+  static final int BLOCK_BYTES = 16 << 10;
 
   private static final int TABLE_FORMAT = 6;
   private static final long SYNC_STEP_BYTES = 1 << 20;

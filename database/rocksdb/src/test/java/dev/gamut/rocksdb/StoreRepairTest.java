@@ -131,7 +131,8 @@ final class StoreRepairTest {
     meetDamage();
     try (RocksStore store = subject.open()) {
       int lost = lost(store);
-      assertTrue(lost > 0 && lost < 100, "lost " + lost);
+      int valuesPerBlock = RocksTuning.BLOCK_BYTES / value(0).length();
+      assertTrue(lost > 0 && lost <= valuesPerBlock, "lost " + lost);
       assertFalse(store.isWhole(key(0), END));
     }
   }
