@@ -11,34 +11,27 @@ import dev.gamut.bench.comparison.ComparisonReport.Measured;
 import dev.gamut.bench.comparison.ComparisonReport.Measured.Round;
 import dev.gamut.bench.comparison.SystemUnderTest.LockService;
 import dev.gamut.bench.host.Host;
-import dev.gamut.real.program.Programs;
-import dev.gamut.real.program.Programs.Folders;
-import dev.gamut.real.program.Programs.NodeProcesses;
+import dev.gamut.bench.host.StealTime;
+import dev.gamut.bench.host.ThreadCpu;
+import dev.gamut.bench.host.ThreadCpu.Role;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import jdk.jfr.consumer.RecordedEvent;
-import jdk.jfr.consumer.RecordedStackTrace;
-import jdk.jfr.consumer.RecordingFile;
-import org.jspecify.annotations.Nullable;
 
 /// Runs systems under the same load in turns. All of them run all the time, so each is measured
 /// beside the others' idling; only one at a time is under load, and its round begins once the
 /// others have come to rest: what they compile and compact after their own would cost it.
 public final class Comparison {
-  /// At rest: less than this share of a core.
-  private static final double REST = 0.05;
+  /// At rest: less than this share of a core. Three idle nodes use up to half of it.
+  private static final double REST = 0.10;
 
   private static final int RESTS_MAX = 30;
 
@@ -69,7 +62,7 @@ public final class Comparison {
     }
     List<ComparisonReport.Row> rows = new ArrayList<>();
     for (OperationType work : plan.works()) {
-      rows.add(new ComparisonReport.Row(work, measure(work), splits(work), takeovers(work)));
+      rows.add(new ComparisonReport.Row(work, measure(work), takeovers(work)));
     }
     List<ComparisonReport.Contestant> systems =
         peers.stream().map(ComparisonReport.Contestant::of).toList();
@@ -106,10 +99,10 @@ public final class Comparison {
   private Map<String, Measured> measure(OperationType work)
       throws IOException, InterruptedException {
     Map<String, List<Round>> rounds = new LinkedHashMap<>();
+    Map<String, Duration> warmUps = new LinkedHashMap<>();
     for (SystemUnderTest peer : peers) {
       progress.accept("warming up: " + peer.name() + " " + work.label());
-      // A closed loop, because a cold JVM may not sustain the rate.
-      peer.load(work, nextLoad().lasting(plan.warmUp()).atRate(0));
+      warmUps.put(peer.name(), plan.warmUp().run(slice -> warmUp(peer, work, slice)));
     }
     for (int i = 0; i < plan.rounds(); i++) {
       for (SystemUnderTest peer : peers) {
@@ -127,47 +120,47 @@ public final class Comparison {
       }
     }
     Map<String, Measured> measured = new LinkedHashMap<>();
-    rounds.forEach((name, all) -> measured.put(name, Measured.of(all)));
+    rounds.forEach(
+        (name, all) ->
+            measured.put(name, Measured.of(all, Objects.requireNonNull(warmUps.get(name)))));
     return measured;
   }
 
-  /// One more round for each system whose processes can be sampled: microseconds an operation.
-  private Map<String, Map<Layer, Double>> splits(OperationType work)
+  private CpuBreakdown warmUp(SystemUnderTest peer, OperationType work, Duration duration)
       throws IOException, InterruptedException {
-    Map<String, Map<Layer, Double>> splits = new LinkedHashMap<>();
-    for (SystemUnderTest peer : peers) {
-      if (!peer.javaProcesses().isEmpty()) {
-        awaitRest(peer);
-        progress.accept("sampling what " + peer.name() + " " + work.label() + " spends time on");
-        try (CpuProfile split = CpuProfile.start(peer.javaProcesses())) {
-          double operations = Math.max(1, peer.load(work, nextLoad()).operations());
-          Map<Layer, Double> micros = split.stop();
-          micros.replaceAll((_, seconds) -> seconds * 1e6 / operations);
-          splits.put(peer.name(), micros);
-        } catch (IOException cannot) {
-          progress.accept("not sampled: " + cannot.getMessage());
-        }
-      }
-    }
-    return splits;
+    List<Long> nodes = peer.cluster().processes();
+    ThreadCpu before = ThreadCpu.read(nodes);
+    // A closed loop, because a cold JVM may not sustain the rate.
+    LoadResult result = peer.load(work, nextLoad().lasting(duration).atRate(0));
+    CpuBreakdown used =
+        new CpuBreakdown(ThreadCpu.read(nodes).secondsSince(before), result.operations());
+    progress.accept(
+        Text.format("  %.0f/s, JIT compilers %.0f %%", result.perSecond(), used.percent(Role.JIT)));
+    return used;
   }
 
   private Round round(SystemUnderTest peer, OperationType work, LoadPlan load)
       throws IOException, InterruptedException {
     awaitRest(peer);
+    List<Long> nodes = peer.cluster().processes();
+    ThreadCpu threadsBefore = ThreadCpu.read(nodes);
     double serversBefore = peer.cpuSeconds();
     double othersBefore = othersCpuSeconds(peer);
     double clientBefore = peer.clientCpuSeconds();
+    StealTime stealBefore = StealTime.read();
     long begun = System.nanoTime();
     LoadResult result = peer.load(work, load);
     double seconds = (System.nanoTime() - begun) / 1e9;
+    StealTime steal = StealTime.read().minus(stealBefore);
     peer.cluster().requireRunning();
     double operations = Math.max(1, result.operations());
     return new Round(
         result,
         (peer.clientCpuSeconds() - clientBefore) * 1e6 / operations,
         (peer.cpuSeconds() - serversBefore) * 1e6 / operations,
-        (othersCpuSeconds(peer) - othersBefore) / seconds);
+        (othersCpuSeconds(peer) - othersBefore) / seconds,
+        new CpuBreakdown(ThreadCpu.read(nodes).secondsSince(threadsBefore), result.operations()),
+        steal);
   }
 
   private void awaitRest(SystemUnderTest peer) throws InterruptedException {
@@ -218,147 +211,6 @@ public final class Comparison {
     return takeovers;
   }
 
-  /// Splits the processor time of Java processes by layer: the JVM's own recorder samples every
-  /// thread each 5 ms of processor time that it uses (`jdk.CPUTimeSample`, Linux only), and what
-  /// the process used beyond its samples is the JVM's.
-  static final class CpuProfile implements AutoCloseable {
-    private static final String NAME = "gamut-cpu-split";
-    private static final long COMMAND_SECONDS_MAX = 30;
-
-    private final List<Long> processes;
-    private final Path folder;
-    private final double cpuSecondsBefore;
-
-    private CpuProfile(List<Long> processes, Path folder) {
-      this.processes = processes;
-      this.folder = folder;
-      cpuSecondsBefore = NodeProcesses.cpuSeconds(processes);
-    }
-
-    /// Starts to sample.
-    static CpuProfile start(List<Long> processes) throws IOException, InterruptedException {
-      Path folder = Files.createTempDirectory("gamut-cpu-split");
-      Path settings = folder.resolve("cpu-split.jfc");
-      Files.writeString(settings, Programs.resource(CpuProfile.class, "cpu-split.jfc"));
-      for (long process : processes) {
-        jcmd(process, "JFR.start", "name=" + NAME, "settings=" + settings);
-      }
-      return new CpuProfile(processes, folder);
-    }
-
-    /// Seconds of processor time by layer since the start.
-    Map<Layer, Double> stop() throws IOException, InterruptedException {
-      double used = NodeProcesses.cpuSeconds(processes) - cpuSecondsBefore;
-      Map<Layer, Double> seconds = new EnumMap<>(Layer.class);
-      double sampled = 0;
-      for (long process : processes) {
-        Path file = folder.resolve(process + ".jfr");
-        jcmd(process, "JFR.stop", "name=" + NAME, "filename=" + file);
-        for (RecordedEvent event : RecordingFile.readAllEvents(file)) {
-          double length = event.getDuration("samplingPeriod").toNanos() / 1e9;
-          seconds.merge(layerOf(event), length, Double::sum);
-          sampled += length;
-        }
-      }
-      seconds.merge(Layer.JVM, Math.max(0, used - sampled), Double::sum);
-      return seconds;
-    }
-
-    private static Layer layerOf(RecordedEvent event) {
-      RecordedStackTrace stack = event.getStackTrace();
-      List<String> classes = new ArrayList<>();
-      if (stack != null) {
-        stack.getFrames().forEach(frame -> classes.add(frame.getMethod().getType().getName()));
-      }
-      return Layer.ofStack(classes);
-    }
-
-    private static void jcmd(long process, String... command)
-        throws IOException, InterruptedException {
-      List<String> all = new ArrayList<>();
-      all.add(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString());
-      all.add(Long.toString(process));
-      all.addAll(List.of(command));
-      Process jcmd =
-          new ProcessBuilder(all)
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      if (!jcmd.waitFor(COMMAND_SECONDS_MAX, TimeUnit.SECONDS)) {
-        jcmd.destroyForcibly();
-        throw new IOException("no response from process " + process + " to " + command[0]);
-      }
-      if (jcmd.exitValue() != 0) {
-        throw new IOException("process " + process + " rejected " + command[0]);
-      }
-    }
-
-    /// Removes its files.
-    @Override
-    public void close() {
-      try {
-        Folders.delete(folder);
-      } catch (UncheckedIOException left) {
-        // A file of a temporary folder that cannot be removed is not worth the figures.
-      }
-    }
-  }
-
-  /// What a node spends processor time on, by the innermost code that belongs to somebody.
-  public enum Layer {
-    NETWORK,
-    PROTOCOL,
-    REQUESTS,
-    JOURNAL,
-    STORE,
-    /// The compiler, the collector, and threads of the JVM and of libraries.
-    JVM;
-
-    private static final Map<String, Layer> BY_PREFIX =
-        Map.ofEntries(
-            Map.entry("io.netty.", NETWORK),
-            Map.entry("dev.gamut.real.", NETWORK),
-            Map.entry("dev.gamut.wire.frame.", NETWORK),
-            Map.entry("dev.gamut.protocol.", PROTOCOL),
-            Map.entry("dev.gamut.node.", REQUESTS),
-            Map.entry("dev.gamut.server.", REQUESTS),
-            Map.entry("dev.gamut.storage.journal.", JOURNAL),
-            Map.entry("dev.gamut.real.disk.ChannelFile", JOURNAL),
-            Map.entry("org.rocksdb.", STORE),
-            Map.entry("dev.gamut.rocksdb.", STORE),
-            Map.entry("dev.gamut.storage.", STORE));
-
-    public String label() {
-      return this == JVM ? name() : name().toLowerCase(java.util.Locale.ROOT);
-    }
-
-    /// The layer that a class belongs to, by its longest prefix; null for code that serves any,
-    /// such as the JDK's.
-    static @Nullable Layer of(String className) {
-      Layer best = null;
-      int length = 0;
-      for (Map.Entry<String, Layer> entry : BY_PREFIX.entrySet()) {
-        String prefix = entry.getKey();
-        if (prefix.length() > length && className.startsWith(prefix)) {
-          best = entry.getValue();
-          length = prefix.length();
-        }
-      }
-      return best;
-    }
-
-    /// @param classNames of a stack, the innermost first
-    static Layer ofStack(Iterable<String> classNames) {
-      for (String className : classNames) {
-        Layer layer = of(className);
-        if (layer != null) {
-          return layer;
-        }
-      }
-      return JVM;
-    }
-  }
-
   /// How two systems are compared.
   ///
   /// @param load what a round does, and how long
@@ -371,7 +223,7 @@ public final class Comparison {
   /// @param pageCache how the operating system's page cache is limited, in words
   public record ComparisonPlan(
       LoadPlan load,
-      Duration warmUp,
+      WarmUp warmUp,
       int rounds,
       Duration rest,
       List<OperationType> works,
@@ -382,7 +234,7 @@ public final class Comparison {
 
     public ComparisonPlan(
         LoadPlan load,
-        Duration warmUp,
+        WarmUp warmUp,
         int rounds,
         Duration rest,
         List<OperationType> works,

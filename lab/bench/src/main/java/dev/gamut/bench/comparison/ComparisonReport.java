@@ -6,9 +6,12 @@ import dev.gamut.bench.ClosedLoop.LoadPlan;
 import dev.gamut.bench.ClosedLoop.LoadResult;
 import dev.gamut.bench.OperationType;
 import dev.gamut.bench.comparison.Comparison.ComparisonPlan;
-import dev.gamut.bench.comparison.Comparison.Layer;
 import dev.gamut.bench.comparison.Comparison.Takeover;
 import dev.gamut.bench.host.Host;
+import dev.gamut.bench.host.StealTime;
+import dev.gamut.bench.host.ThreadCpu.Role;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,14 +52,9 @@ public record ComparisonReport(
 
   /// One work; each system's figures by its name, in the order they took their turns.
   ///
-  /// @param splits of systems whose processes could be sampled: microseconds of processor time an
-  ///   operation, by layer
   /// @param takeovers of locks, by system; empty for other works
   public record Row(
-      OperationType work,
-      Map<String, Measured> byName,
-      Map<String, Map<Layer, Double>> splits,
-      Map<String, Takeover> takeovers) {}
+      OperationType work, Map<String, Measured> byName, Map<String, Takeover> takeovers) {}
 
   public boolean isRight() {
     return rows.stream()
@@ -76,7 +74,6 @@ public record ComparisonReport(
     fields.put("rounds", plan.rounds());
     fields.put("roundSeconds", load.duration().toMillis() / 1e3);
     fields.put("processors", Runtime.getRuntime().availableProcessors());
-    fields.put("warmUpSeconds", plan.warmUp().toMillis() / 1e3);
     fields.put("rate", load.perSecond());
     fields.put("pageCache", plan.pageCache());
     fields.put("host", host);
@@ -100,14 +97,13 @@ public record ComparisonReport(
       fields.put("ratio", ratios.values().iterator().next());
       fields.put("ratios", ratios);
     }
-    row.byName().forEach((name, measured) -> fields.put(name + "Detail", measured.toMap()));
-    row.splits()
+    row.byName()
         .forEach(
-            (name, micros) -> {
-              Map<String, Object> layers = new LinkedHashMap<>();
-              micros.forEach(
-                  (layer, value) -> layers.put(layer.label(), Measured.rounded(value, 10)));
-              fields.put(name + "CpuMicrosByLayer", layers);
+            (name, measured) -> {
+              fields.put(name + "Detail", measured.toMap());
+              if (measured.threads().isOfGamut()) {
+                fields.put(name + "CpuMicrosByLayer", measured.threads().microsByLayer());
+              }
             });
     row.takeovers().forEach((name, takeover) -> fields.put(name + "Takeover", takeover.toMap()));
     return fields;
@@ -158,7 +154,7 @@ public record ComparisonReport(
             load.duration().toMillis() / 1e3));
     text.append(
         Text.format(
-            "%-18s %-10s %8s %17s %8s %8s %8s %8s %15s %6s%n",
+            "%-18s %-10s %8s %17s %8s %8s %8s %8s %15s %6s %6s %7s%n",
             "work",
             "system",
             "op/s",
@@ -168,33 +164,36 @@ public record ComparisonReport(
             "p99.9 ms",
             "max ms",
             "CPU µs/op",
-            "ratio"));
+            "ratio",
+            "JIT %",
+            "steal %"));
     rows.forEach(row -> append(text, row));
     text.append(Text.format("%nCPU time is that of the client + all nodes."));
-    rows.forEach(row -> appendSplits(text, row));
-    rows.forEach(
-        row ->
-            row.takeovers()
-                .forEach((name, takeover) -> text.append(Text.format("%n%s %s", name, takeover))));
-    return text.toString().stripTrailing();
+    notes().forEach(note -> text.append(Text.format("%n%s", note)));
+    return text.toString();
   }
 
-  private static void appendSplits(StringBuilder text, Row row) {
-    row.splits()
-        .forEach(
-            (name, micros) -> {
-              text.append(
-                  Text.format(
-                      "%n%s %s, CPU µs/op: client %.0f",
-                      name, row.work().label(), clientMicros(row, name)));
-              micros.forEach(
-                  (layer, value) -> text.append(Text.format(", %s %.1f", layer.label(), value)));
-            });
-  }
-
-  private static double clientMicros(Row row, String name) {
-    Measured measured = row.byName().get(name);
-    return measured == null ? 0 : measured.clientCpuMicros();
+  /// Returns the lines below the table, which end with the warnings.
+  private List<String> notes() {
+    List<String> notes = new ArrayList<>();
+    List<String> warnings = new ArrayList<>();
+    for (Row row : rows) {
+      for (Map.Entry<String, Measured> entry : row.byName().entrySet()) {
+        String measurement = entry.getKey() + " " + row.work().label();
+        CpuBreakdown threads = entry.getValue().threads();
+        if (threads.isOfGamut()) {
+          notes.add(
+              Text.format(
+                  "%s, after %d s of warm-up; CPU time of the nodes: %s",
+                  measurement, entry.getValue().warmUp().toSeconds(), threads.toText()));
+        }
+        threads.warning(measurement).ifPresent(warnings::add);
+        entry.getValue().steal().warning(measurement).ifPresent(warnings::add);
+      }
+      row.takeovers().forEach((name, takeover) -> notes.add(name + " " + takeover));
+    }
+    notes.addAll(warnings);
+    return notes;
   }
 
   private static void append(StringBuilder text, Row row) {
@@ -204,7 +203,7 @@ public record ComparisonReport(
       Double ratio = ratios.get(entry.getKey());
       String line =
           Text.format(
-              "%-18s %-10s %8.0f %8.0f–%-8.0f %8.2f %8.2f %8s %8.0f %6.0f + %-6.0f %6s",
+              "%-18s %-10s %8.0f %8.0f–%-8.0f %8.2f %8.2f %8s %8.0f %6.0f + %-6.0f %6s %6.0f %7.0f",
               row.work().label(),
               entry.getKey(),
               m.perSecond(),
@@ -216,8 +215,10 @@ public record ComparisonReport(
               m.maxMillis(),
               m.clientCpuMicros(),
               m.serverCpuMicros(),
-              ratio == null ? "" : Text.format("%.2f", ratio));
-      text.append(Text.format("%s%n", line.stripTrailing()));
+              ratio == null ? "" : Text.format("%.2f", ratio),
+              m.threads().percent(Role.JIT),
+              m.steal().percent());
+      text.append(Text.format("%s%n", line));
       if (m.failures() > 0) {
         text.append(Text.format("  %d FAILED: %s%n", m.failures(), m.firstFailure().orElse("")));
       }
@@ -230,6 +231,7 @@ public record ComparisonReport(
   /// @param lowest and `highest`: the slowest and the fastest round
   /// @param maxMillis the longest operation of all rounds, which shows a stall that medians hide
   /// @param failures answers that were wrong or missing, in all rounds
+  /// @param threads and `steal`: the sums of all rounds
   public record Measured(
       double perSecond,
       double lowest,
@@ -241,8 +243,11 @@ public record ComparisonReport(
       double clientCpuMicros,
       double serverCpuMicros,
       long failures,
-      Optional<String> firstFailure) {
-    static Measured of(List<Round> rounds) {
+      Optional<String> firstFailure,
+      CpuBreakdown threads,
+      StealTime steal,
+      Duration warmUp) {
+    static Measured of(List<Round> rounds, Duration warmUp) {
       return new Measured(
           Round.median(rounds, round -> round.load().perSecond()),
           rounds.stream().mapToDouble(round -> round.load().perSecond()).min().orElseThrow(),
@@ -254,7 +259,10 @@ public record ComparisonReport(
           Round.median(rounds, Round::clientCpuMicros),
           Round.median(rounds, Round::serverCpuMicros),
           rounds.stream().mapToLong(round -> round.load().failures()).sum(),
-          rounds.stream().flatMap(round -> round.load().firstFailure().stream()).findFirst());
+          rounds.stream().flatMap(round -> round.load().firstFailure().stream()).findFirst(),
+          rounds.stream().map(Round::threads).reduce(CpuBreakdown.NONE, CpuBreakdown::plus),
+          rounds.stream().map(Round::steal).reduce(StealTime.NONE, StealTime::plus),
+          warmUp);
     }
 
     Map<String, Object> toMap() {
@@ -270,6 +278,12 @@ public record ComparisonReport(
       fields.put("maxMillis", rounded(maxMillis, 1000));
       fields.put("clientCpuMicros", rounded(clientCpuMicros, 10));
       fields.put("serverCpuMicros", rounded(serverCpuMicros, 10));
+      if (threads.isOfGamut()) {
+        fields.put("serverCpuMicrosByThread", threads.microsByThread());
+      }
+      fields.put("warmUpSeconds", warmUp.toMillis() / 1e3);
+      fields.put("jitPercent", threads.percent(Role.JIT));
+      fields.put("stealPercent", steal.percent());
       fields.put("failures", failures);
       firstFailure.ifPresent(text -> fields.put("firstFailure", text));
       return fields;
@@ -285,7 +299,12 @@ public record ComparisonReport(
     /// @param serverCpuMicros processor time of all its nodes an operation
     /// @param othersCores what the other systems used meanwhile, in cores
     record Round(
-        LoadResult load, double clientCpuMicros, double serverCpuMicros, double othersCores) {
+        LoadResult load,
+        double clientCpuMicros,
+        double serverCpuMicros,
+        double othersCores,
+        CpuBreakdown threads,
+        StealTime steal) {
       static double median(List<Round> rounds, ToDoubleFunction<Round> of) {
         double[] sorted = rounds.stream().mapToDouble(of).sorted().toArray();
         int middle = sorted.length / 2;

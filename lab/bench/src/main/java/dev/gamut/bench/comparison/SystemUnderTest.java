@@ -59,12 +59,6 @@ public interface SystemUnderTest extends AutoCloseable {
     return this;
   }
 
-  /// Its node processes whose Java code can be sampled, to say what they spend processor time on;
-  /// empty when that cannot be told.
-  default List<Long> javaProcesses() {
-    return List.of();
-  }
-
   /// Ends the processes it started and removes their data.
   @Override
   void close();

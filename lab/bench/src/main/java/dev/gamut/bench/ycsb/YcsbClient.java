@@ -3,6 +3,7 @@ package dev.gamut.bench.ycsb;
 import dev.gamut.base.Text;
 import dev.gamut.bench.comparison.SystemUnderTest;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
+import dev.gamut.bench.host.StealTime;
 import dev.gamut.bench.ycsb.IntervalLogs.Window;
 import dev.gamut.real.program.Programs.Folders;
 import dev.gamut.real.program.Programs.NodeProcesses;
@@ -34,7 +35,7 @@ public final class YcsbClient {
   private long inserted;
 
   /// The CPU time used up to a time of the wall clock, which YCSB's logs use.
-  record Sample(long millis, double clientSeconds, double serverSeconds) {}
+  record Sample(long millis, double clientSeconds, double serverSeconds, StealTime steal) {}
 
   /// @param system a started system
   /// @param ycsb the directory of YCSB's jars
@@ -87,6 +88,9 @@ public final class YcsbClient {
         logs.failures(window),
         used(samples, window, Sample::clientSeconds) * 1e6 / Math.max(1, operations),
         used(samples, window, Sample::serverSeconds) * 1e6 / Math.max(1, operations),
+        new StealTime(
+            used(samples, window, sample -> sample.steal().stolenTicks()),
+            used(samples, window, sample -> sample.steal().totalTicks())),
         YcsbResult.Latency.of(logs.latencies(window)));
   }
 
@@ -117,7 +121,9 @@ public final class YcsbClient {
     while (true) {
       system.requireRunning();
       long now = System.currentTimeMillis();
-      Sample sample = new Sample(now, NodeProcesses.cpuSeconds(client.ids()), system.cpuSeconds());
+      Sample sample =
+          new Sample(
+              now, NodeProcesses.cpuSeconds(client.ids()), system.cpuSeconds(), StealTime.read());
       // A process that has exited reports no CPU time.
       if (client.ended().isPresent()) {
         return samples;
@@ -140,7 +146,7 @@ public final class YcsbClient {
     }
   }
 
-  /// Returns the CPU seconds used in the window, interpolating between samples.
+  /// Returns the CPU time used in the window, interpolating between samples.
   static double used(List<Sample> samples, Window window, ToDoubleFunction<Sample> seconds) {
     double used = 0;
     for (int i = 1; i < samples.size(); i++) {

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 public final class YcsbComparison {
   private static final Duration REST = Duration.ofSeconds(1);
   private static final int RESTS_MAX = 300;
-  private static final String COLUMNS = "%-8s %-10s %8s %6s %15s  %-17s %8s %8s %8s";
+  private static final String COLUMNS = "%-8s %-10s %8s %6s %15s %7s  %-17s %8s %8s %8s";
 
   private final YcsbPlan plan;
   private final String pageCache;
@@ -121,10 +121,17 @@ public final class YcsbComparison {
             plan.seconds(),
             plan.warmUpSeconds()));
     Object[] heading =
-        "workload,system,op/s,ratio,CPU µs/op,operation,p50 ms,p99 ms,p99.9 ms".split(",", -1);
+        "workload,system,op/s,ratio,CPU µs/op,steal %,operation,p50 ms,p99 ms,p99.9 ms"
+            .split(",", -1);
     lines.add(Text.format(COLUMNS, heading));
     rows.forEach(row -> lines.addAll(lines(row)));
     lines.add(Text.format("%nCPU time is that of the client + all nodes."));
+    for (Row row : rows) {
+      for (Map.Entry<String, YcsbResult> entry : row.results().entrySet()) {
+        String measurement = entry.getKey() + " workload " + row.workload().label();
+        entry.getValue().steal().warning(measurement).ifPresent(lines::add);
+      }
+    }
     return String.join(System.lineSeparator(), lines);
   }
 
@@ -146,6 +153,7 @@ public final class YcsbComparison {
                         isFirst ? Text.format("%.0f", result.perSecond()) : "",
                         isFirst ? ratio.map(YcsbComparison::decimal).orElse("") : "",
                         isFirst ? cpu : "",
+                        isFirst ? Text.format("%.0f", result.steal().percent()) : "",
                         latency.operation(),
                         decimal(latency.p50Millis()),
                         decimal(latency.p99Millis()),

@@ -2,6 +2,7 @@ package dev.gamut.bench.ycsb;
 
 import dev.gamut.base.JsonFields;
 import dev.gamut.bench.comparison.ComparisonReport.Measured;
+import dev.gamut.bench.host.StealTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ record YcsbResult(
     long failures,
     double clientCpuMicros,
     double serverCpuMicros,
+    StealTime steal,
     List<Latency> latencies) {
 
   /// The latency percentiles of one kind of operation.
@@ -49,6 +51,7 @@ record YcsbResult(
         "failures", failures,
         "clientCpuMicros", Measured.rounded(clientCpuMicros, 10),
         "serverCpuMicros", Measured.rounded(serverCpuMicros, 10),
+        "stealPercent", steal.percent(),
         "latencies", latencies.stream().map(Latency::toMap).toList());
   }
 }

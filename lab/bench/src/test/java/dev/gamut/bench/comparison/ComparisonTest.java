@@ -30,7 +30,7 @@ final class ComparisonTest {
   private static final ComparisonPlan PLAN =
       new ComparisonPlan(
           new LoadPlan(4, 50, 32, Duration.ofMillis(20), 1),
-          Duration.ofMillis(10),
+          WarmUp.fixed(Duration.ofMillis(10)),
           3,
           Duration.ofMillis(1),
           List.of(OperationType.PUT, OperationType.GET, OperationType.GET_ONE, OperationType.LOCK),
@@ -189,6 +189,7 @@ final class ComparisonTest {
     String json = report.toMap().toString();
     assertTrue(json.matches(".*ratios=\\{gamut=[0-9.]+, gamut-grpc=[0-9.]+}.*p999Millis=.*"), json);
     assertTrue(json.contains("maxMillis="), json);
+    assertTrue(json.contains("jitPercent=0.0, stealPercent="), json);
   }
 
   /// Otherwise, a get would find in the caches what another API or the puts had just used.

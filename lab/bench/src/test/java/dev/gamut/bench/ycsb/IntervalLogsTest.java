@@ -2,6 +2,7 @@ package dev.gamut.bench.ycsb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gamut.bench.host.StealTime;
 import dev.gamut.bench.ycsb.IntervalLogs.Window;
 import dev.gamut.bench.ycsb.YcsbClient.Sample;
 import dev.gamut.bench.ycsb.YcsbResult.Latency;
@@ -118,7 +119,10 @@ final class IntervalLogsTest {
   @Test
   void cpuTimeIsInterpolatedToTheWindow() {
     List<Sample> samples =
-        List.of(new Sample(0, 0, 0), new Sample(100, 10, 0), new Sample(200, 12, 0));
+        List.of(
+            new Sample(0, 0, 0, StealTime.NONE),
+            new Sample(100, 10, 0, StealTime.NONE),
+            new Sample(200, 12, 0, StealTime.NONE));
     assertEquals(6, YcsbClient.used(samples, new Window(50, 150), Sample::clientSeconds), 1e-9);
   }
 }

@@ -22,7 +22,6 @@ import java.util.function.Function;
 enum ComparedSystem {
   /// Beside a consensus table. Two connections to its leader cost it least.
   ETCD(
-      30,
       EtcdSystem::new,
       new Reach(2, false),
       List.of(
@@ -42,7 +41,6 @@ enum ComparedSystem {
   /// Beside a leaderless table whose conflicts end as Cassandra's do: the last writer wins. Each of
   /// its nodes takes a third of the requests.
   CASSANDRA(
-      60,
       CassandraSystem::new,
       new Reach(1, true),
       List.of(OperationType.PUT, OperationType.GET, OperationType.GET_ONE)) {
@@ -57,7 +55,6 @@ enum ComparedSystem {
   /// Beside a single-leader table that waits for one other replica, too. Measured by `pgbench`,
   /// which has a connection for each client.
   POSTGRES(
-      30,
       PostgresSystem::new,
       new Reach(0, false),
       List.of(
@@ -73,7 +70,7 @@ enum ComparedSystem {
   },
 
   /// Beside a single-leader table that does not wait for others. Measured by `redis-benchmark`.
-  REDIS(30, RedisSystem::new, new Reach(0, false), List.of(OperationType.PUT, OperationType.GET)) {
+  REDIS(RedisSystem::new, new Reach(0, false), List.of(OperationType.PUT, OperationType.GET)) {
     @Override
     TableSpec table(String name, int partitions) {
       return singleLeader(name, partitions, Acknowledgement.ASYNC);
@@ -82,7 +79,6 @@ enum ComparedSystem {
 
   /// A second Gamut cluster, with a plain consensus table whose data fits in memory.
   BASELINE(
-      30,
       _ -> {
         throw new IllegalStateException("the baseline is created from Gamut's settings");
       },
@@ -107,8 +103,6 @@ enum ComparedSystem {
   /// @param spread whether all nodes are asked, instead of one
   record Reach(int channels, boolean spread) {}
 
-  private final int warmUpSeconds;
-
   @SuppressWarnings("ImmutableEnumChecker") // Refers to a constructor.
   private final Function<PeerSettings, SystemUnderTest> peer;
 
@@ -119,11 +113,7 @@ enum ComparedSystem {
   private final List<OperationType> works;
 
   ComparedSystem(
-      int warmUpSeconds,
-      Function<PeerSettings, SystemUnderTest> peer,
-      Reach reach,
-      List<OperationType> works) {
-    this.warmUpSeconds = warmUpSeconds;
+      Function<PeerSettings, SystemUnderTest> peer, Reach reach, List<OperationType> works) {
     this.peer = peer;
     this.reach = reach;
     this.works = works;
@@ -135,11 +125,6 @@ enum ComparedSystem {
 
   String label() {
     return name().toLowerCase(Locale.ROOT);
-  }
-
-  /// Load before the first round of each kind of work, until it gets no faster.
-  int warmUpSeconds() {
-    return warmUpSeconds;
   }
 
   /// What costs it least.

@@ -243,11 +243,6 @@ final class GamutSystem extends ClientSystem {
   }
 
   @Override
-  public List<Long> javaProcesses() {
-    return processes();
-  }
-
-  @Override
   public List<Long> processes() {
     ScratchCluster running = cluster;
     return running == null ? List.of() : running.processes();

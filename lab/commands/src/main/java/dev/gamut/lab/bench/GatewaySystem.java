@@ -7,25 +7,25 @@ import dev.gamut.bench.api.GamutHttpClient;
 import dev.gamut.bench.comparison.ClientSystem;
 import dev.gamut.bench.comparison.SystemUnderTest;
 import dev.gamut.server.config.MemberAddress;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster of a [GamutSystem], reached over gRPC or HTTP instead of with the Java client.
 final class GatewaySystem extends ClientSystem {
   private final GamutSystem cluster;
   private final boolean isGrpc;
-  private final int connections;
+  private final ComparedSystem.Reach reach;
   private @Nullable ApiClient client;
 
   /// @param cluster must be started before this system, and is not closed by it
-  /// @param connections in total; they go to the nodes in turn
-  GatewaySystem(GamutSystem cluster, boolean isGrpc, int connections) {
+  /// @param reach of the other system, whose connections this one mirrors
+  GatewaySystem(GamutSystem cluster, boolean isGrpc, ComparedSystem.Reach reach) {
     this.cluster = cluster;
     this.isGrpc = isGrpc;
-    this.connections = connections;
+    this.reach = reach;
   }
 
   @Override
@@ -41,15 +41,21 @@ final class GatewaySystem extends ClientSystem {
   @Override
   public String setting() {
     return Text.format(
-        "%s; %s, %d connections", cluster.setting(), isGrpc ? "gRPC" : "HTTP/2", connections);
+        "%s; %s, %d connections to %s node",
+        cluster.setting(),
+        isGrpc ? "gRPC" : "HTTP/2",
+        reach.channels(),
+        reach.spread() ? "each" : "one");
   }
 
   @Override
   public void start() throws InterruptedException {
     List<MemberAddress> members = cluster.members();
+    List<MemberAddress> nodes = reach.spread() ? members : members.subList(0, 1);
     List<Integer> ports =
-        IntStream.range(0, connections)
-            .mapToObj(i -> members.get(i % members.size()).httpPort())
+        Collections.nCopies(reach.channels(), nodes).stream()
+            .flatMap(List::stream)
+            .map(MemberAddress::httpPort)
             .toList();
     client =
         isGrpc
@@ -75,11 +81,6 @@ final class GatewaySystem extends ClientSystem {
   @Override
   public double cpuSeconds() {
     return cluster.cpuSeconds();
-  }
-
-  @Override
-  public List<Long> javaProcesses() {
-    return cluster.javaProcesses();
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.gamut.bench.comparison.ComparisonReport;
 import dev.gamut.bench.comparison.SystemUnderTest;
 import dev.gamut.bench.comparison.SystemUnderTest.PeerSettings;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
+import dev.gamut.bench.comparison.WarmUp;
 import dev.gamut.bench.host.PageCacheEviction;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.DataOptions;
@@ -126,8 +127,9 @@ final class PeersCommand implements Callable<Integer> {
       names = "--warm-up-seconds",
       paramLabel = "S",
       description = {
-        "Warm-up before the first round of each workload. Default: 30, or 60 with" + " Cassandra.",
-        "A JVM that shares two cores is still compiling after 15 seconds."
+        "Warm-up of each system before the first round of each workload.",
+        "Default: until the JIT compilers of its nodes use less than 3 percent of their CPU"
+            + " time, from 20 to 240 seconds; 60 on systems other than Linux."
       })
   private @Nullable Integer warmUpSeconds;
 
@@ -167,7 +169,7 @@ final class PeersCommand implements Callable<Integer> {
             + " node.",
         "The PostgreSQL and Redis load generators have one operation in flight per"
             + " connection, so their default is one per client. Gamut's gRPC and HTTP clients open"
-            + " as many connections in total as the other system's client."
+            + " as many connections to as many nodes as the other system's client."
       })
   private @Nullable Integer channels;
 
@@ -251,10 +253,8 @@ final class PeersCommand implements Callable<Integer> {
     if (!only.equals(against)) {
       GamutSystem gamut =
           new GamutSystem(folder("gamut"), name -> table(rival, name), plan.works(), mebibytes);
-      int connections = reach.channels() * (reach.spread() ? 3 : 1);
       for (String api : apis.stream().distinct().toList()) {
-        peers.add(
-            api.equals("java") ? gamut : new GatewaySystem(gamut, api.equals("grpc"), connections));
+        peers.add(api.equals("java") ? gamut : new GatewaySystem(gamut, api.equals("grpc"), reach));
       }
     }
     if (only.equals("gamut")) {
@@ -295,17 +295,22 @@ final class PeersCommand implements Callable<Integer> {
           each);
       Duration round = Duration.ofNanos((long) (each * 1e9));
       LoadPlan load = new LoadPlan(clients, sizes.keys, sizes.valueSize, round, 1, rate);
-      int warmUp = warmUpSeconds != null ? warmUpSeconds : rival.warmUpSeconds();
-      Invariant.require(
-          warmUp > 0 && warmUp <= 3600,
-          "the warm-up lasts %d s, but must be from 1 to 3600",
-          warmUp);
-      List<OperationType> chosen = works(rival);
-      return new ComparisonPlan(load, Duration.ofSeconds(warmUp), rounds, REST, chosen, pageCache);
+      return new ComparisonPlan(load, warmUp(), rounds, REST, works(rival), pageCache);
     } catch (IllegalArgumentException wrong) {
       throw CommandException.usage(
           String.valueOf(wrong.getMessage()), "See `gamut bench peers --help`.");
     }
+  }
+
+  private WarmUp warmUp() {
+    if (warmUpSeconds == null) {
+      return WarmUp.UNTIL_COMPILED;
+    }
+    Invariant.require(
+        warmUpSeconds > 0 && warmUpSeconds <= 3600,
+        "the warm-up lasts %d s, but must be from 1 to 3600",
+        warmUpSeconds);
+    return WarmUp.fixed(Duration.ofSeconds(warmUpSeconds));
   }
 
   private List<OperationType> works(ComparedSystem rival) {

@@ -1,9 +1,10 @@
 package dev.gamut.lab.scale;
 
+import dev.gamut.bench.host.ThreadCpu;
+import dev.gamut.bench.host.ThreadCpu.Role;
 import dev.gamut.cli.local.LocalCluster;
 import dev.gamut.cli.local.LocalNode;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Measures the CPU time, memory and disk space of local nodes from outside, through Linux's
@@ -34,24 +36,11 @@ final class NodeUsage {
   double cpuSeconds() throws IOException {
     double seconds = 0;
     for (LocalNode node : cluster.nodes()) {
-      Path process = process(node);
-      seconds += seconds(Files.readString(process.resolve("stat")), USER_TIME_FIELD);
-      try (DirectoryStream<Path> threads = Files.newDirectoryStream(process.resolve("task"))) {
-        for (Path thread : threads) {
-          seconds -= compilerSeconds(thread);
-        }
-      }
+      seconds += seconds(Files.readString(process(node).resolve("stat")), USER_TIME_FIELD);
+      ThreadCpu threads = ThreadCpu.read(List.of(pid(node)));
+      seconds -= threads.secondsSince(ThreadCpu.NONE).getOrDefault(Role.JIT, 0.0);
     }
     return seconds;
-  }
-
-  private static double compilerSeconds(Path thread) {
-    try {
-      String stat = Files.readString(thread.resolve("stat"));
-      return stat.contains(" CompilerThre") ? seconds(stat, USER_TIME_FIELD) : 0;
-    } catch (IOException _) {
-      return 0; // The thread has exited.
-    }
   }
 
   /// Returns the CPU time of the commands that this process has run to completion.
@@ -121,9 +110,12 @@ final class NodeUsage {
   }
 
   private static Path process(LocalNode node) throws IOException {
-    ProcessHandle process =
-        node.process()
-            .orElseThrow(() -> new IOException(node.name() + " has exited; see " + node.log()));
-    return Path.of("/proc", Long.toString(process.pid()));
+    return Path.of("/proc", Long.toString(pid(node)));
+  }
+
+  private static long pid(LocalNode node) throws IOException {
+    return node.process()
+        .orElseThrow(() -> new IOException(node.name() + " has exited; see " + node.log()))
+        .pid();
   }
 }

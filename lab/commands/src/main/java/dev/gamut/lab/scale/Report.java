@@ -2,6 +2,7 @@ package dev.gamut.lab.scale;
 
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
+import dev.gamut.bench.host.StealTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Report {
   private final List<Measurement> measurements = new ArrayList<>();
   private final List<String> errors = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
   private final Consumer<String> progress;
 
   /// @param subject a table or the cluster
@@ -64,6 +66,13 @@ final class Report {
     progress(measurement.toText());
   }
 
+  /// Records the steal time of the run. A large share explains missed time limits, but does not
+  /// fail the test.
+  void addSteal(StealTime steal) {
+    add("host", "CPU time stolen by the hypervisor", steal.percent(), "%");
+    steal.warning("scale test").ifPresent(warnings::add);
+  }
+
   /// Records a step that failed or returned wrong data.
   void error(String message) {
     errors.add(message);
@@ -80,6 +89,7 @@ final class Report {
 
   List<String> toLines() {
     List<String> lines = new ArrayList<>(measurements.stream().map(Measurement::toText).toList());
+    lines.addAll(warnings);
     errors.forEach(error -> lines.add("FAILED: " + error));
     lines.add(isPassed() ? "passed" : "FAILED");
     return lines;

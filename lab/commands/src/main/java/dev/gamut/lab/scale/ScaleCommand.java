@@ -1,6 +1,7 @@
 package dev.gamut.lab.scale;
 
 import dev.gamut.base.Text;
+import dev.gamut.bench.host.StealTime;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Interruption;
@@ -114,12 +115,14 @@ public final class ScaleCommand implements Callable<Integer> {
     CLIENT_LOG.setLevel(Level.SEVERE);
     progress("starting three nodes in " + directory);
     Report report = new Report(this::progress);
+    StealTime stealBefore = StealTime.read();
     try (Interruption _ = Interruption.ofThisThread()) {
       run.run(directory, report);
     } catch (InterruptedException _) {
       throw CommandException.unknown(
           "the scale test was interrupted", "Its files remain in " + directory + ".");
     }
+    report.addSteal(StealTime.read().minus(stealBefore));
     List<String> lines = report.toLines();
     Map<String, Object> fields = report.toMap();
     if (report.isPassed()) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.bench.host.StealTime;
 import org.junit.jupiter.api.Test;
 
 class ReportTest {
@@ -28,6 +29,13 @@ class ReportTest {
   void failsIfAValueIsUndefined() {
     report.require("orders", "growth", Double.NaN, "times", 1.5);
     assertFalse(report.isPassed());
+  }
+
+  @Test
+  void stealTimeIsOnlyAWarning() {
+    report.addSteal(new StealTime(30, 100));
+    assertTrue(report.toLines().get(1).contains("stole 30.0 %"));
+    assertEquals("passed", report.toLines().getLast());
   }
 
   @Test
