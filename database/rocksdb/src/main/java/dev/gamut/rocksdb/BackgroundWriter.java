@@ -9,7 +9,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /// Writes batches on a worker's thread: to find the places of some thousand keys takes
@@ -59,15 +58,18 @@ final class BackgroundWriter {
 
   /// Writes batches to RocksDB, and notes what follows from them. On the loop or beside it, but
   /// never on two threads at a time.
-  record BatchWriter(RocksDB database, WriteOptions options, LostKeys lost, Reclaimer reclaimer) {
+  record BatchWriter(
+      RocksDB database,
+      WriteOptions options,
+      NativeBatch nativeBatch,
+      LostKeys lost,
+      Reclaimer reclaimer) {
     /// Returns the sequence of the last change in the database.
     long write(Batch batch) throws RocksDBException {
-      byte[] serialized = SerializedBatch.of(lost.with(batch));
-      if (serialized != null) {
+      Batch whole = lost.with(batch);
+      if (!NativeBatch.changesNothing(whole)) {
         reclaimer.writing(batch);
-        try (WriteBatch nativeBatch = new WriteBatch(serialized)) {
-          database.write(options, nativeBatch);
-        }
+        nativeBatch.write(database, options, whole);
         lost.written(batch);
         reclaimer.written(batch, database.getLatestSequenceNumber());
       }

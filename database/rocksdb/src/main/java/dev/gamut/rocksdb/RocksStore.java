@@ -73,7 +73,8 @@ public final class RocksStore implements Store {
     health.onRecovered(this::proceed);
     StoreContext context = new StoreContext(database, access, tasks, health);
     reclaimer = new Reclaimer(path, context, this, world.clock());
-    writer = new BatchWriter(database, tuning.write, LostKeys.of(database), reclaimer);
+    writer =
+        new BatchWriter(database, tuning.write, tuning.batch, LostKeys.of(database), reclaimer);
     beside = new BackgroundWriter(writer, world.writer(), world.loop(), access);
     reading = new RocksReader(context, tuning, reclaimer, world);
   }

@@ -1,13 +1,18 @@
 package dev.gamut.rocksdb;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Properties;
 import org.rocksdb.AbstractEventListener;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
@@ -61,6 +66,7 @@ final class RocksTuning implements AutoCloseable {
 
   final Options options;
   final WriteOptions write;
+  final NativeBatch batch;
   final FlushOptions flush;
 
   /// Reads of the loop, from memory alone.
@@ -70,16 +76,29 @@ final class RocksTuning implements AutoCloseable {
   final ReadOptions fromDisk;
 
   RocksTuning(RocksConfig config, AbstractEventListener listener) {
-    options = own(new Options());
+    options = own(optionsWithInsertHint());
     setUpDatabase(config, own(listener));
     setUpWrites(config);
     setUpLevels(config);
     setUpTables(config);
     write = own(new WriteOptions()).setDisableWAL(true).setNoSlowdown(true);
+    batch = own(new NativeBatch());
     flush = own(new FlushOptions()).setWaitForFlush(false).setAllowWriteStall(true);
     inMemory = own(new ReadOptions());
     readInMemory(inMemory);
     fromDisk = own(new ReadOptions());
+  }
+
+  /// Large batches are sorted, so a memtable finds the position of a key sooner if it searches from
+  /// the previous one. RocksDB keeps one such hint per key prefix, here the format byte. The Java
+  /// binding has no setter for this option.
+  private static Options optionsWithInsertHint() {
+    Properties hint = new Properties();
+    hint.setProperty("memtable_insert_with_hint_prefix_extractor", "rocksdb.FixedPrefix.1");
+    try (DBOptions database = new DBOptions();
+        ColumnFamilyOptions family = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hint)) {
+      return new Options(database, requireNonNull(family, "RocksDB rejects the insert hint"));
+    }
   }
 
   static void readInMemory(ReadOptions options) {

@@ -16,7 +16,6 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.SstFileWriter;
-import org.rocksdb.WriteBatch;
 
 /// A new store that is filled with what another one holds, in the order of keys: whole tables are
 /// written beside it and taken in, which needs no compaction.
@@ -86,12 +85,10 @@ final class StoreCopy implements AutoCloseable {
 
   /// Notes what is lost, and returns when everything survives a crash.
   void finish(List<Span> lost) throws IOException {
-    byte @Nullable [] serialized =
-        SerializedBatch.of(new Batch().addAll(lost.stream().map(Span::put).toList()));
-    if (serialized != null) {
-      try (WriteBatch batch = new WriteBatch(serialized);
-          FlushOptions flush = new FlushOptions().setWaitForFlush(true)) {
-        database.write(tuning.write, batch);
+    if (!lost.isEmpty()) {
+      Batch batch = new Batch().addAll(lost.stream().map(Span::put).toList());
+      try (FlushOptions flush = new FlushOptions().setWaitForFlush(true)) {
+        tuning.batch.write(database, tuning.write, batch);
         database.flush(flush);
       } catch (RocksDBException e) {
         throw failure(e);
