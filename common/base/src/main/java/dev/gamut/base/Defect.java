@@ -158,6 +158,10 @@ public enum Defect {
   TAKE_LOST_FOR_NEW,
   /// Node: one that restarts while it asks what its empty disk had held asks no more.
   FORGET_EMPTY_DISK,
+  /// Node: one with an empty disk treats replicas that it never accepted as lost.
+  TAKE_PENDING_FOR_LOST,
+  /// Node: a replica starts before the catalog has recorded that its node accepted it.
+  START_PENDING_REPLICA,
   /// Node: one that founded a cluster begins another one when its disk is empty.
   BEGIN_IN_EMPTY_FOLDER,
   /// Node: replicas of a cluster that was returned to a backup follow a node that joined later.

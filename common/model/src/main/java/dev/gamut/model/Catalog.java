@@ -49,9 +49,12 @@ public final class Catalog {
   /// With dropped tables whose transactions others have yet to finish.
   static final int FORMAT_DROPPED = 9;
 
+  /// The format that adds [PendingReplicas].
+  static final int FORMAT_PENDING = 10;
+
   /// The latest format that this release can read. A change that requires a newer format is
   /// rejected until all nodes report that they can read it.
-  public static final int LAST_FORMAT = FORMAT_DROPPED;
+  public static final int LAST_FORMAT = FORMAT_PENDING;
 
   /// The latest format of the first releases, which do not report their supported format.
   public static final int LAST_FORMAT_OF_FIRST_RELEASES = FORMAT_SINGLE_LEADER;
@@ -67,6 +70,7 @@ public final class Catalog {
   private final SortedMap<String, User> users;
 
   private final Counters counters;
+  private final PendingReplicas pending;
 
   /// The next value of each kind of id that the catalog grants and never reuses.
   ///
@@ -108,7 +112,8 @@ public final class Catalog {
       SortedMap<TableId, Table> dropped,
       SortedMap<String, Flag> flags,
       SortedMap<String, User> users,
-      Counters counters) {
+      Counters counters,
+      PendingReplicas pending) {
     this.cluster = cluster;
     this.version = version;
     this.members = List.copyOf(members);
@@ -117,6 +122,7 @@ public final class Catalog {
     this.flags = flags;
     this.users = users;
     this.counters = counters;
+    this.pending = pending;
   }
 
   public static Catalog first(UUID cluster, List<Member> members) {
@@ -128,7 +134,8 @@ public final class Catalog {
         new TreeMap<>(),
         new TreeMap<>(),
         new TreeMap<>(),
-        Counters.FIRST);
+        Counters.FIRST,
+        PendingReplicas.UNTRACKED);
   }
 
   public UUID cluster() {
@@ -258,13 +265,15 @@ public final class Catalog {
 
   /// Adds or replaces a flag.
   public Catalog with(long version, Flag flag) {
-    return new Catalog(
-        cluster, version, members, tables, dropped, put(flags, flag.name(), flag), users, counters);
+    return withFlags(version, put(flags, flag.name(), flag));
   }
 
   public Catalog withoutFlag(long version, String flag) {
-    return new Catalog(
-        cluster, version, members, tables, dropped, put(flags, flag, null), users, counters);
+    return withFlags(version, put(flags, flag, null));
+  }
+
+  private Catalog withFlags(long version, SortedMap<String, Flag> flags) {
+    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters, pending);
   }
 
   /// Returns all users, sorted by name. The map is empty in the catalog that clients receive.
@@ -281,12 +290,13 @@ public final class Catalog {
     return with(version, put(users, user, null));
   }
 
-  /// Returns this catalog as clients may see it, without users or dropped tables.
+  /// Returns this catalog as clients may see it, without users, dropped tables or pending replicas.
   public Catalog withoutUsers() {
-    return users.isEmpty() && dropped.isEmpty()
+    return users.isEmpty() && dropped.isEmpty() && !pending.isTracked()
         ? this
-        : new Catalog(
-            cluster, version, members, tables, new TreeMap<>(), flags, new TreeMap<>(), counters);
+        : with(version, new TreeMap<>())
+            .withDropped(version, new TreeMap<>())
+            .withPending(PendingReplicas.UNTRACKED);
   }
 
   /// Returns this catalog as an administrator may see it, without the digests of tokens.
@@ -310,7 +320,8 @@ public final class Catalog {
   Catalog withEach(UnaryOperator<Table> change) {
     SortedMap<String, Table> changed = new TreeMap<>(tables);
     changed.replaceAll((_, table) -> change.apply(table));
-    return new Catalog(cluster, version, members, changed, dropped, flags, users, counters);
+    return new Catalog(
+        cluster, version, members, changed, dropped, flags, users, counters, pending);
   }
 
   /// Returns this catalog restricted to the tables that a caller may know about.
@@ -321,19 +332,28 @@ public final class Catalog {
     shown
         .values()
         .removeIf(table -> !isShown.test(isInPlace(table) ? table.name() : ownerOf(table)));
-    return new Catalog(cluster, version, members, shown, dropped, flags, users, counters);
+    return new Catalog(cluster, version, members, shown, dropped, flags, users, counters, pending);
   }
 
   private Catalog with(long version, SortedMap<String, User> users) {
-    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters);
+    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters, pending);
   }
 
   public Counters counters() {
     return counters;
   }
 
+  /// Returns the replicas that nodes have yet to accept. Clients do not see them.
+  public PendingReplicas pending() {
+    return pending;
+  }
+
+  public Catalog withPending(PendingReplicas pending) {
+    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters, pending);
+  }
+
   public Catalog withMembers(long version, List<Member> members) {
-    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters);
+    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters, pending);
   }
 
   /// Returns the nodes to which replicas can be assigned.
@@ -378,15 +398,8 @@ public final class Catalog {
 
   /// Adds or replaces a table.
   public Catalog with(long version, Table table, Counters counters) {
-    return new Catalog(
-        cluster,
-        version,
-        members,
-        put(tables, table.name(), table),
-        dropped,
-        flags,
-        users,
-        counters);
+    SortedMap<String, Table> more = put(tables, table.name(), table);
+    return new Catalog(cluster, version, members, more, dropped, flags, users, counters, pending);
   }
 
   /// Returns a catalog without the given table and its global indexes.
@@ -396,7 +409,7 @@ public final class Catalog {
     if (gone != null) {
       indexTables(gone).forEach(index -> left.remove(index.name()));
     }
-    return new Catalog(cluster, version, members, left, dropped, flags, users, counters);
+    return new Catalog(cluster, version, members, left, dropped, flags, users, counters, pending);
   }
 
   /// Returns a catalog that retains the partitions of a dropped table. Nodes keep them until the
@@ -414,7 +427,7 @@ public final class Catalog {
   }
 
   private Catalog withDropped(long version, SortedMap<TableId, Table> dropped) {
-    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters);
+    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters, pending);
   }
 
   /// Returns the dropped tables that may have decided transactions that other tables have yet to
@@ -431,7 +444,7 @@ public final class Catalog {
   }
 
   public Catalog withCounters(Counters counters) {
-    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters);
+    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters, pending);
   }
 
   /// Returns the partitions of all tables, by id.

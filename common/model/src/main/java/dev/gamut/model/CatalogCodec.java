@@ -14,6 +14,9 @@ final class CatalogCodec {
 
   /// The first that has a place for all of it.
   static int format(Catalog catalog) {
+    if (catalog.pending().isTracked()) {
+      return Catalog.FORMAT_PENDING;
+    }
     if (!catalog.dropped().isEmpty()) {
       return Catalog.FORMAT_DROPPED;
     }
@@ -50,6 +53,9 @@ final class CatalogCodec {
     if (format >= Catalog.FORMAT_DROPPED) {
       out.list(catalog.dropped(), table -> table.write(out, format));
     }
+    if (format >= Catalog.FORMAT_PENDING) {
+      catalog.pending().write(out);
+    }
     out.varint(counters.table()).varint(counters.partition());
     out.varint(counters.origin()).varint(counters.client());
     return format >= Catalog.FORMAT_MEMBERS ? out.varint(counters.node()).take() : out.take();
@@ -76,6 +82,8 @@ final class CatalogCodec {
     int droppedCount = format >= Catalog.FORMAT_DROPPED ? in.count(8) : 0;
     in.repeated(droppedCount, each -> Table.read(each, format))
         .forEach(table -> dropped.put(table.id(), table));
+    PendingReplicas pending =
+        format >= Catalog.FORMAT_PENDING ? PendingReplicas.read(in) : PendingReplicas.UNTRACKED;
     Catalog.Counters counters =
         new Catalog.Counters(
             in.natural(),
@@ -84,6 +92,6 @@ final class CatalogCodec {
             in.varint(),
             format >= Catalog.FORMAT_MEMBERS ? in.natural() : 0);
     in.finish();
-    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters);
+    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters, pending);
   }
 }

@@ -87,7 +87,7 @@ public record Member(NodeId id, String address, String httpAddress, String site,
             : State.ACTIVE);
   }
 
-  private static NodeId nodeId(ByteReader in) throws MalformedException {
+  static NodeId nodeId(ByteReader in) throws MalformedException {
     long value = in.varint();
     if (value <= 0 || value > Integer.MAX_VALUE) {
       throw new MalformedException("node id out of range: " + value);

@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,6 +100,19 @@ final class CatalogCodecTest {
     assertEquals(catalog.partitionsWithReplicas(), decoded.partitionsWithReplicas());
     assertEquals(before.without(6, "w").encode(), decoded.withoutUsers().encode());
     assertEquals(before.without(6, "w").encode(), decoded.without(6, table.id()).encode());
+  }
+
+  /// The golden bytes of the format that has pending replicas, which clients do not get.
+  @Test
+  void catalogFormatTen() throws MalformedException {
+    Catalog before = Catalog.first(new UUID(1, 2), List.of(new Member(new NodeId(1), "a:1", "")));
+    var pending = new PendingReplicas(true, new TreeMap<>(Map.of(new NodeId(1), 300L)));
+    String golden =
+        "0a0100000000000000020000000000000000010103613a31000000000000000101ac020101020100";
+    assertEquals(golden, before.withPending(pending).encode().toHex());
+    Catalog decoded = Catalog.decode(Bytes.wrap(HexFormat.of().parseHex(golden)));
+    assertEquals(pending, decoded.pending());
+    assertEquals(before.encode(), decoded.withoutUsers().encode());
   }
 
   /// The golden bytes of the format that has flags, and what tables give up.

@@ -104,6 +104,10 @@ public sealed interface CatalogChange extends Operation {
   /// changed since it was last started.
   record AnnounceMember(Member member) implements OfNodes {}
 
+  /// A node accepts its [dev.gamut.model.PendingReplicas] with origins below the given one, and may
+  /// start them once this is applied.
+  record AcceptReplicas(NodeId node, long belowOrigin) implements OfNodes {}
+
   /// Changes which nodes there are, or what is wanted of one.
   sealed interface MemberChange extends CatalogChange {}
 

@@ -28,7 +28,7 @@ public sealed interface Operation
         Operation.OfCopy,
         Operation.KeepChanges {
   /// The number of the last operation that this release knows.
-  int LAST_NUMBER = 58;
+  int LAST_NUMBER = 59;
 
   /// The same of the first releases, which do not say it.
   int LAST_NUMBER_OF_FIRST_RELEASES = 26;
@@ -68,7 +68,8 @@ public sealed interface Operation
       case CatalogChange.AdvanceMove _ -> OperationKind.ADVANCE_MOVE;
       case CatalogChange.RebuildReplica _ -> OperationKind.REBUILD_REPLICA;
       case CatalogChange.Rebuilt _ -> OperationKind.REBUILT;
-      case CatalogChange.AnnounceMember _ -> OperationKind.ANNOUNCE_MEMBER;
+      case CatalogChange.AnnounceMember _, CatalogChange.AcceptReplicas _ ->
+          OperationKind.ANNOUNCE_MEMBER;
       case CatalogChange.AddMember _ -> OperationKind.ADD_MEMBER;
       case CatalogChange.SetMemberState _ -> OperationKind.SET_MEMBER_STATE;
       case CatalogChange.RemoveMember _ -> OperationKind.REMOVE_MEMBER;

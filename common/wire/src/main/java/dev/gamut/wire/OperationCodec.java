@@ -85,10 +85,10 @@ final class OperationCodec {
       case CatalogChange.AdvanceMove step -> writeAdvance(step, out.u8(13));
       case CatalogChange.RebuildReplica(var partition, var node, long origin, boolean forced) ->
           out.u8(14).varint(partition.value()).varint(node.value()).varint(origin).bool(forced);
-      case CatalogChange.Rebuilt(PartitionId partition, long epoch, NodeId node) ->
-          out.u8(15).varint(partition.value()).varint(epoch).varint(node.value());
+      case CatalogChange.Rebuilt of -> writeRebuilt(of, out.u8(15));
       case CatalogChange.AnnounceMember(Member(var id, var address, var http, var site, _)) ->
           out.u8(31).varint(id.value()).text(address).text(http).text(site);
+      case CatalogChange.AcceptReplicas of -> writeAcceptance(of, out.u8(59));
       case CatalogChange.MemberChange change -> writeMembers(change, out);
       case Operation.NewestCatalog(long knownVersion, boolean withUsers) ->
           out.u8(withUsers ? 34 : 16).varint(knownVersion);
@@ -150,6 +150,14 @@ final class OperationCodec {
 
   private static void writeReplica(PartitionId partition, NodeId node, ByteWriter out) {
     out.varint(partition.value()).varint(node.value());
+  }
+
+  private static void writeRebuilt(CatalogChange.Rebuilt of, ByteWriter out) {
+    out.varint(of.partition().value()).varint(of.epoch()).varint(of.node().value());
+  }
+
+  private static void writeAcceptance(CatalogChange.AcceptReplicas of, ByteWriter out) {
+    out.varint(of.node().value()).varint(of.belowOrigin());
   }
 
   private static void writeNumbers(CatalogChange.CountFrom of, ByteWriter out) {
@@ -335,6 +343,7 @@ final class OperationCodec {
       case Operation.Put.EXPIRING_NUMBER -> readExpiringPut(in);
       case 56 -> new CatalogChange.RenameTable(in.text(), in.text());
       case 57 -> new CatalogChange.OfRestore(RestoreStep.read(in));
+      case 59 -> new CatalogChange.AcceptReplicas(readNode(in), in.varint());
       case 46 -> ViewCodec.readCut(in, false);
       case Operation.OfCut.SCOPED_NUMBER -> ViewCodec.readCut(in, true);
       case Operation.ScanReplica.NUMBER -> ViewCodec.readScan(in);

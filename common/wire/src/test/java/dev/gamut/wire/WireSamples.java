@@ -108,7 +108,7 @@ final class WireSamples {
   }
 
   private static CatalogChange ofMembers(RandomSource entropy) {
-    return switch (entropy.below(5)) {
+    return switch (entropy.below(6)) {
       case 0 ->
           new CatalogChange.AddMember(
               ModelSamples.node(entropy), text(entropy), text(entropy), text(entropy));
@@ -120,6 +120,7 @@ final class WireSamples {
       case 3 ->
           new CatalogChange.ResizePartition(
               ModelSamples.partition(entropy), ModelSamples.node(entropy));
+      case 4 -> new CatalogChange.AcceptReplicas(ModelSamples.node(entropy), number(entropy));
       default -> new CatalogChange.MemberJoined(ModelSamples.node(entropy));
     };
   }

@@ -70,12 +70,16 @@ final class ReplicaRegistry {
   /// What was begun to be started here, by partition; on the first loop.
   private final SortedMap<PartitionId, RegisteredReplica> tenants = new TreeMap<>();
 
+  /// The replicas that are assigned to this node and start once it has accepted them.
+  private final Set<PartitionId> pending = new HashSet<>();
+
   private final RecoveredReplicas found;
   private final ReplicaRemoval departures;
   private final CatalogRecovery memory;
   private final PartitionHost.Surroundings surroundings;
   private final OlderCopyMonitor copies;
   private final MemberAnnouncement announcement;
+  private final ReplicaAcceptance acceptance;
   private final MemberCheck memberCheck;
   private final CatalogProposals proposals;
   private final MemberLiveness liveness;
@@ -113,6 +117,7 @@ final class ReplicaRegistry {
     this.liveness = liveness;
     this.dropped = new DroppedTables(shards.first(), proposals, liveness);
     this.switches = new TableSwitches(shards.first(), proposals, node.catalog().get());
+    this.acceptance = new ReplicaAcceptance(self, node.catalog(), proposals, shards.first());
     this.memberCheck =
         new MemberCheck(self, node.catalog(), proposals, shards.first(), node.world().fatal());
     this.announcement =
@@ -185,20 +190,15 @@ final class ReplicaRegistry {
         define(tenant, tables.get(tenant.descriptor.table()));
       }
     }
+    pending.clear();
     wanted.forEach(
         (id, table) -> {
           PartitionDescriptor partition = partitions.get(id);
           if (partition != null && !tenants.containsKey(id)) {
-            StrategyKind kind = table.spec().strategy();
-            StateMachineHost host =
-                PartitionHost.ofStateMachine(node.settings(), catalog.version(), shards.of(id));
-            StateMachine machine =
-                StrategyRegistry.of(kind).newStateMachine(table, partition, host);
-            RegisteredReplica tenant = new RegisteredReplica(partition, machine, kind, entropy());
-            tenant.spec = table.spec();
-            begin(tenant);
+            beginIfAccepted(catalog, table, partition);
           }
         });
+    acceptance.follow();
     Set<PartitionId> staying = new HashSet<>(tenants.keySet());
     staying.addAll(wanted.keySet());
     departures.sweep(catalog, staying, catalog.version() == newestVersion);
@@ -206,6 +206,21 @@ final class ReplicaRegistry {
       askForNewest(catalog.version());
     }
     rebalance();
+  }
+
+  private void beginIfAccepted(Catalog catalog, Table table, PartitionDescriptor partition) {
+    StrategyKind kind = table.spec().strategy();
+    if (RecoveredReplicas.originOf(partition, kind, self) >= catalog.pending().fromOrigin(self)
+        && !Defect.START_PENDING_REPLICA.isPlanted()) {
+      pending.add(partition.id());
+      return;
+    }
+    StateMachineHost host =
+        PartitionHost.ofStateMachine(node.settings(), catalog.version(), shards.of(partition.id()));
+    StateMachine machine = StrategyRegistry.of(kind).newStateMachine(table, partition, host);
+    RegisteredReplica tenant = new RegisteredReplica(partition, machine, kind, entropy());
+    tenant.spec = table.spec();
+    begin(tenant);
   }
 
   /// Whether the node was a member and is none any more. A catalog of before it joined does not
@@ -447,11 +462,12 @@ final class ReplicaRegistry {
       following.cancel();
     }
     announcement.close();
+    acceptance.close();
     copies.close();
     memory.close();
   }
 
   boolean isTenant(PartitionId partition) {
-    return tenants.containsKey(partition) || !memory.isThere();
+    return tenants.containsKey(partition) || pending.contains(partition) || !memory.isThere();
   }
 }

@@ -81,6 +81,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
       case CatalogChange.AdvanceMove move -> made(ReplicaMoves.advance(catalog, version, move));
       case CatalogChange.Rebuilt rebuilt -> made(ReplicaMoves.rebuilt(catalog, version, rebuilt));
       case CatalogChange.AnnounceMember(Member member) -> announce(catalog, version, member);
+      case CatalogChange.AcceptReplicas accept -> made(ReplicaAssignments.accept(catalog, accept));
       case CatalogChange.MemberChange members -> ofMembers(catalog, version, members);
       case CatalogChange.CountFrom(int table, long origin, long client) -> {
         Catalog.Counters last = catalog.counters();

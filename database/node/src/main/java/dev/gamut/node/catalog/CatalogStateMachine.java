@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 ///     deduplicate   return the recorded outcome if the change is a retry; no outcome is recorded
 ///                   for a change that is harmless to repeat
 ///     alter         compute the next [Catalog], or reject the change ([Alteration])
+///     track         record the new replicas that nodes must accept ([ReplicaAssignments])
 ///     save          rewrite the whole catalog, which is small, as one record in the store
 ///     publish       pass the new catalog to the listener, once it is in the store
 ///
@@ -115,6 +116,7 @@ public final class CatalogStateMachine implements StateMachine {
     Table dropped = dropped(change, command);
     Catalog next = made.catalog();
     next = next == null || dropped == null ? next : next.keeping(dropped);
+    next = next == null ? null : ReplicaAssignments.track(before, next, command.tracksPending());
     if (next != null && next != before) {
       catalog = next;
       changed = true;

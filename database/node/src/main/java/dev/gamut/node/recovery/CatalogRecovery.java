@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 ///     await    wait until the catalog replica has reapplied its log, or has recovered the catalog
 ///              from the other nodes
 ///     mark     after a disk loss, record that all replicas created so far are lost on this node,
-///              so that they are not mistaken for new ones ([RecoveredReplicas])
+///              so that they are not mistaken for new ones ([RecoveredReplicas]); pending replicas
+///              are exempt, because the node never started them
 ///
 /// A node with an empty disk starts no replica of a table until it has the catalog. The record of
 /// the empty start is written before anything else and remains until then. Without it, a restart
@@ -55,6 +56,7 @@ public final class CatalogRecovery {
   /// turns where it was before.
   private static final long LISTEN_NANOS = 8_000_000_000L;
 
+  private final NodeId self;
   private final List<Member> members;
   private final Bootstrap bootstrap;
   private final Supplier<Catalog> catalog;
@@ -88,6 +90,7 @@ public final class CatalogRecovery {
 
   public CatalogRecovery(
       NodeSettings settings, Supplier<Catalog> catalog, Shard first, RecoveredReplicas found) {
+    this.self = settings.self();
     this.members = settings.members();
     this.bootstrap = settings.bootstrap();
     this.catalog = catalog;
@@ -273,8 +276,8 @@ public final class CatalogRecovery {
     }
   }
 
-  /// All replicas that the catalog has on this node by now were lost with its disk, unless the
-  /// cluster is new. That must survive a restart, since nothing else shows it.
+  /// All replicas that the catalog has on this node by now were lost with its disk, unless they are
+  /// pending or the cluster is new. That must survive a restart, since nothing else shows it.
   private void noteLost(Runnable recovered) {
     long origin = catalog.get().counters().origin();
     boolean isNew = newCluster || origin == Catalog.Counters.FIRST.origin();
@@ -291,8 +294,10 @@ public final class CatalogRecovery {
       write(new Store.Batch().delete(StoreKeys.lost()), () -> store.flush(() -> {}));
       done.run();
     } else {
-      found.lostBelow(origin);
-      write(lost(origin), () -> store.flush(done));
+      long pending = catalog.get().pending().fromOrigin(self);
+      long below = Defect.TAKE_PENDING_FOR_LOST.isPlanted() ? origin : Math.min(origin, pending);
+      found.lostBelow(below);
+      write(lost(below), () -> store.flush(done));
     }
   }
 

@@ -57,7 +57,7 @@ public final class RecoveredReplicas {
     groups.putIfAbsent(id, new RecoveredGroup(id, state, 1, 0, false, false, List.of()));
   }
 
-  /// The node began again with an empty disk when the catalog had granted origins up to this one.
+  /// The node started with an empty disk, and its previous disk may have had any origin below this.
   void lostBelow(long origin) {
     lostBelow = origin;
   }
@@ -93,7 +93,7 @@ public final class RecoveredReplicas {
       PartitionDescriptor partition, StrategyKind kind, NodeId self) {
     PartitionId id = partition.id();
     RecoveredGroup group = groups.get(id);
-    long origin = kind.ordersWrites() ? partition.origin() : partition.originOf(self);
+    long origin = originOf(partition, kind, self);
     if (origin < olderBelow && partition.replicas().size() > 1 && kind.isReplicated()) {
       if (!kind.ordersWrites()) {
         return RecoveredGroup.damaged(id, group == null ? Bytes.EMPTY : group.state());
@@ -110,6 +110,11 @@ public final class RecoveredReplicas {
       return RecoveredGroup.lost(id);
     }
     return isDoubted ? RecoveredGroup.damaged(id, Bytes.EMPTY) : null;
+  }
+
+  /// Returns the origin that determines the age of a node's replica.
+  public static long originOf(PartitionDescriptor partition, StrategyKind kind, NodeId node) {
+    return kind.ordersWrites() ? partition.origin() : partition.originOf(node);
   }
 
   /// A log under Raft is true as far as it goes, but votes and acknowledgements are forgotten. Of

@@ -290,6 +290,7 @@ public final class Access {
           CatalogChange.ForgetTable _,
           CatalogChange.ResizePartition _,
           CatalogChange.AnnounceMember _,
+          CatalogChange.AcceptReplicas _,
           CatalogChange.MemberJoined _ ->
           NODES_ONLY;
       case Operation.NewestCatalog(_, boolean withUsers) -> withUsers ? ofCluster(user) : null;

@@ -26,6 +26,7 @@ import dev.gamut.wire.TransactionRequest;
 /// | 6 | a change of a document, a step of a transaction, or the end of a table |
 /// | 7 | the start of a conversion whose copy records the table's identity |
 /// | 8 | as 6, of a prepare whose outcome is stored without a timestamp |
+/// | 9 | as 6 and 7, of a catalog change, when all nodes accept pending replicas |
 ///
 /// In format 6 a repeated change is known whatever its table has become since, and a transaction is
 /// judged by the log and the items alone. [EarlierTransactions] judges those in format 1. A dropped
@@ -48,8 +49,11 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
   /// See [InheritedOutcome].
   public static final int FORMAT_UNTIMED_PREPARE = 8;
 
+  /// See [dev.gamut.model.PendingReplicas].
+  public static final int FORMAT_PENDING_REPLICAS = 9;
+
   /// The last format that this release knows.
-  public static final int LAST_FORMAT = FORMAT_UNTIMED_PREPARE;
+  public static final int LAST_FORMAT = FORMAT_PENDING_REPLICAS;
 
   /// The same of the releases that do not say it.
   public static final int LAST_FORMAT_OF_EARLIER_RELEASES = FORMAT_REPEATED;
@@ -95,6 +99,16 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
     return format == FORMAT_UNTIMED_PREPARE;
   }
 
+  /// Returns this catalog change in format 9.
+  public Command trackingPending() {
+    return new Command(epoch, id, operation, FORMAT_PENDING_REPLICAS);
+  }
+
+  /// Returns whether this is a catalog change that was proposed when all nodes supported format 9.
+  public boolean tracksPending() {
+    return format == FORMAT_PENDING_REPLICAS;
+  }
+
   /// The same in a form that earlier releases know.
   ///
   /// [TransactionRequest.Close] has no such form: it is as new as format 6. In format 1, a replica
@@ -118,12 +132,13 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
 
   /// Whether earlier releases do not know the format.
   public boolean isPresent() {
-    return format == FORMAT_PRESENT || isUntimedPrepare();
+    return format == FORMAT_PRESENT || isUntimedPrepare() || tracksPending();
   }
 
   /// Returns whether an entry starts a conversion whose copy records the table's identity.
   public static boolean recordsIdentity(LogEntry entry) {
-    return !entry.payload().isEmpty() && entry.payload().get(0) == FORMAT_IDENTITY;
+    int format = entry.payload().isEmpty() ? 0 : entry.payload().get(0);
+    return format == FORMAT_IDENTITY || format == FORMAT_PENDING_REPLICAS;
   }
 
   /// Returns whether a payload is an unconditional put or delete that is not marked as repeated.

@@ -226,6 +226,7 @@ final class AccessTest {
     all.add(
         new Sample(new CatalogChange.SetMemberState(NODE, Member.State.DRAINING), Need.CLUSTER));
     all.add(new Sample(new CatalogChange.RemoveMember(NODE), Need.CLUSTER));
+    all.add(new Sample(new CatalogChange.AcceptReplicas(NODE, 2), Need.NODE));
     all.add(new Sample(new CatalogChange.MemberJoined(NODE), Need.NODE));
     all.add(new Sample(new CatalogChange.ResizePartition(PARTITION, NODE), Need.NODE));
     all.add(new Sample(new Operation.NewestCatalog(1, true), Need.CLUSTER));

@@ -164,7 +164,8 @@ final class TransactionsTest {
     Outcome decided = new Outcome.Applied(new Version(HybridTime.ofMillis(1), new Dot(6, 1)));
     InheritedOutcome decision = new InheritedOutcome(decided, REQUEST);
     index = 100;
-    InheritedOutcome prepared = new InheritedOutcome(storedPrepare(Command.LAST_FORMAT), REQUEST);
+    InheritedOutcome prepared =
+        new InheritedOutcome(storedPrepare(Command.FORMAT_UNTIMED_PREPARE), REQUEST);
     assertEquals(decision, decision.merge(prepared));
     assertEquals(decision, prepared.merge(decision));
   }

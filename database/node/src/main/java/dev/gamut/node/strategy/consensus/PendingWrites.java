@@ -18,6 +18,7 @@ import dev.gamut.node.strategy.transaction.LockQueue;
 import dev.gamut.protocol.raft.message.RaftEffect;
 import dev.gamut.protocol.raft.message.RaftEvent;
 import dev.gamut.protocol.raft.message.RaftEvent.Proposal;
+import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowDetails.Wait;
@@ -168,6 +169,10 @@ final class PendingWrites {
 
   /// A command that every replica of the log can apply.
   private Command known(Command command) {
+    if (command.operation() instanceof CatalogChange
+        && host.allKnowCommandFormat(Command.FORMAT_PENDING_REPLICAS)) {
+      return command.trackingPending();
+    }
     Transactions transactions = machine.transactions();
     boolean isKnown =
         (transactions != null && transactions.isFormatKnown()) || host.areCommandsKnown();

@@ -1,0 +1,79 @@
+package dev.gamut.node.catalog;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Member;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.PendingReplicas;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableRestore;
+import dev.gamut.wire.CatalogChange;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Maintains the [PendingReplicas] of the catalog. A function of the catalog and the log entry, so
+/// that all nodes compute the same.
+///
+/// Accepting replicas costs a node one more catalog change before it can start them. It is
+/// therefore required only of a node that joins, and for partitions that could not recover if a
+/// node with an empty disk mistook its new replica for a lost one.
+final class ReplicaAssignments {
+  /// The catalog survives the loss of at most this many of its voters' disks.
+  private static final int LOST_DISKS_MAX = 2;
+
+  private ReplicaAssignments() {}
+
+  /// Returns `next` with the replicas that have become pending since `before`.
+  ///
+  /// @param isSupported whether the entry proves that all nodes support pending replicas
+  static Catalog track(Catalog before, Catalog next, boolean isSupported) {
+    // An only node loses the catalog together with its replicas.
+    boolean startsTracking = isSupported && next.members().size() > 1;
+    if (!next.pending().isTracked() && !startsTracking) {
+      return next;
+    }
+    long origin = before.counters().origin();
+    SortedMap<NodeId, Long> fromOrigins = new TreeMap<>(next.pending().fromOrigins());
+    fromOrigins.keySet().removeIf(node -> next.member(node) == null);
+    for (Member member : next.members()) {
+      if (before.member(member.id()) == null) {
+        fromOrigins.put(member.id(), origin);
+      }
+    }
+    for (Table table : next.tables().values()) {
+      for (PartitionDescriptor partition : table.partitions()) {
+        boolean isNew = partition.id().value() >= before.counters().partition();
+        if (isNew && needsAcceptance(table, partition)) {
+          partition.participants().forEach(node -> fromOrigins.putIfAbsent(node, origin));
+        }
+      }
+    }
+    return with(next, fromOrigins);
+  }
+
+  /// A Raft group whose replicas are all empty determines that it is new. A leaderless replica is
+  /// rebuilt if another one remains, unless a restore is loading its table.
+  private static boolean needsAcceptance(Table table, PartitionDescriptor partition) {
+    int replicas = partition.replicas().size();
+    return partition.isLeaderless()
+        ? replicas <= LOST_DISKS_MAX || TableRestore.isStaged(table.spec())
+        : replicas == 1;
+  }
+
+  /// Replicas that were assigned after the node proposed the change remain pending, because it may
+  /// have lost its disk in between. The version does not change, since clients see no difference.
+  static Catalog accept(Catalog catalog, CatalogChange.AcceptReplicas change) {
+    if (change.belowOrigin() < catalog.pending().fromOrigin(change.node())) {
+      return catalog;
+    }
+    SortedMap<NodeId, Long> fromOrigins = new TreeMap<>(catalog.pending().fromOrigins());
+    boolean acceptsAll = change.belowOrigin() >= catalog.counters().origin();
+    fromOrigins.computeIfPresent(change.node(), (_, _) -> acceptsAll ? null : change.belowOrigin());
+    return catalog.pending().isTracked() ? with(catalog, fromOrigins) : catalog;
+  }
+
+  private static Catalog with(Catalog catalog, SortedMap<NodeId, Long> fromOrigins) {
+    PendingReplicas pending = new PendingReplicas(true, fromOrigins);
+    return pending.equals(catalog.pending()) ? catalog : catalog.withPending(pending);
+  }
+}
