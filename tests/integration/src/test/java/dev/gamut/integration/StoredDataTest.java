@@ -18,6 +18,7 @@ import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Right;
+import dev.gamut.model.StrategyKind;
 import dev.gamut.model.User;
 import java.io.IOException;
 import java.io.InputStream;
@@ -142,6 +143,26 @@ final class StoredDataTest {
         PartitionDescriptor partition =
             requireNonNull(gamut.catalog().table(name)).partitions().getFirst();
         assertTrue(partition.hasJoined(partition.replicas().getFirst()), name);
+      }
+    }
+  }
+
+  /// Two nodes in data format 2, with a transaction, a migrated table and accepted replicas:
+  /// command formats 8 and 9, and catalog format 10. The earlier samples have data format 1.
+  @Test
+  void dataFormatTwo(@TempDir Path folder) throws IOException {
+    unpack("data-7.zip", folder);
+    assertEquals("gamut data 2", Files.readAllLines(folder.resolve("n1/identity")).getFirst());
+    try (EmbeddedCluster cluster = Gamut.embedded(EmbeddedConfig.onDisk(folder).withNodes(2))) {
+      Gamut gamut = cluster.client();
+      assertEquals("2", gamut.table("stock").get("tv").text().orElseThrow());
+      assertEquals("tv", gamut.table("orders").get("ann").text().orElseThrow());
+      Table carts = gamut.table("carts");
+      assertEquals(StrategyKind.LEADERLESS, carts.spec().strategy());
+      assertEquals("before", carts.get("ann").text().orElseThrow());
+      assertEquals("after", carts.get("bob").text().orElseThrow());
+      for (String key : List.of("a", "b", "c", "d")) {
+        assertEquals(key, gamut.table("notes").get(key).text().orElseThrow());
       }
     }
   }
