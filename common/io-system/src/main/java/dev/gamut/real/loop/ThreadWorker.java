@@ -1,6 +1,7 @@
 package dev.gamut.real.loop;
 
 import dev.gamut.base.Invariant;
+import dev.gamut.base.LogLine;
 import dev.gamut.world.Loop;
 import dev.gamut.world.Worker;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -10,7 +11,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A worker on a platform thread of its own, which nobody ever interrupts: an interrupt would close
 /// the files that it works on.
@@ -20,11 +24,15 @@ import org.jspecify.annotations.Nullable;
 /// among the answers, so that order holds even then. The loops bound by bytes what they hand over;
 /// this is the fuse behind that.
 public final class ThreadWorker implements Worker, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ThreadWorker.class);
   private static final long CLOSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+  private static final long SLOW_JOB_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final String name;
   private final int queuedJobsMax;
   private final FatalHandler fatalHandler;
+  private final LongSupplier nanoTime;
+  private final Consumer<String> warnings;
   private final ConcurrentLinkedQueue<Entry<?>> queue = new ConcurrentLinkedQueue<>();
   private final AtomicInteger queued = new AtomicInteger();
   private final AtomicBoolean resting = new AtomicBoolean();
@@ -65,10 +73,21 @@ public final class ThreadWorker implements Worker, AutoCloseable {
   }
 
   public ThreadWorker(String name, int queuedJobsMax, FatalHandler fatalHandler) {
+    this(name, queuedJobsMax, fatalHandler, System::nanoTime, LOG::warn);
+  }
+
+  ThreadWorker(
+      String name,
+      int queuedJobsMax,
+      FatalHandler fatalHandler,
+      LongSupplier nanoTime,
+      Consumer<String> warnings) {
     Invariant.require(queuedJobsMax > 0, "queue bound not positive: %d", queuedJobsMax);
     this.name = name;
     this.queuedJobsMax = queuedJobsMax;
     this.fatalHandler = fatalHandler;
+    this.nanoTime = nanoTime;
+    this.warnings = warnings;
     thread = Thread.ofPlatform().name(name).daemon(true).unstarted(this::work);
     thread.start();
   }
@@ -89,12 +108,21 @@ public final class ThreadWorker implements Worker, AutoCloseable {
   private void work() {
     try {
       for (Entry<?> entry = next(); entry != null; entry = next()) {
+        long began = nanoTime.getAsLong();
         entry.run();
         queued.decrementAndGet();
+        warnIfSlow(nanoTime.getAsLong() - began);
       }
     } catch (Throwable cause) {
       closing = true;
       fatalHandler.fatal(name, cause);
+    }
+  }
+
+  private void warnIfSlow(long nanos) {
+    if (nanos >= SLOW_JOB_NANOS) {
+      long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
+      warnings.accept(LogLine.of("disk-operation-slow", "worker", name, "ms", millis));
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +31,18 @@ final class ThreadWorkerTest {
   void close() {
     worker.close();
     loop.close();
+  }
+
+  @Test
+  void warnsOfEachJobThatTakesOneSecondOrMore() {
+    AtomicLong now = new AtomicLong();
+    List<String> warnings = new ArrayList<>();
+    try (ThreadWorker timed = new ThreadWorker("reader-0", 10, fatal, now::get, warnings::add)) {
+      for (long millis : new long[] {999, 999, 6_800, 1}) {
+        timed.submit(() -> now.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis)), loop, _ -> {});
+      }
+    }
+    assertEquals(List.of("disk-operation-slow worker=reader-0 ms=6800"), warnings);
   }
 
   @Test
