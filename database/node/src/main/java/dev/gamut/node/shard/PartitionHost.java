@@ -207,6 +207,11 @@ public final class PartitionHost implements ReplicaHost {
   }
 
   @Override
+  public void beforeNextSync(Runnable task) {
+    shard.journal().beforeNextSync(task);
+  }
+
+  @Override
   public void readLog(long from, long toExclusive, int bytesMax, Consumer<List<Bytes>> answer) {
     node.world().recovered().journal().read(id, from, toExclusive, bytesMax, shard.loop(), answer);
   }

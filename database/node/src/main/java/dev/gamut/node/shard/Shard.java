@@ -324,11 +324,21 @@ public final class Shard implements ConnectionHost {
     }
   }
 
-  private void endTurn() {
+  private void endReplicaTurns() {
+    if (touched.isEmpty()) {
+      return;
+    }
     List<PartitionHost> now = touched;
     touched = new ArrayList<>();
     for (PartitionHost host : now) {
       host.endTurn();
+    }
+  }
+
+  private void endTurn() {
+    endReplicaTurns();
+    if (journal.prepareSync()) {
+      endReplicaTurns();
     }
     journal.commit();
     outgoing.send();

@@ -26,6 +26,7 @@ public final class ShardJournal {
   private final ByteWriter entry = new ByteWriter(1024);
 
   private List<Runnable> onceDurable = new ArrayList<>();
+  private List<Runnable> beforeNextSync = new ArrayList<>();
   private boolean appended;
 
   /// @param delay learns how long batches wait for the disk
@@ -48,6 +49,21 @@ public final class ShardJournal {
   void onceDurable(Runnable task) {
     onceDurable.add(task);
     askTurnEnd.run();
+  }
+
+  void beforeNextSync(Runnable task) {
+    beforeNextSync.add(task);
+  }
+
+  /// Runs the tasks that wait for a sync, if this turn needs one. Returns whether any ran.
+  boolean prepareSync() {
+    if (!appended || beforeNextSync.isEmpty()) {
+      return false;
+    }
+    List<Runnable> tasks = beforeNextSync;
+    beforeNextSync = new ArrayList<>();
+    tasks.forEach(Runnable::run);
+    return true;
   }
 
   /// Returns how long the entry is.

@@ -48,6 +48,7 @@ public final class LoneReplicaHost implements ReplicaHost {
   private final Store store;
   private final Backpressure backpressure;
   private final TreeMap<Long, Bytes> log = new TreeMap<>();
+  private final List<Runnable> beforeNextSync = new ArrayList<>();
   private long firstIndex = 1;
   private Bytes state = Bytes.EMPTY;
   private @Nullable List<Runnable> awaitingDisk;
@@ -202,6 +203,18 @@ public final class LoneReplicaHost implements ReplicaHost {
     } else {
       awaitingDisk.add(task);
     }
+  }
+
+  @Override
+  public void beforeNextSync(Runnable task) {
+    beforeNextSync.add(task);
+  }
+
+  /// Acts as if another replica of the event loop had appended an entry in this turn.
+  public void syncForAnotherReplica() {
+    List<Runnable> tasks = List.copyOf(beforeNextSync);
+    beforeNextSync.clear();
+    tasks.forEach(Runnable::run);
   }
 
   /// Nothing becomes durable until [#resumeDisk].

@@ -116,7 +116,17 @@ public final class Leaderless {
 
   /// Whether callers wait.
   public boolean isBusy() {
-    return writing.isBusy() || reading.isBusy();
+    return pendingWrites() > 0 || reading.isBusy();
+  }
+
+  /// Returns the number of writes that this replica coordinates and that wait for a quorum.
+  public int pendingWrites() {
+    return writing.pendingWrites();
+  }
+
+  /// Returns whether a node is a replica in another site.
+  public boolean isInOtherSite(NodeId node) {
+    return replicaSet.isFar(node);
   }
 
   public void step(LeaderlessEvent event, Now now, List<LeaderlessEffect> effects) {

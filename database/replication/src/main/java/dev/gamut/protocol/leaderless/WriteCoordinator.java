@@ -89,8 +89,8 @@ final class WriteCoordinator {
     state.ensure(LeaderlessTimer.WRITES, Math.min(begun.resendNanos, of.deadlineNanos()));
   }
 
-  boolean isBusy() {
-    return !pending.isEmpty();
+  int pendingWrites() {
+    return pending.size();
   }
 
   private int reachableReplicas() {

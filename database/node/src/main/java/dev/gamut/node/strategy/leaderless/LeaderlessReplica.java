@@ -32,7 +32,6 @@ import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.Write;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
-import dev.gamut.protocol.paxos.GarbageCollectionConfig;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.NodeStatus;
@@ -67,6 +66,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private final FollowedReplica changes;
   private final CatchUpMonitor catchUpMonitor;
   private final TransferPages pages;
+  private final WriteBatcher batcher;
   private final CopyGate gate;
   private final CopyParticipant copying;
   private final ReplicaTimers<LeaderlessTimer> timers;
@@ -75,17 +75,6 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   /// The latest description, which is not in effect yet perhaps.
   private PartitionDescriptor next;
-
-  /// The state with which a leaderless replica begins.
-  ///
-  /// @param left dots that the last process gave to writes
-  record RecoveredLeaderlessState(
-      Leaderless core,
-      LeaderlessConfig config,
-      GarbageCollectionConfig collecting,
-      LeaderlessStateMachine machine,
-      LeaderlessLog.Start log,
-      List<LeaderlessInitialState.Left> left) {}
 
   LeaderlessReplica(
       ReplicaHost host, PartitionDescriptor descriptor, RecoveredLeaderlessState origin) {
@@ -126,8 +115,9 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     this.changes = new FollowedReplica(host, descriptor, machine, log);
     this.catchUpMonitor = new CatchUpMonitor(host, core.antiEntropy().catching());
     this.pages = new TransferPages(host, descriptor.id(), core.antiEntropy().catching());
+    this.batcher = new WriteBatcher(host, core);
     log.listen(changes::applied);
-    this.gate = new CopyGate(host, descriptor, machine, this::handle);
+    this.gate = new CopyGate(host, descriptor, machine, this::dispatch);
     var copies =
         new CopyParticipant.Shared(machine, core, log, paxos, this::seenMore, this::converge);
     this.copying = new CopyParticipant(host, descriptor, copies, gate);
@@ -148,7 +138,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     collector.begin();
     effects.forEach(this::execute);
     treeBuilder.begin();
-    calls.open().forEach(this::handle);
+    calls.open().forEach(this::dispatch);
     machine.given().all().forEach(paxos::resume);
     moveTask.reconfigure(descriptor);
     leave();
@@ -219,6 +209,14 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   @Override
   public void handle(NodeCall call) {
+    batcher.handle(call, () -> dispatch(call));
+  }
+
+  private void dispatch(NodeCall call) {
+    if (closed) {
+      call.refuseForNow(Result.Reason.RECOVERING, "the replica has stopped");
+      return;
+    }
     if (calls.isOpen() && isOfCopy(call)) {
       return;
     }
@@ -347,10 +345,11 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   private void receivePlain(NodeId from, int bytes, LeaderlessMessage message) {
     long epoch = epoch();
+    Runnable deliver = () -> accept(from, epoch, message);
     if (message.isTransferPage()) {
-      pages.receive(bytes, () -> accept(from, epoch, message));
+      pages.receive(bytes, deliver);
     } else {
-      accept(from, epoch, message);
+      batcher.receive(from, message, bytes, deliver);
     }
   }
 
@@ -425,6 +424,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   @Override
   public void peerEnded(NodeId peer) {
+    batcher.flush();
     step(new LeaderlessEvent.PeerEnded(peer));
   }
 
@@ -480,6 +480,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   @Override
   public void close() {
     closed = true;
+    batcher.flush();
     timers.close();
     treeBuilder.close();
     collector.close();

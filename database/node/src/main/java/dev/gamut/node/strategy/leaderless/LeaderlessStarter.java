@@ -10,7 +10,6 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Value;
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.LogEntry;
-import dev.gamut.node.strategy.leaderless.LeaderlessReplica.RecoveredLeaderlessState;
 import dev.gamut.node.strategy.leaderless.state.CopyRecords;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;

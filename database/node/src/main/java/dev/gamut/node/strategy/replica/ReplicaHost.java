@@ -64,6 +64,10 @@ public interface ReplicaHost {
   /// Runs a task once all that this replica appended so far is durable; tasks run in order.
   void onceDurable(Runnable task);
 
+  /// Runs a task just before the event loop next submits a batch to the journal, which may be
+  /// never. Entries that the task appends share the sync of that batch.
+  void beforeNextSync(Runnable task);
+
   /// Reads entries back; an empty list when the first is not there any more.
   void readLog(long from, long toExclusive, int bytesMax, Consumer<List<Bytes>> answer);
 

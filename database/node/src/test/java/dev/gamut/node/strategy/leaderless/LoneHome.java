@@ -43,7 +43,7 @@ public final class LoneHome {
 
   public static final PartitionId ID = new PartitionId(7);
 
-  private final StepLoop loop = new StepLoop();
+  final StepLoop loop = new StepLoop();
   public final MemoryStore store;
   public final LoneReplicaHost host;
   public final LeaderlessStateMachine machine;

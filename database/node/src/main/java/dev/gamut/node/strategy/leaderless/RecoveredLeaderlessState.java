@@ -1,0 +1,19 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
+import dev.gamut.protocol.leaderless.Leaderless;
+import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
+import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
+import dev.gamut.protocol.paxos.GarbageCollectionConfig;
+import java.util.List;
+
+/// The state with which a leaderless replica begins.
+///
+/// @param left dots that the last process gave to writes
+record RecoveredLeaderlessState(
+    Leaderless core,
+    LeaderlessConfig config,
+    GarbageCollectionConfig collecting,
+    LeaderlessStateMachine machine,
+    LeaderlessLog.Start log,
+    List<LeaderlessInitialState.Left> left) {}
