@@ -130,6 +130,11 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
     return format == FORMAT_REPEATED;
   }
 
+  /// Returns whether an entry holds a repeated write, without decoding it.
+  static boolean isRepeated(LogEntry entry) {
+    return !entry.payload().isEmpty() && entry.payload().get(0) == FORMAT_REPEATED;
+  }
+
   /// Whether earlier releases do not know the format.
   public boolean isPresent() {
     return format == FORMAT_PRESENT || isUntimedPrepare() || tracksPending();

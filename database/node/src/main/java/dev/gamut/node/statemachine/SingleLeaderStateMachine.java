@@ -211,7 +211,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
     boolean isInDoubt = formerLeaders.areAway();
     if (entry.payload().isEmpty()
         || !acknowledgement.canLose()
-        || (!isInDoubt && ledger.isEmpty() && !Command.of(entry).isRepeated())) {
+        || (!isInDoubt && ledger.isEmpty() && !Command.isRepeated(entry))) {
       table.apply(entry, batch, done);
       return;
     }
