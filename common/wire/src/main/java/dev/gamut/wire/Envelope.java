@@ -50,6 +50,7 @@ public record Envelope(
   private static final int HAS_TRANSIT = 256;
   private static final int OF_SITE = 512;
   private static final int KNOWN_FLAGS = 1023;
+  private static final Priority[] PRIORITIES = Priority.values();
 
   public Envelope {
     Quorums.requireOfRequest(quorum);
@@ -133,7 +134,7 @@ public record Envelope(
     }
     int flags = (int) known;
     int priority = in.u8();
-    if (priority >= Priority.values().length) {
+    if (priority >= PRIORITIES.length) {
       throw new MalformedException("unknown priority " + priority);
     }
     long remainingNanos = in.varint();
@@ -156,7 +157,7 @@ public record Envelope(
     return new Envelope(
         requestId,
         principal,
-        Priority.values()[priority],
+        PRIORITIES[priority],
         remainingNanos,
         operation,
         use,

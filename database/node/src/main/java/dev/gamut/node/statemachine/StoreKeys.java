@@ -7,6 +7,8 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableId;
+import dev.gamut.wire.TransactionRequest.TransactionId;
+import java.util.HexFormat;
 
 /// Where things lie in the store, whatever the strategy:
 ///
@@ -88,7 +90,30 @@ public final class StoreKeys {
 
   /// A record of a machine's own; behind all outcomes, since no client id begins with FF.
   public static Bytes state(PartitionDescriptor partition, String name) {
-    return new ByteWriter(32).raw(protocol(partition)).u8(0xff).raw(Bytes.utf8(name)).take();
+    return state(partition, name, 0).take();
+  }
+
+  private static ByteWriter state(PartitionDescriptor partition, String name, int suffixSize) {
+    ByteWriter out = new ByteWriter(OUTCOMES_PREFIX_SIZE + 1 + name.length() + suffixSize);
+    u64(space(out, partition.table().value(), PROTOCOL), partition.id().value());
+    return out.u8(0xff).raw(Bytes.utf8(name));
+  }
+
+  /// Returns the key of the state record whose name is `kind` followed by the id in hexadecimal.
+  static Bytes transaction(PartitionDescriptor partition, String kind, TransactionId id) {
+    byte[] digits = new byte[40];
+    writeHex(id.client(), digits, 0, 16);
+    writeHex(id.sequence(), digits, 16, 32);
+    writeHex(id.request(), digits, 32, 40);
+    return state(partition, kind, digits.length).raw(digits, 0, digits.length).take();
+  }
+
+  private static void writeHex(long value, byte[] digits, int from, int to) {
+    long rest = value;
+    for (int i = to - 1; i >= from; i--) {
+      digits[i] = (byte) HexFormat.of().toLowHexDigit((int) rest);
+      rest >>>= 4;
+    }
   }
 
   /// The record of what a leaderless partition's acceptor has promised and accepted of a key.

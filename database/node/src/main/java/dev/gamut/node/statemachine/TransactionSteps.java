@@ -13,6 +13,7 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.TransactionId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -26,6 +27,7 @@ final class TransactionSteps {
   private final ItemWriter writer;
   private final ReplicaLimits limits;
   private final EarlierTransactions earlier;
+  private final String tooMuchReplaced;
 
   TransactionSteps(
       AppliedItems items, ItemWriter writer, ReplicaLimits limits, EarlierTransactions earlier) {
@@ -33,6 +35,10 @@ final class TransactionSteps {
     this.writer = writer;
     this.limits = limits;
     this.earlier = earlier;
+    this.tooMuchReplaced =
+        "with it the transaction would replace more than "
+            + limits.replacedBytes()
+            + " bytes in one partition of a table that keeps its changes";
   }
 
   /// Judges steps by what their keys hold.
@@ -105,9 +111,7 @@ final class TransactionSteps {
         writer.keepsChanges() || Defect.COUNT_BY_OWN_INDEXES.isPlanted()
             ? limits.replacedBytes()
             : Long.MAX_VALUE,
-        "with it the transaction would replace more than "
-            + limits.replacedBytes()
-            + " bytes in one partition of a table that keeps its changes");
+        tooMuchReplaced);
   }
 
   /// @param reads whether the item of a step is read; if not, it is taken for nothing
@@ -117,13 +121,11 @@ final class TransactionSteps {
       TransactionJudgement judgement,
       Store.Batch batch,
       Runnable done) {
-    items.visitAll(
-        batch,
-        steps.stream()
-            .<@Nullable Bytes>map(step -> reads.test(step) ? step.encodedKey() : null)
-            .toList(),
-        (_, item) -> judgement.judge(item),
-        done);
+    List<@Nullable Bytes> keys = new ArrayList<>(steps.size());
+    for (Step step : steps) {
+      keys.add(reads.test(step) ? step.encodedKey() : null);
+    }
+    items.visitAll(batch, keys, (_, item) -> judgement.judge(item), done);
   }
 
   /// Judges again what an earlier release has prepared, and writes it.
@@ -151,11 +153,18 @@ final class TransactionSteps {
       HybridTime judged,
       Store.Batch batch,
       Runnable done) {
-    List<JudgedStep> written = steps.stream().filter(JudgedStep::isWritten).toList();
     boolean needsOld = writer.needsOld();
+    List<JudgedStep> written = new ArrayList<>(steps.size());
+    List<@Nullable Bytes> keys = new ArrayList<>(steps.size());
+    for (JudgedStep step : steps) {
+      if (step.isWritten()) {
+        written.add(step);
+        keys.add(needsOld ? step.encodedKey() : null);
+      }
+    }
     items.visitAll(
         batch,
-        written.stream().<@Nullable Bytes>map(step -> needsOld ? step.encodedKey() : null).toList(),
+        keys,
         (place, old) -> {
           JudgedStep step = written.get(place);
           writer.write(step.encodedKey(), old, step.item(version), judged.millis(), batch);

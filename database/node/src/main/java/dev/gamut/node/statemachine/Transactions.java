@@ -24,7 +24,6 @@ import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.Collection;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -423,13 +422,7 @@ public final class Transactions {
   // What is kept of them.
 
   private Bytes key(String kind, TransactionId id) {
-    HexFormat hex = HexFormat.of();
-    return StoreKeys.state(
-        descriptor,
-        kind
-            + hex.toHexDigits(id.client())
-            + hex.toHexDigits(id.sequence())
-            + hex.toHexDigits(id.request()));
+    return StoreKeys.transaction(descriptor, kind, id);
   }
 
   private Store.Range range(String kind) {

@@ -195,9 +195,12 @@ public final class LockQueue {
     if (own != null && own.isHeld) {
       return false;
     }
-    return !holders(id, keys).isEmpty()
-        || turns.entrySet().stream()
-            .anyMatch(turn -> !turn.getKey().equals(id) && meet(keys, turn.getValue().keys));
+    for (Turn turn : turns.values()) {
+      if (turn != own && meet(keys, turn.keys)) {
+        return true;
+      }
+    }
+    return !holders(id, keys).isEmpty();
   }
 
   /// Answers once it is the turn of a transaction. One that has read what another is about to write
