@@ -1,5 +1,6 @@
 package dev.gamut.lab.scale;
 
+import dev.gamut.base.Text;
 import dev.gamut.model.StrategyKind;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,6 +16,10 @@ final class Reclamation {
 
   /// Below this size, growth of the store is indistinguishable from the effects of compaction.
   private static final long MEASURABLE_BYTES_MIN = 64L << 20;
+
+  /// Values of this size must grow the store measurably, even with one replica, compression and a
+  /// full memtable.
+  private static final long MEASURABLE_VALUE_BYTES_MIN = 4 * MEASURABLE_BYTES_MIN;
 
   private final Testbed testbed;
   private final StrategyKind strategy;
@@ -32,7 +37,9 @@ final class Reclamation {
   void run() throws IOException, InterruptedException {
     String deleted = strategy.label() + "-deleted";
     Duration loading = fill(deleted, "never");
-    testbed.writer(deleted).delete(0, items);
+    Writer writer = testbed.writer(deleted);
+    writer.delete(0, items);
+    writer.check(testbed.report(), "reclaim deletes");
     measure(deleted);
 
     // No item may expire before the size of the full table is known.
@@ -50,8 +57,10 @@ final class Reclamation {
     testbed.usage().awaitIdle();
     bytesBefore = testbed.usage().storeBytes();
     long began = System.nanoTime();
-    testbed.writer(table).put(0, items);
+    Writer writer = testbed.writer(table);
+    writer.put(0, items);
     lastWriteNanos = System.nanoTime();
+    writer.check(testbed.report(), "reclaim fill");
     testbed.usage().awaitIdle();
     bytesFull = testbed.usage().storeBytes();
     return Duration.ofNanos(System.nanoTime() - began);
@@ -61,7 +70,7 @@ final class Reclamation {
     Report report = testbed.report();
     long growth = bytesFull - bytesBefore;
     if (growth < MEASURABLE_BYTES_MIN) {
-      report.progress(table + ": too little data reached the disk to measure its return");
+      reportUnmeasured(report, table, items, growth);
     } else {
       report.progress(table + ": waiting for the disk space");
       long began = System.nanoTime();
@@ -79,6 +88,20 @@ final class Reclamation {
     report.require(
         table, "reclaim: first page", firstPageMillis(table), "ms", FIRST_PAGE_MILLIS_MAX);
     testbed.gamut().dropTable(table);
+  }
+
+  /// Fails the run, unless the table is too small for its space to be measured.
+  static void reportUnmeasured(Report report, String table, int items, long growthBytes) {
+    long valueBytes = (long) items * Dataset.VALUE_BYTES_MEAN;
+    if (valueBytes < MEASURABLE_VALUE_BYTES_MIN) {
+      report.progress(table + ": the table is too small to measure the return of its space");
+    } else {
+      report.error(
+          Text.format(
+              "%s: cannot measure the return of its space, because %,d MiB of values changed the"
+                  + " size of the stores by only %,d MiB",
+              table, valueBytes >> 20, growthBytes >> 20));
+    }
   }
 
   private double firstPageMillis(String table) throws IOException {

@@ -16,7 +16,6 @@ import tools.jackson.databind.JsonNode;
 /// Loads one table, runs the whole-table jobs on it, and verifies their results. The cost of a job
 /// is the CPU time of the nodes and the command, including the compaction that follows it.
 final class TableJobs {
-  private static final double WRITE_SECONDS_MAX = 2;
   private static final Duration INDEX_TIMEOUT = Duration.ofHours(1);
 
   private final Testbed testbed;
@@ -62,9 +61,7 @@ final class TableJobs {
   private void load() throws IOException, InterruptedException {
     Writer writer = testbed.writer(table);
     measure(Step.LOAD, () -> writer.put(0, items));
-    report.require(table, "load: longest write", writer.longestSeconds(), "s", WRITE_SECONDS_MAX);
-    report.require(table, "load: unknown or unavailable", (double) writer.failed(), "writes", 0);
-    report.add(table, "load: rejected as overloaded", (double) writer.overloaded(), "writes");
+    writer.check(report, "load");
   }
 
   private void requireCount(String name) throws IOException, InterruptedException {

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Writes or deletes items as fast as the cluster accepts them, and repeats each write until it is
 /// acknowledged. The statistics cover all calls of one instance. Not thread-safe.
 final class Writer {
+  private static final double WRITE_SECONDS_MAX = 2;
   private static final int BATCH_ITEMS = 400;
   private static final int BATCHES_IN_FLIGHT = 6;
   private static final int DELETES_IN_FLIGHT = 256;
@@ -56,19 +57,16 @@ final class Writer {
     run(first, end, 1, DELETES_IN_FLIGHT, this::deleteCall);
   }
 
-  /// Returns the duration of the longest call, including the client's own retries.
-  double longestSeconds() {
+  /// Reports the statistics, and fails the run if a write was slow, had an unknown outcome or found
+  /// the table unavailable. The duration of a write includes the client's own retries.
+  void check(Report report, String step) {
+    report.require(table, step + ": longest write", longestSeconds(), "s", WRITE_SECONDS_MAX);
+    report.require(table, step + ": unknown or unavailable", (double) failed, "writes", 0);
+    report.add(table, step + ": rejected as overloaded", (double) overloaded, "writes");
+  }
+
+  private double longestSeconds() {
     return longestNanos / 1e9;
-  }
-
-  /// Returns the number of writes that were rejected as overloaded.
-  long overloaded() {
-    return overloaded;
-  }
-
-  /// Returns the number of writes that had an unknown outcome or found the table unavailable.
-  long failed() {
-    return failed;
   }
 
   private Call putCall(List<Integer> items) {

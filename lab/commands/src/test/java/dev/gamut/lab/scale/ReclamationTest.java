@@ -1,0 +1,23 @@
+package dev.gamut.lab.scale;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+class ReclamationTest {
+  private final Report report = new Report(_ -> {});
+
+  @Test
+  void aSmallTableMaySkipTheSpaceMeasurement() {
+    Reclamation.reportUnmeasured(report, "orders", 100_000, 10 << 20);
+    assertTrue(report.isPassed());
+  }
+
+  @Test
+  void aLargeTableThatDoesNotGrowTheStoresFailsTheRun() {
+    Reclamation.reportUnmeasured(report, "orders", 1_000_000, 10 << 20);
+    assertFalse(report.isPassed());
+    assertTrue(report.toLines().getFirst().contains("381 MiB of values"));
+  }
+}
