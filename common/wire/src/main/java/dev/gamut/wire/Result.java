@@ -16,6 +16,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.LostValue;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.PendingReplicas;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.WriteName;
 import dev.gamut.model.lock.LockAnswer;
@@ -79,7 +80,9 @@ public sealed interface Result {
     /// @param knownVersion [Operation.NewestCatalog#WITH_TOKENS] for a backup
     public static CatalogResult withUsers(Catalog catalog, long knownVersion) {
       boolean isForBackup = knownVersion == Operation.NewestCatalog.WITH_TOKENS;
-      return new CatalogResult((isForBackup ? catalog : catalog.withoutDigests()).encode());
+      Catalog shown =
+          isForBackup ? catalog.withPending(PendingReplicas.UNTRACKED) : catalog.withoutDigests();
+      return new CatalogResult(shown.encode());
     }
   }
 
