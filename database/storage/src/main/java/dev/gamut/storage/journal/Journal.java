@@ -41,6 +41,11 @@ import org.jspecify.annotations.Nullable;
 /// write is distinguished from corruption.
 public final class Journal implements AutoCloseable {
   private static final int ROUNDS_A_JOB_MAX = 64;
+
+  /// A job starts no further round after this time. Its worker would otherwise report many ordinary
+  /// syncs as one slow disk operation.
+  private static final long JOB_NANOS_MAX = 100_000_000;
+
   private static final int FETCH_ATTEMPTS = 3;
 
   /// The services that the journal needs.
@@ -220,11 +225,12 @@ public final class Journal implements AutoCloseable {
   /// Rounds until there is nothing more to do. All but the last are told from here; the last is
   /// told by the job's end.
   private JobEnd round() {
+    long startNanos = dependencies.clock.monotonicNanos();
     for (int left = ROUNDS_A_JOB_MAX; ; left--) {
       rounds.write();
       GroupCommitResult outcome = completeRound();
       boolean more = outcome.more() || !orders.isEmpty() || rest();
-      if (left == 0 || !more) {
+      if (left == 0 || !more || dependencies.clock.monotonicNanos() - startNanos >= JOB_NANOS_MAX) {
         return new JobEnd(outcome, more);
       }
       acknowledge(outcome);
