@@ -13,14 +13,17 @@ import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +42,11 @@ public final class CassandraSystem extends LoadToolSystem {
       new MavenArtifact("cassandra", "org.apache.cassandra", "cassandra-all", "5.0.9");
 
   private static final long START_SECONDS = 300;
+
+  /// Starting takes over a minute of CPU time for all nodes, and far longer on a busy machine.
+  private static final Duration NODES_TIMEOUT = Duration.ofMinutes(15);
+
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(15);
   private static final int FILL_STEP = 50_000;
 
   /// Of each node: three of them fit beside Gamut's into a small machine, and the figures of a load
@@ -100,6 +108,8 @@ public final class CassandraSystem extends LoadToolSystem {
     for (int i = 0; i < TOKENS.size(); i++) {
       serve("node" + i, node(java, jars, i, ports));
     }
+    awaitNodes();
+    settings.progress().accept("creating Cassandra's keyspace");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx512m", "--sun-misc-unsafe-memory-access=allow"));
@@ -113,6 +123,45 @@ public final class CassandraSystem extends LoadToolSystem {
             .start();
     client = started;
     answer(started, START_SECONDS);
+  }
+
+  /// Waits until all nodes accept clients. The driver's own attempts would compete with them for
+  /// the CPU.
+  private void awaitNodes() throws IOException, InterruptedException {
+    long began = System.nanoTime();
+    Duration reported = Duration.ZERO;
+    int ready = 0;
+    while (ready < TOKENS.size()) {
+      requireRunning();
+      if (acceptsClients(ready)) {
+        ready++;
+        continue;
+      }
+      Duration waited = Duration.ofNanos(System.nanoTime() - began);
+      if (waited.compareTo(NODES_TIMEOUT) > 0) {
+        throw new SystemUnavailableException(
+            Text.format(
+                "Cassandra's node%d did not start within %d minutes. The logs end with:%s",
+                ready, NODES_TIMEOUT.toMinutes(), lastWords()));
+      }
+      if (waited.minus(reported).compareTo(PROGRESS_INTERVAL) > 0) {
+        reported = waited;
+        String status =
+            Text.format(
+                "  waiting for node%d after %d s; the nodes have used %.0f s of CPU time",
+                ready, waited.toSeconds(), cpuSeconds());
+        settings.progress().accept(status);
+      }
+      Thread.sleep(250);
+    }
+  }
+
+  private boolean acceptsClients(int node) throws IOException {
+    try (Socket _ = new Socket(InetAddress.getByName(address(node)), clientPort)) {
+      return true;
+    } catch (ConnectException _) {
+      return false;
+    }
   }
 
   /// Compiles and returns the YCSB binding for the running nodes. YCSB's own Cassandra binding is
@@ -252,7 +301,8 @@ public final class CassandraSystem extends LoadToolSystem {
       if (!asked.isAlive() || System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(seconds)) {
         throw new SystemUnavailableException(
             "Cassandra's client did not respond: "
-                + NodeProcesses.lastWords(folder().resolve("client.log")));
+                + NodeProcesses.lastWords(folder().resolve("client.log"))
+                + lastWords());
       }
       Thread.sleep(20);
     }

@@ -168,7 +168,8 @@ abstract class LoadToolSystem implements SystemUnderTest {
   @Override
   public final void requireRunning() throws IOException {
     if (nodes.ended().isPresent()) {
-      throw new SystemUnavailableException("a server of " + name() + " ended: " + lastWords());
+      throw new SystemUnavailableException(
+          "a server of " + name() + " exited. The logs end with:" + lastWords());
     }
   }
 
@@ -179,7 +180,7 @@ abstract class LoadToolSystem implements SystemUnderTest {
     while (!ended.isDone()) {
       if (System.nanoTime() - begun > LONG.toNanos()) {
         throw new SystemUnavailableException(
-            Text.format("%s did not start: %s / %s", name(), ended.lastLine(), lastWords()));
+            Text.format("%s did not start: %s%s", name(), ended.lastLine(), lastWords()));
       }
       Thread.sleep(100);
       ended = run(command, LONG);
@@ -192,12 +193,13 @@ abstract class LoadToolSystem implements SystemUnderTest {
     return new LoadResult(0, 1, seconds, 0, 0, 0, 0, Optional.of(ended.lastLine()));
   }
 
-  private String lastWords() throws IOException {
-    List<String> words = new ArrayList<>();
+  /// Returns the end of each server's log, each on a new line. The logs are deleted on close.
+  final String lastWords() throws IOException {
+    StringBuilder words = new StringBuilder();
     for (Path log : logs) {
-      words.add(NodeProcesses.lastWords(log));
+      words.append(Text.format("%n  %s: %s", log.getFileName(), NodeProcesses.lastWords(log)));
     }
-    return String.join(" / ", words);
+    return words.toString();
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.gamut.bench.comparison.Comparison;
 import dev.gamut.bench.comparison.ComparisonReport.Contestant;
 import dev.gamut.bench.comparison.ComparisonReport.Measured;
 import dev.gamut.bench.comparison.SystemUnderTest;
+import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
 import dev.gamut.bench.host.Host;
 import dev.gamut.bench.ycsb.YcsbResult.Latency;
 import java.io.IOException;
@@ -21,7 +22,11 @@ import java.util.function.Consumer;
 /// when all systems are idle, so that the compaction after one run does not slow down the next.
 public final class YcsbComparison {
   private static final Duration REST = Duration.ofSeconds(1);
-  private static final int RESTS_MAX = 300;
+  private static final int RESTS_PER_REPORT = 15;
+
+  /// Compaction after a large load can take many minutes.
+  private static final int RESTS_MAX = 1800;
+
   private static final String COLUMNS = "%-8s %-10s %8s %6s %15s %7s  %-17s %8s %8s %8s";
 
   private final YcsbPlan plan;
@@ -64,9 +69,7 @@ public final class YcsbComparison {
     for (Workload workload : workloads) {
       Row row = new Row(workload, new LinkedHashMap<>());
       for (YcsbClient client : clients) {
-        if (!Comparison.awaitRest(systems, REST, RESTS_MAX)) {
-          progress.accept("the systems are still busy");
-        }
+        awaitIdle(systems, progress);
         progress.accept("running " + workload.label() + " on " + client.system().name());
         row.results().put(client.system().name(), client.run(plan, workload, progress));
       }
@@ -74,6 +77,24 @@ public final class YcsbComparison {
       rows.add(row);
     }
     return new YcsbComparison(plan, pageCache, systems.stream().map(Contestant::of).toList(), rows);
+  }
+
+  /// Fails if the systems stay busy, because one would then slow down the run of the other.
+  private static void awaitIdle(List<SystemUnderTest> systems, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    for (int rests = RESTS_PER_REPORT; rests <= RESTS_MAX; rests += RESTS_PER_REPORT) {
+      if (Comparison.awaitRest(systems, REST, RESTS_PER_REPORT)) {
+        return;
+      }
+      for (SystemUnderTest system : systems) {
+        system.requireRunning();
+      }
+      progress.accept("  " + REST.toSeconds() * rests + " sec: waiting for compaction to finish");
+    }
+    throw new SystemUnavailableException(
+        "the nodes are still busy "
+            + REST.multipliedBy(RESTS_MAX).toMinutes()
+            + " minutes after the last request");
   }
 
   /// Returns whether an operation of a workload failed. Failed inserts of the load were retried.

@@ -30,3 +30,10 @@ sstable:
   selected_format: bti
 file_cache_enabled: @CACHES_CHUNKS@
 file_cache_size: @FILE_CACHE@
+# The deadline of Gamut's client. By default, a write would fail after 2 s.
+read_request_timeout: 5000ms
+range_request_timeout: 5000ms
+write_request_timeout: 5000ms
+# The defaults let the messages for a slow replica take 512 MiB, which is more than a small heap.
+internode_application_send_queue_reserve_endpoint_capacity: 32MiB
+internode_application_receive_queue_reserve_endpoint_capacity: 32MiB
