@@ -28,7 +28,8 @@ show_tests() {
 }
 
 # Prints a line for each test in Surefire's reports: passed, failure, error or skipped, and
-# CLASS#METHOD. A report without tests belongs to a class that was aborted as a whole.
+# CLASS#METHOD. The first two lines of a failure's message follow on the same line. A report without
+# tests belongs to a class that was aborted as a whole.
 read_reports() {
   for directory in "$home"/*/*/target/fast/surefire-reports; do
     if [ -d "$directory" ]; then find "$directory" -name 'TEST-*.xml' -exec awk 1 {} +; fi
@@ -37,7 +38,22 @@ read_reports() {
       value = $0; sub(".* " name "=\"", "", value); sub(/".*/, "", value)
       return value
     }
-    function flush() { if (test != "") print outcome, test; test = "" }
+    function flush() { if (test != "") print outcome, test message; test = message = "" }
+    # The message of a failure, or without one its exception class.
+    function describe(    text, lines, count, i, kept) {
+      text = $0; sub(/<!\[CDATA\[.*/, "", text)
+      if (!match(text, / message="[^"]+"/) && !match(text, / type="[^"]+"/)) return ""
+      text = substr(text, RSTART, RLENGTH - 1); sub(/^[^"]*"/, "", text)
+      count = split(text, lines, /&#10;/)
+      text = ""
+      for (i = 1; i <= count && kept < 2; i++) {
+        gsub(/&#(9|13);/, " ", lines[i]); sub(/^ +/, "", lines[i])
+        if (lines[i] != "") text = text (kept++ ? " | " : " ") lines[i]
+      }
+      gsub(/&lt;/, "<", text); gsub(/&gt;/, ">", text); gsub(/&quot;/, "\"", text)
+      gsub(/&apos;/, "\047", text); gsub(/&amp;/, "\\&", text)
+      return length(text) > 400 ? substr(text, 1, 400) "..." : text
+    }
     # The output and messages of tests are in CDATA sections, and can resemble a report.
     is_text { is_text = $0 !~ /\]\]><\/[A-Za-z-]+>$/; next }
     /<!\[CDATA\[/ && !/\]\]><\/[A-Za-z-]+>$/ { is_text = 1 }
@@ -48,6 +64,7 @@ read_reports() {
       test = suite "#" method; outcome = "passed"; cases++
     }
     /^    <(skipped|failure|error)[ \/>]/ { outcome = substr($1, 2); sub(/[\/>].*/, "", outcome) }
+    /^    <(failure|error) / && message == "" { message = describe() }
     /^<\/testsuite>/ { flush(); if (cases == 0) print "skipped", suite "#" }'
 }
 
@@ -76,13 +93,15 @@ check_results() { # RESULTS
     }' "$home/tests/allowed-skips.txt" "$1"
 }
 
-# The text form first names the tests that failed, so that the end of a long log identifies them.
+# The text form first lists the failures, one per line, so that the end of a long log explains them.
 totals() { # text|json RESULTS…
   totals_form=$1
   shift
   awk -v form="$totals_form" '
     { run++; count[$1]++ }
-    form == "text" && ($1 == "failure" || $1 == "error") && !named[$2]++ { print "Failed: " $2 }
+    form == "text" && ($1 == "failure" || $1 == "error") && !named[$2]++ {
+      print "Failed: " $2 (NF > 2 ? ":" substr($0, length($1 " " $2) + 1) : "")
+    }
     END {
       printf form == "json" ? "\"run\":%d,\"failures\":%d,\"errors\":%d,\"skipped\":%d" \
         : "Tests run: %d, Failures: %d, Errors: %d, Skipped: %d\n", \

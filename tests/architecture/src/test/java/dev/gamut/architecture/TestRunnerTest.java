@@ -152,6 +152,29 @@ final class TestRunnerTest {
     assertReports(1, "Failed: DiskTest#reads\nTests run: 1, Failures: 1");
   }
 
+  @Test
+  void theSummaryIncludesTheFirstLinesOfEachMessage() throws Exception {
+    report(
+        """
+        <testcase name="reads" time="0">
+            <failure message="&#10;got &lt;1&gt; &amp; &quot;a&quot;&#10;&#9;two&#10;three" \
+        type="E"><![CDATA[trace
+        ]]></failure>
+          </testcase>
+          <testcase name="writes" time="0">
+            <error type="p.Timeout"><![CDATA[ message="trace"]]></error>
+          </testcase>\
+        """);
+    write("tests/parts.txt", "reports never 1 -\n    read_reports >\"$out/test.results\"; false\n");
+    assertReports(
+        1,
+        """
+        Failed: DiskTest#reads: got <1> & "a" | two
+        Failed: DiskTest#writes: p.Timeout
+        Tests run: 2, Failures: 1, Errors: 1\
+        """);
+  }
+
   private void assertReports(int code, String text) throws Exception {
     Result result = test("--part", "reports");
     assertEquals(code, result.code(), result.output());
