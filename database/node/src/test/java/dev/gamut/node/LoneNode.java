@@ -67,6 +67,9 @@ public final class LoneNode implements Connection, Network {
   /// Bytes of answers that the client has not read.
   public long unreadBytes;
 
+  /// Whether responses are added to [#unreadBytes].
+  public boolean leavesUnread;
+
   LoneNode() throws IOException {
     this(new Store.Condition.Healthy());
   }
@@ -149,7 +152,7 @@ public final class LoneNode implements Connection, Network {
   }
 
   /// Sends a request; its number is for [#await].
-  long send(Requests request, Operation operation) {
+  public long send(Requests request, Operation operation) {
     lastId++;
     deliver(request.numbered(lastId).asks(operation));
     return lastId;
@@ -166,12 +169,12 @@ public final class LoneNode implements Connection, Network {
     loop.post(() -> door.receive(this, frame));
   }
 
-  Result await(long id) {
+  public Result await(long id) {
     loop.runUntil(() -> answers.containsKey(id), PATIENCE_NANOS);
     return requireNonNull(answers.get(id));
   }
 
-  boolean isAnswered(long id) {
+  public boolean isAnswered(long id) {
     return answers.containsKey(id);
   }
 
@@ -186,6 +189,7 @@ public final class LoneNode implements Connection, Network {
 
   @Override
   public void send(Bytes frame) {
+    unreadBytes += leavesUnread ? frame.length() : 0;
     try {
       assertEquals(delayNanos != SendTime.UNKNOWN, SendTime.of(frame) != SendTime.UNKNOWN);
       ByteReader in = SendTime.messages(frame);

@@ -37,6 +37,7 @@ import io.grpc.StatusRuntimeException;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -206,12 +207,20 @@ final class GrpcInterfaceTest extends GrpcTests {
           BatchPutRequest.Entry.newBuilder().setKey(key("k" + i)).setValue(value("v" + i)));
       keys.addKeys(key("k" + i));
     }
-    assertTrue(
-        gamut.batchPut(batch.build()).getResultsList().stream().noneMatch(r -> r.hasError()));
+    var written = gamut.batchPut(batch.build()).getResultsList();
+    assertNoErrors("puts", written.stream().filter(r -> r.hasError()).map(r -> r.getError()));
     var found = gamut.batchGet(keys.build()).getResultsList();
+    assertNoErrors("gets", found.stream().filter(r -> r.hasError()).map(r -> r.getError()));
     assertEquals("v999", found.getLast().getItem().getValue().getBytes().toStringUtf8());
     keys.addKeys(key("one too many"));
     assertStatus(Status.Code.INVALID_ARGUMENT, () -> gamut.batchGet(keys.build()));
+  }
+
+  private static void assertNoErrors(String items, Stream<dev.gamut.api.v1.Error> errors) {
+    List<String> seen = errors.map(error -> error.getCode() + ": " + error.getReason()).toList();
+    assertTrue(
+        seen.isEmpty(),
+        () -> seen.size() + " " + items + " failed: " + seen.stream().distinct().toList());
   }
 
   @Test

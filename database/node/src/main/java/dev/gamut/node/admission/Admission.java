@@ -1,6 +1,7 @@
 package dev.gamut.node.admission;
 
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.Limits;
 import dev.gamut.model.Priority;
 import dev.gamut.model.TableId;
 import dev.gamut.wire.Envelope;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///              class among the tables ([FairShares])
 ///     check    admit a request that is within its share, and reject any other immediately
 ///     hold     queue the request instead if its deadline is distant; it delays no other one here
+///     absorb   queue a burst of interactive requests even if the estimated wait is too long
 ///
 /// An application that sends thousands of requests at once therefore completes them all, while one
 /// with a short deadline can quickly try another node. Batch and background work have additional
@@ -33,6 +35,17 @@ public final class Admission {
 
   /// Who has time waits a quarter of it at the most.
   private static final int PARTS_WAITED = 4;
+
+  /// The size of a burst that is queued regardless of the estimated wait. A loop that has been idle
+  /// or has just started overestimates the cost of a request many times. This covers the largest
+  /// batch, and its retransmission after a pause.
+  private static final int BURST_MAX = 2 * Limits.BATCH_COUNT_MAX;
+
+  /// A request must have more time than this to be queued as part of a burst.
+  private static final long BURST_REMAINING_NANOS = 1_000_000_000L;
+
+  /// A load that exceeds [#BURST_MAX] is no burst, until nothing has been rejected for this long.
+  private static final double BURST_RECOVERY_SECONDS = 1;
 
   /// Between two samples no more passes than is so many times the longest delay of work: the load
   /// may have multiplied since the last one.
@@ -66,6 +79,9 @@ public final class Admission {
   private int underWay;
 
   private boolean isReleasing;
+
+  /// Time until bursts are absorbed again; 0 while they are.
+  private double recoverySeconds;
 
   public Admission(AdmissionConfig config) {
     this.config = config;
@@ -105,19 +121,30 @@ public final class Admission {
   /// @param proceed is run when the request may pass; it then passes [#check]
   boolean hold(Envelope request, Result.Refused refusal, Runnable proceed) {
     TableId table = tables.tableOf(request.partition());
-    if (table == null || request.remainingNanos() < PATIENT_NANOS) {
+    if (table == null || request.remainingNanos() <= BURST_REMAINING_NANOS) {
       return false;
     }
     TableRequests of = tables.of(table, request.priority());
-    if (!refusal.equals(of.refusal())
-        || of.waitSeconds(throughput.requestsIn(1)) * NANOS * PARTS_WAITED
-            > request.remainingNanos()) {
+    if (!refusal.equals(of.refusal())) {
+      return false;
+    }
+    boolean isInteractive = request.priority() == Priority.INTERACTIVE;
+    boolean isBurst = isInteractive && held < BURST_MAX && recoverySeconds == 0;
+    if (!isBurst && !canWait(request, of)) {
+      if (isInteractive) {
+        recoverySeconds = BURST_RECOVERY_SECONDS;
+      }
       return false;
     }
     refused.add(request.priority(), shares(request.priority()).cause(), -1);
     of.hold(proceed);
     held++;
     return true;
+  }
+
+  private boolean canWait(Envelope request, TableRequests of) {
+    double waitNanos = of.waitSeconds(throughput.requestsIn(1)) * NANOS;
+    return request.remainingNanos() >= Math.max(PATIENT_NANOS, waitNanos * PARTS_WAITED);
   }
 
   /// Requests that wait; [#release] must be called every few milliseconds while there are any.
@@ -132,6 +159,8 @@ public final class Admission {
         interactive.release(seconds, most)
             + batch.release(seconds, most)
             + background.release(seconds, most);
+    // As in check(): however low the rate is, requests do not wait for a loop that has few.
+    released += interactive.releaseNow(config.underWayMin() - underWay);
     isReleasing = false;
     held -= released;
     passed += released;
@@ -170,6 +199,7 @@ public final class Admission {
   void adjust(long nowNanos, LoopLoad load) {
     double seconds = Math.max(1, nowNanos - adjustedNanos) / NANOS;
     adjustedNanos = nowNanos;
+    recoverySeconds = Math.max(0, recoverySeconds - seconds);
     interactive.measure(seconds);
     batch.measure(seconds);
     background.measure(seconds);

@@ -85,6 +85,22 @@ final class FairShares {
     return released;
   }
 
+  /// Releases up to `count` waiting requests regardless of the rate, one of each table in turn.
+  /// Returns how many were released.
+  int releaseNow(int count) {
+    int released = 0;
+    for (int before = -1; released > before; ) {
+      before = released;
+      for (int i = 0; i < active.size() && released < count; i++) {
+        if (active.get(i).isHolding()) {
+          active.get(i).releaseFirst();
+          released++;
+        }
+      }
+    }
+    return released;
+  }
+
   /// @param perSecond what may pass of all
   /// @param sampleSeconds until the next time
   void limit(double perSecond, double sampleSeconds) {

@@ -92,10 +92,14 @@ final class TableRequests {
     while (releases >= 1 && !held.isEmpty()) {
       releases -= 1;
       released++;
-      passed++;
-      held.remove().run();
+      releaseFirst();
     }
     return released;
+  }
+
+  void releaseFirst() {
+    passed++;
+    held.remove().run();
   }
 
   /// The same for all that are refused until the next sample: refusing has to be cheap.

@@ -33,7 +33,7 @@ public final class ClientConnection {
   private static final long LATE_NANOS_MIN = 1_000_000;
 
   /// Beyond this a client reads its answers before it gets more: the connection would be closed
-  /// instead if they went on to gather.
+  /// instead if they went on to gather. See [DeferredReads].
   private static final long UNREAD_BYTES_MAX = 4 << 20;
 
   private static final Result.Refused UNREAD =
@@ -46,6 +46,7 @@ public final class ClientConnection {
   private final Connection connection;
   private final Audit audit;
   private final MessageBatch out = new MessageBatch();
+  private final DeferredReads deferred;
   private boolean closed;
 
   /// Whether the client knows of [SendTime], and uses it.
@@ -58,6 +59,9 @@ public final class ClientConnection {
     this.host = host;
     this.audit = audit;
     this.connection = connection;
+    this.deferred =
+        new DeferredReads(
+            host, connection, UNREAD_BYTES_MAX / 2, this::admit, read -> refuse(read, UNREAD));
   }
 
   /// Takes a frame of requests. A frame that cannot be read ends the connection: whoever wrote it
@@ -70,7 +74,8 @@ public final class ClientConnection {
       ByteReader in = SendTime.messages(frame);
       while (in.remaining() > 0) {
         Request request = Request.read(new ByteReader(MessageBatch.next(in)));
-        admit(lateNanos < LATE_NANOS_MIN ? request : request.late(lateNanos));
+        admit(
+            lateNanos < LATE_NANOS_MIN ? request : request.late(lateNanos), host.monotonicNanos());
       }
     } catch (MalformedException e) {
       host.event(
@@ -90,20 +95,24 @@ public final class ClientConnection {
     return Defect.TRUST_TIME_LEFT.isPlanted() ? 0 : Math.clamp(late, 0, NodeCall.TIME_NANOS_MAX);
   }
 
-  private void admit(Request request) {
-    Result.Refused refused =
-        isUnread(request) ? UNREAD : host.chain().admit(connection.caller(), request);
+  private void admit(Request request, long arrivedNanos) {
+    if (isUnread(request)) {
+      if (!deferred.add(request, arrivedNanos)) {
+        refuse(request, UNREAD);
+      }
+      return;
+    }
+    Result.Refused refused = host.chain().admit(connection.caller(), request);
     if (refused == null) {
-      route(request, host.monotonicNanos());
-    } else if (!hold(request, refused)) {
+      route(request, arrivedNanos);
+    } else if (!hold(request, refused, arrivedNanos)) {
       refuse(request, refused);
     }
   }
 
   private void route(Request request, long arrivedNanos) {
     long remaining = Math.min(request.envelope().remainingNanos(), NodeCall.TIME_NANOS_MAX);
-    Request named = host.chain().access().named(connection.caller(), request);
-    host.route(new SessionCall(named, arrivedNanos, remaining));
+    host.route(new SessionCall(request, arrivedNanos, remaining));
   }
 
   private void refuse(Request request, Result.Refused refused) {
@@ -117,11 +126,10 @@ public final class ClientConnection {
   }
 
   /// Whether the request waits here until the node is less busy.
-  private boolean hold(Request request, Result.Refused refused) {
+  private boolean hold(Request request, Result.Refused refused, long arrivedNanos) {
     if (refused.reason() != Result.Reason.OVERLOADED || !host.chain().hasRoomToHold()) {
       return false;
     }
-    long arrivedNanos = host.monotonicNanos();
     boolean isHeld =
         host.load().hold(request.envelope(), refused, () -> proceed(request, arrivedNanos));
     if (isHeld) {
@@ -153,12 +161,14 @@ public final class ClientConnection {
 
   void closed() {
     closed = true;
+    deferred.clear();
   }
 
   private void write(long requestId, Result result, @Nullable Receipt receipt) {
     if (closed) {
       return;
     }
+    deferred.ended(requestId);
     if (out.isEmpty()) {
       host.flushAtTurnEnd(this);
       if (knowsTime) {
@@ -181,6 +191,9 @@ public final class ClientConnection {
 
   /// A request of this session. Answers may come from another loop.
   private final class SessionCall implements NodeCall {
+    /// The request as it arrived, before its principal was resolved.
+    private final Request received;
+
     private final Request request;
     private final long begunNanos;
     private final long deadlineNanos;
@@ -198,8 +211,9 @@ public final class ClientConnection {
 
     private long longestWaitNanos;
 
-    SessionCall(Request request, long begunNanos, long remainingNanos) {
-      this.request = request;
+    SessionCall(Request received, long begunNanos, long remainingNanos) {
+      this.received = received;
+      this.request = host.chain().access().named(connection.caller(), received);
       this.begunNanos = begunNanos;
       this.waitsSinceNanos = begunNanos;
       this.deadlineNanos = begunNanos + remainingNanos;
@@ -278,10 +292,10 @@ public final class ClientConnection {
           connection, host.chain().access(), request, revoked == null ? result : revoked);
       if (revoked != null) {
         write(request.envelope().requestId(), revoked, null);
-      } else if (isUnread(request)) {
-        write(request.envelope().requestId(), UNREAD, null);
-      } else {
+      } else if (!isUnread(request)) {
         write(request.envelope().requestId(), visible(result), receipt);
+      } else if (!closed && !deferred.add(received, begunNanos)) {
+        write(request.envelope().requestId(), UNREAD, null);
       }
     }
 

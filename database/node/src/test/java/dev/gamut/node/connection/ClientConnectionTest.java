@@ -2,6 +2,7 @@ package dev.gamut.node.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.PartitionId;
@@ -16,6 +17,7 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class ClientConnectionTest {
@@ -33,6 +35,27 @@ final class ClientConnectionTest {
     lone.unreadBytes = 0;
     Result read = lone.ask(Requests.to(partition), get);
     assertInstanceOf(Result.Missing.class, read, read::toString);
+  }
+
+  @Test
+  void readsOfLargeValuesProceedAsTheClientReceivesThem() throws IOException {
+    LoneNode lone = LoneNode.started();
+    Requests to = Requests.to(lone.table(named("t")).getFirst().id()).within(5_000_000_000L);
+    Bytes key = Key.of("k").place(PartitionBy.RANGE);
+    Result put = lone.ask(to.named(lone.nextName()), Requests.put(key, "x".repeat(7_000)));
+    assertInstanceOf(Result.Written.class, put, put::toString);
+    lone.leavesUnread = true;
+    List<Long> reads =
+        Stream.generate(() -> lone.send(to, new Operation.Get(key))).limit(2_000).toList();
+    for (int i = 0; i < 90 && !reads.stream().allMatch(lone::isAnswered); i++) {
+      lone.loop.pass(10_000_000);
+      assertTrue(lone.unreadBytes < 6 << 20, lone.unreadBytes + " bytes are unread");
+      lone.unreadBytes = 0;
+    }
+    for (long read : reads) {
+      Result result = lone.await(read);
+      assertInstanceOf(Result.Found.class, result, result::toString);
+    }
   }
 
   @Test

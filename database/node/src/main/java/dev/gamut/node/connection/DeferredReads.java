@@ -1,0 +1,117 @@
+package dev.gamut.node.connection;
+
+import dev.gamut.node.connection.ClientConnections.ConnectionHost;
+import dev.gamut.node.request.RequestChain;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Request;
+import dev.gamut.world.Connection;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+
+/// The reads of one connection that wait until its client has received earlier responses.
+///
+/// A node can produce the values of a batch faster than any network carries them. It keeps the
+/// requests, which are small, instead of the responses, and executes them when there is space.
+final class DeferredReads {
+  private static final long REQUEST_BYTES_MAX = 4 << 20;
+
+  /// Limits the work that is wasted if the connection fills up again.
+  private static final int RESUMED_MAX = 16;
+
+  private static final long POLL_NANOS = 2_000_000;
+
+  private record Read(Request request, long arrivedNanos) {}
+
+  private final ConnectionHost host;
+  private final Connection connection;
+  private final long resumeBytesMax;
+  private final ObjLongConsumer<Request> resume;
+  private final Consumer<Request> expire;
+  private final ArrayDeque<Read> waiting = new ArrayDeque<>(0);
+
+  /// The ids of resumed requests that are in flight.
+  private final Set<Long> resumed = new HashSet<>();
+
+  private long requestBytes;
+  private boolean isPolling;
+
+  /// @param resumeBytesMax reads resume when the connection has at most this many unsent bytes
+  /// @param resume executes a read, given the time of its arrival
+  /// @param expire rejects a read whose deadline has passed
+  DeferredReads(
+      ConnectionHost host,
+      Connection connection,
+      long resumeBytesMax,
+      ObjLongConsumer<Request> resume,
+      Consumer<Request> expire) {
+    this.host = host;
+    this.connection = connection;
+    this.resumeBytesMax = resumeBytesMax;
+    this.resume = resume;
+    this.expire = expire;
+  }
+
+  /// Queues a read. Returns false if the queue is full, or if the read cannot simply be repeated:
+  /// reads of changes and the steps of a snapshot wait for other events.
+  boolean add(Request request, long arrivedNanos) {
+    ended(request.envelope().requestId());
+    Operation operation = request.operation();
+    long bytes = RequestChain.weigh(request);
+    if (!(operation instanceof Operation.Get || operation instanceof Operation.PagedRead)
+        || requestBytes + bytes > REQUEST_BYTES_MAX) {
+      return false;
+    }
+    requestBytes += bytes;
+    waiting.add(new Read(request, arrivedNanos));
+    schedulePoll();
+    return true;
+  }
+
+  /// Records that a request, deferred or not, is no longer in flight.
+  void ended(long requestId) {
+    if (!resumed.isEmpty()) {
+      resumed.remove(requestId);
+    }
+  }
+
+  void clear() {
+    waiting.clear();
+    requestBytes = 0;
+  }
+
+  private void schedulePoll() {
+    if (!isPolling && !waiting.isEmpty()) {
+      isPolling = true;
+      host.loop().schedule(host.monotonicNanos() + POLL_NANOS, this::poll);
+    }
+  }
+
+  private void poll() {
+    long now = host.monotonicNanos();
+    while (!waiting.isEmpty()) {
+      Read first = waiting.element();
+      Request request = first.request();
+      boolean isExpired = now - first.arrivedNanos() >= request.envelope().remainingNanos();
+      if (!isExpired && !canResume()) {
+        break;
+      }
+      waiting.remove();
+      requestBytes -= RequestChain.weigh(request);
+      if (isExpired) {
+        expire.accept(request);
+      } else {
+        resumed.add(request.envelope().requestId());
+        resume.accept(request, first.arrivedNanos());
+      }
+    }
+    isPolling = false;
+    schedulePoll();
+  }
+
+  private boolean canResume() {
+    return resumed.size() < RESUMED_MAX && connection.queuedBytes() <= resumeBytesMax;
+  }
+}
