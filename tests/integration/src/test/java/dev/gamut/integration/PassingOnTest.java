@@ -28,6 +28,7 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.real.RealClientWorld;
+import dev.gamut.testing.ClosedPort;
 import dev.gamut.world.ClientWorld;
 import dev.gamut.world.Connection;
 import java.io.IOException;

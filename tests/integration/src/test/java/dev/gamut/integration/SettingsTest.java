@@ -18,6 +18,7 @@ import dev.gamut.model.Flag;
 import dev.gamut.model.Level;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.TableSpec;
+import dev.gamut.testing.ClosedPort;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

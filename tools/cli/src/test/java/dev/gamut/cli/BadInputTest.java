@@ -8,13 +8,12 @@ import dev.gamut.base.Text;
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Gamut;
+import dev.gamut.testing.ClosedPort;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -207,13 +206,11 @@ final class BadInputTest {
     assertEquals(ExitCode.USAGE.code(), wrong.exit());
     assertTrue(
         wrong.err().contains("--server is localhost:99999, but must be HOST:PORT"), wrong.err());
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
+    try (ClosedPort closed = new ClosedPort()) {
+      Run silent = Run.gamut("get", "carts", "a", "--server", closed.address(), "--timeout", "1");
+      assertEquals(ExitCode.UNAVAILABLE.code(), silent.exit(), silent.err());
+      assertTrue(silent.err().contains("connection refused at " + closed.address()), silent.err());
     }
-    Run silent = Run.gamut("get", "carts", "a", "--server", "127.0.0.1:" + port, "--timeout", "1");
-    assertEquals(ExitCode.UNAVAILABLE.code(), silent.exit(), silent.err());
-    assertTrue(silent.err().contains("connection refused at 127.0.0.1:" + port), silent.err());
   }
 
   @Test

@@ -5,8 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.real.loop.Transport;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import dev.gamut.testing.ClosedPort;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -47,17 +46,12 @@ final class PeerEndTest {
   @Test
   void aPeerThatIsConnectedHasNotEndedWhateverItsAddressRefuses() throws Exception {
     try (TestNode one = node(1);
-        TestNode two = node(2)) {
+        TestNode two = node(2);
+        ClosedPort closed = new ClosedPort()) {
       two.knows(one);
       one.expectReachable("+n2");
-      one.network.addressBook(Map.of(new NodeId(2), "127.0.0.1:" + closedPort()));
+      one.network.addressBook(Map.of(new NodeId(2), closed.address()));
       assertNull(one.ended.poll(500, TimeUnit.MILLISECONDS));
-    }
-  }
-
-  private static int closedPort() throws Exception {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 }

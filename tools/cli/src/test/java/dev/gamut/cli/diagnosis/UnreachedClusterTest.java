@@ -9,9 +9,8 @@ import dev.gamut.cli.Run;
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Gamut;
+import dev.gamut.testing.ClosedPort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,12 +58,10 @@ final class UnreachedClusterTest {
 
   @Test
   void anAddressWithoutANodeIsNamed() throws IOException {
-    String address;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      address = "127.0.0.1:" + socket.getLocalPort();
+    try (ClosedPort closed = new ClosedPort()) {
+      Run run = Run.gamut("get", "cities", "a", "--server", closed.address(), "--timeout", "2");
+      assertEquals(ExitCode.UNAVAILABLE.code(), run.exit());
+      assertTrue(run.err().contains("connection refused at " + closed.address()), run.err());
     }
-    Run run = Run.gamut("get", "cities", "a", "--server", address, "--timeout", "2");
-    assertEquals(ExitCode.UNAVAILABLE.code(), run.exit());
-    assertTrue(run.err().contains("connection refused at " + address), run.err());
   }
 }

@@ -1,4 +1,4 @@
-package dev.gamut.integration;
+package dev.gamut.testing;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -7,10 +7,10 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 
 /// A loopback port that refuses connections: it is bound, so that nothing else can listen on it.
-final class ClosedPort implements AutoCloseable {
+public final class ClosedPort implements AutoCloseable {
   private final Socket socket = new Socket();
 
-  ClosedPort() {
+  public ClosedPort() {
     try {
       socket.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
     } catch (IOException e) {
@@ -18,7 +18,7 @@ final class ClosedPort implements AutoCloseable {
     }
   }
 
-  String address() {
+  public String address() {
     return "127.0.0.1:" + socket.getLocalPort();
   }
 
