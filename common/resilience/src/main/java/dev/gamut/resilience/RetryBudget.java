@@ -51,6 +51,11 @@ public final class RetryBudget {
     tokens = Math.min(config.savedMax(), tokens + config.perAttempt());
   }
 
+  /// Returns the cost of one retry to the budget.
+  public void refund() {
+    tokens = Math.min(config.savedMax(), tokens + 1);
+  }
+
   /// Takes what one retry costs, when it is there.
   public boolean take(long nowNanos) {
     double earned = (nowNanos - filledAtNanos) * config.perSecond() / 1e9;

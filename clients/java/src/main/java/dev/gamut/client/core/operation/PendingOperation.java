@@ -104,6 +104,9 @@ public final class PendingOperation extends CatalogWaiter {
 
   boolean retryCharged;
 
+  /// Whether the retry budget paid for a retry while this write's outcome was uncertain.
+  boolean isRefundable;
+
   /// What went wrong last, for the message when time is up.
   String lastError = "";
 

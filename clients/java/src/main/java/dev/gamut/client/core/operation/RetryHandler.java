@@ -8,7 +8,6 @@ import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.operation.PendingOperation.State;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Receipt;
-import dev.gamut.wire.Operation;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
 import java.util.List;
@@ -78,9 +77,7 @@ final class RetryHandler {
     PendingOperation pending = attempt.pending;
     Route route = attempt.route;
     pending.answeredBy = route;
-    if (pending.operation instanceof Operation.Get) {
-      dispatcher.timeouts().hedging().settled(attempt, dispatcher.now());
-    }
+    dispatcher.timeouts().settled(attempt, dispatcher.now());
     SessionView session = pending.terms.session();
     Receipt receipt = answer.receipt();
     if (session != null && receipt != null) {

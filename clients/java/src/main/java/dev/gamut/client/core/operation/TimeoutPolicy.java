@@ -34,10 +34,6 @@ final class TimeoutPolicy {
     this.silence = silence;
   }
 
-  Hedging hedging() {
-    return hedging;
-  }
-
   /// An attempt is sent: until when it is left alone.
   void begin(PendingOperation pending, @Nullable Route route, long nowNanos) {
     pending.attemptAtNanos = nowNanos;
@@ -72,6 +68,20 @@ final class TimeoutPolicy {
     }
   }
 
+  /// Records that an attempt has settled its operation.
+  ///
+  /// A write with an uncertain outcome waits for the retry budget instead of failing. A caller that
+  /// waits for such writes starts no others, and so earns no budget. The refund lets each of them
+  /// that succeeds pay for the next.
+  void settled(OperationAttempt attempt, long nowNanos) {
+    if (attempt.pending.isRefundable) {
+      budget.refund();
+    }
+    if (attempt.pending.operation instanceof Operation.Get) {
+      hedging.settled(attempt, nowNanos);
+    }
+  }
+
   private void retry(PendingOperation pending, long nowNanos) {
     if (pending.retryCharged && !budget.take(nowNanos)) {
       if (pending.outcome.isCertain()) {
@@ -81,6 +91,7 @@ final class TimeoutPolicy {
       }
       return;
     }
+    pending.isRefundable |= pending.retryCharged && !pending.outcome.isCertain();
     pending.retryCharged = false;
     pending.hintsFollowed = 0;
     pending.leader = null;

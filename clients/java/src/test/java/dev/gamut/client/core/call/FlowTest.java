@@ -11,10 +11,14 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
+import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Value;
 import dev.gamut.wire.Result;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// Frames, bounds and retries.
@@ -152,6 +156,32 @@ final class FlowTest {
     assertEquals(calls, cluster.replies.size());
     assertTrue(asked[0] <= 1.15 * calls, "asked " + asked[0] + " times for " + calls);
     assertEquals(Failure.Reason.OVERLOADED, failure(calls - 1).reason());
+  }
+
+  @Test
+  void uncertainWritesCompleteOnceAnOverloadEnds() {
+    cluster.warm();
+    Map<Long, Integer> attempts = new HashMap<>();
+    Result unknown = new Result.Written(new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED));
+    for (int i = 1; i <= 3; i++) {
+      cluster.node(i).script =
+          received -> {
+            OperationId id = received.request.envelope().operation();
+            received.answer(
+                switch (attempts.merge(id.sequence(), 1, Integer::sum)) {
+                  case 1 -> unknown;
+                  case 2 -> ToyCluster.refused(Result.Reason.OVERLOADED);
+                  default -> ToyCluster.applied();
+                });
+          };
+    }
+    int writes = 1_000;
+    for (int i = 0; i < writes; i++) {
+      cluster.put("k" + i, 10_000);
+    }
+    cluster.world.runMillis(5_000);
+    Reply applied = new Reply.Written(new Outcome.Applied(ToyCluster.VERSION), null);
+    assertEquals(writes, Collections.frequency(cluster.replies, applied));
   }
 
   @Test
