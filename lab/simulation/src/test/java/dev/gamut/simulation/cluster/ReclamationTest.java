@@ -68,6 +68,10 @@ final class ReclamationTest {
     Run run = new Run(spec, true);
     run.fill(0);
     run.deleteAll();
+    if (spec.strategy().isOfSites()) {
+      // Another site may drop part of the burst and fetch it later, here in pages of 4 KiB.
+      run.assertWithin(3, "unreplicated deletes", run::derivedEntries);
+    }
     run.assertWithin(2, "items", run::items);
     run.assertWithin(0, "index entries", run::derivedEntries);
   }

@@ -340,6 +340,8 @@ public final class AntiEntropy {
     if (replicaSet.isReplica()) {
       catching.beginIfDue(seen, lackedNanos);
       catching.scanIfDue(seen, unlisted);
+      // The peers may have reported these writes before they were applied here.
+      seenByAll();
     }
     long idle = silent ? probeNanos() : config.idleExchangeNanos();
     state.ensure(
