@@ -10,11 +10,17 @@ import dev.gamut.base.MalformedException;
 ///   twice, for how long it may have been on its way: at least 1. 0 for any other
 /// @param isOfSite whether all went to replicas of one site, so that no other site can have carried
 ///   the write out
-public record Attempts(long ageNanos, long transitNanos, boolean isOfSite) {
+/// @param isDelayed whether this attempt was in transit for so long that the client may have sent
+///   another one since. The receiving node determines this; it is not transmitted
+public record Attempts(long ageNanos, long transitNanos, boolean isOfSite, boolean isDelayed) {
   public static final Attempts FIRST = new Attempts(0, 0, false);
 
   /// Older than anybody remembers, of a write whose caller does not say whether it was sent before.
   public static final long AGE_UNKNOWN = 1L << 60;
+
+  public Attempts(long ageNanos, long transitNanos, boolean isOfSite) {
+    this(ageNanos, transitNanos, isOfSite, false);
+  }
 
   static Attempts checked(long ageNanos, long transitNanos, boolean isOfSite)
       throws MalformedException {
@@ -30,7 +36,8 @@ public record Attempts(long ageNanos, long transitNanos, boolean isOfSite) {
     return new Attempts(
         ageNanos == 0 ? 0 : ageNanos + nanos,
         transitNanos == 0 ? 0 : transitNanos + nanos,
-        isOfSite);
+        isOfSite,
+        isDelayed);
   }
 
   /// The same some time later, when another attempt may have been carried out before this one,
@@ -38,6 +45,9 @@ public record Attempts(long ageNanos, long transitNanos, boolean isOfSite) {
   Attempts overtaken(long nanos) {
     boolean isRepeated = ageNanos != 0 || transitNanos == 0;
     return new Attempts(
-        isRepeated ? ageNanos + nanos : 0, transitNanos == 0 ? 0 : transitNanos + nanos, false);
+        isRepeated ? ageNanos + nanos : 0,
+        transitNanos == 0 ? 0 : transitNanos + nanos,
+        false,
+        true);
   }
 }

@@ -47,6 +47,10 @@ final class RetryLookup {
   /// then may have been carried out all the same.
   static final long UNKNOWN_AGE_NANOS = 1L << 60;
 
+  /// Each multiple of this many pending lookups adds one resend interval, so that a backlog does
+  /// not multiply the load on the replica that causes it.
+  private static final int LOOKUPS_PER_INTERVAL = 256;
+
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;
   private final LeaderlessConfig config;
@@ -122,7 +126,8 @@ final class RetryLookup {
   }
 
   private void ask(Pending one, Frontier seen) {
-    one.resendNanos = state.nowNanos() + config.resendNanos();
+    long intervals = 1 + pending.size() / LOOKUPS_PER_INTERVAL;
+    one.resendNanos = state.nowNanos() + Math.min(intervals * config.resendNanos(), NUMBERED_NANOS);
     RetryLookupRequest question =
         new RetryLookupRequest(
             one.id, one.of.encodedKey(), one.of.name(), age(one, state.nowNanos()));

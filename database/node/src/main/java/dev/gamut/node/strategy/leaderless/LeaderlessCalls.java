@@ -40,6 +40,16 @@ import org.jspecify.annotations.Nullable;
 /// The callers of a leaderless replica: what they ask in the terms of the protocol, and what it
 /// answers in theirs.
 final class LeaderlessCalls {
+  /// Limits the lookup of a write that was delayed in transit. Only the client knows whether it has
+  /// sent another attempt, and asking it is faster than waiting for a slow replica or site.
+  private static final long DELAYED_LOOKUP_NANOS = 500_000_000;
+
+  private static final Result.Refused SEND_AGAIN =
+      Result.Refused.forNow(
+          Result.Reason.QUORUM_NOT_REACHED,
+          "the write was delayed in transit, and the replicas could not confirm that no later"
+              + " attempt was applied: send it again");
+
   private final ReplicaHost host;
   private PartitionDescriptor descriptor;
   private final LeaderlessStateMachine machine;
@@ -59,7 +69,9 @@ final class LeaderlessCalls {
 
   /// @param sum what a counter came to by it; null where that is not known, or it is none
   /// @param copies the number of replicas that must have what an atomic read returns; otherwise 0
-  private record Asked(NodeCall call, Level.Kind level, @Nullable String sum, int copies) {}
+  /// @param isDelayedLookup whether this is the lookup of an attempt that was delayed in transit
+  private record Asked(
+      NodeCall call, Level.Kind level, @Nullable String sum, int copies, boolean isDelayedLookup) {}
 
   /// @param common what every replica has seen, as far as is known
   /// @param firstTime carries out a call that nobody knows of although it was sent before, or of
@@ -152,15 +164,19 @@ final class LeaderlessCalls {
     }
     int ofDecided = isReplaced ? 1 : terms.replicaCount() / 2 + 1;
     int quorum = terms.isDecided(call) ? ofDecided : quorum(call, table.quorums().write());
+    boolean isDelayed = envelope.attempts().isDelayed();
+    long now = host.monotonicNanos();
     return new LeaderlessEvent.LookUpRetry(
-        note(call, Level.Kind.EVENTUAL),
+        note(new Asked(call, Level.Kind.EVENTUAL, null, 0, isDelayed)),
         write.encodedKey(),
         ConditionEvaluator.written(write),
         name,
-        Math.max(1, call.ageNanos(host.monotonicNanos())),
+        Math.max(1, call.ageNanos(now)),
         envelope.attempts().isOfSite(),
         quorum,
-        call.deadlineNanos());
+        isDelayed
+            ? Math.min(call.deadlineNanos(), now + DELAYED_LOOKUP_NANOS)
+            : call.deadlineNanos());
   }
 
   /// What a call asks of the protocol; null when it is answered already, or later.
@@ -283,9 +299,13 @@ final class LeaderlessCalls {
   }
 
   private long note(NodeCall call, Level.Kind level, int copies) {
+    return note(new Asked(call, level, null, copies, false));
+  }
+
+  private long note(Asked pending) {
     long id = ++lastId;
-    call.waitsFor(Wait.REPLICAS, host.monotonicNanos());
-    asked.put(id, new Asked(call, level, null, copies));
+    pending.call().waitsFor(Wait.REPLICAS, host.monotonicNanos());
+    asked.put(id, pending);
     return id;
   }
 
@@ -319,6 +339,9 @@ final class LeaderlessCalls {
       case LeaderlessEffect.NotFoundHere(_, NodeId carriesOut) ->
           LeaderlessScans.sendTo(
               carriesOut, "a retried counter write must be sent to " + carriesOut, call);
+      case LeaderlessEffect.WriteForgotten _, LeaderlessEffect.WriteUnknown _
+          when done.isDelayedLookup() ->
+          call.answer(SEND_AGAIN, null);
       case LeaderlessEffect.WriteForgotten _ ->
           call.answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.FORGOTTEN)), null);
       case LeaderlessEffect.WriteUnknown(_, List<NodeId> stored) ->
@@ -372,7 +395,8 @@ final class LeaderlessCalls {
     if (machine.rules().counts()) {
       List<Item.Sibling> shown = machine.rules().shown(item).siblings();
       String sum = shown.isEmpty() ? "0" : shown.getFirst().value().asText();
-      asked.computeIfPresent(id, (_, of) -> new Asked(of.call(), of.level(), sum, of.copies()));
+      asked.computeIfPresent(
+          id, (_, of) -> new Asked(of.call(), of.level(), sum, of.copies(), false));
     }
   }
 

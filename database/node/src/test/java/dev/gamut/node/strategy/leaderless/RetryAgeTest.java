@@ -8,6 +8,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
+import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
@@ -19,6 +20,9 @@ import dev.gamut.protocol.leaderless.message.LeaderlessMessage.RetryLookupReques
 import dev.gamut.wire.Attempts;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Request;
+import dev.gamut.wire.Result;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// A replica that restarted after a write's first attempt must not report that it never received
@@ -27,8 +31,9 @@ final class RetryAgeTest {
   private static final long SECOND = 1_000_000_000L;
 
   private final LoneHome home = new LoneHome(LoneHome.table(3, 2));
+  private final List<Result> answers = new ArrayList<>();
 
-  private NodeCall retry(long ageNanos) {
+  private static Request put(long ageNanos) {
     Envelope envelope =
         new Envelope(
             1,
@@ -45,16 +50,44 @@ final class RetryAgeTest {
             0,
             new Attempts(ageNanos, 0, false),
             false);
-    Request put = new Request(envelope, Requests.put(Key.of("k").place(PartitionBy.RANGE), "v"));
-    return new OwnCall(put, home.host.monotonicNanos() + 5 * SECOND, (_, _) -> {});
+    return new Request(envelope, Requests.put(Key.of("k").place(PartitionBy.RANGE), "v"));
+  }
+
+  private NodeCall call(Request request) {
+    long deadline = home.host.monotonicNanos() + request.envelope().remainingNanos();
+    return new OwnCall(request, deadline, (result, _) -> answers.add(result));
+  }
+
+  private void pass(int tenths) {
+    for (int i = 0; i < tenths; i++) {
+      home.pass();
+    }
+  }
+
+  @Test
+  void aDelayedWriteIsReturnedToItsClientIfTheOtherReplicasAreSlow() {
+    home.replica().handle(call(put(0).late(SECOND / 5)));
+    pass(4);
+    assertEquals(List.of(), answers);
+    pass(2);
+    var refused = assertInstanceOf(Result.Refused.class, answers.getFirst());
+    assertEquals(Result.Reason.QUORUM_NOT_REACHED, refused.reason());
+  }
+
+  @Test
+  void aRetryWaitsForTheOtherReplicasUntilItsDeadline() {
+    home.replica().handle(call(put(SECOND)));
+    pass(49);
+    assertEquals(List.of(), answers);
+    pass(2);
+    Outcome unknown = new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED);
+    assertEquals(List.of(new Result.Written(unknown)), answers);
   }
 
   @Test
   void theAgeOfARetryIncludesItsWaitOnTheNode() throws MalformedException {
-    NodeCall retry = retry(SECOND);
-    for (int i = 0; i < 7; i++) {
-      home.pass();
-    }
+    NodeCall retry = call(put(SECOND));
+    pass(7);
     home.replica().handle(retry);
     ByteReader sent = new ByteReader(home.host.sent.getLast().body());
     assertEquals(LoneHome.PLAIN, sent.u8());
