@@ -126,7 +126,7 @@ final class RetryLookup {
   }
 
   private void ask(Pending one, Frontier seen) {
-    long intervals = 1 + pending.size() / LOOKUPS_PER_INTERVAL;
+    long intervals = 1L + pending.size() / LOOKUPS_PER_INTERVAL;
     one.resendNanos = state.nowNanos() + Math.min(intervals * config.resendNanos(), NUMBERED_NANOS);
     RetryLookupRequest question =
         new RetryLookupRequest(
