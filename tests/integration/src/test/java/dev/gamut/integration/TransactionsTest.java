@@ -231,18 +231,22 @@ final class TransactionsTest {
         running.add(threads.submit(() -> transfer(gamut, bank, first, isOver, transfers)));
       }
       running.add(threads.submit(() -> readSums(gamut, bank, accounts, isOver)));
-      for (int node = 1; node <= 3; node++) {
-        cluster.stop(node);
-        assertTrue(table.within(PATIENT).put("other", "v").isApplied());
-        cluster.start(node);
-        assertTrue(table.within(PATIENT).put("other", "v").isApplied());
+      try {
+        for (int node = 1; node <= 3; node++) {
+          cluster.stop(node);
+          assertTrue(table.within(PATIENT).put("other", "v").isApplied());
+          cluster.start(node);
+          assertTrue(table.within(PATIENT).put("other", "v").isApplied());
+          int before = transfers.get();
+          Await.until(() -> transfers.get() > before + 10);
+        }
+      } finally {
+        isOver.set(true);
       }
-      isOver.set(true);
       for (Future<?> one : running) {
         one.get();
       }
       assertEquals(100 * accounts, sum(gamut, bank, accounts));
-      assertTrue(transfers.get() > 10, transfers + " transfers");
     }
   }
 
