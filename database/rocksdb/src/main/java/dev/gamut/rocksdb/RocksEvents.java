@@ -68,6 +68,7 @@ final class RocksEvents extends AbstractEventListener {
   @Override
   @SuppressWarnings("LockNotBeforeTry") // Nothing runs under the lock.
   public void onCompactionBegin(RocksDB database, CompactionJobInfo info) {
+    CompactionPriority.applyToCurrentThread();
     RocksStore receiver = store;
     if (receiver != null) {
       Lock gate = receiver.reclaimer().compactionGate();
