@@ -44,6 +44,10 @@ final class LeaderlessCalls {
   /// sent another attempt, and asking it is faster than waiting for a slow replica or site.
   private static final long DELAYED_LOOKUP_NANOS = 500_000_000;
 
+  /// With less time left, the lookup may take all of it: every attempt of a distant client is
+  /// delayed, and the replicas may never answer within the limit above.
+  private static final long LAST_ATTEMPT_NANOS = 2_000_000_000L;
+
   private static final Result.Refused SEND_AGAIN =
       Result.Refused.forNow(
           Result.Reason.QUORUM_NOT_REACHED,
@@ -174,8 +178,8 @@ final class LeaderlessCalls {
         Math.max(1, call.ageNanos(now)),
         envelope.attempts().isOfSite(),
         quorum,
-        isDelayed
-            ? Math.min(call.deadlineNanos(), now + DELAYED_LOOKUP_NANOS)
+        isDelayed && call.deadlineNanos() - now > LAST_ATTEMPT_NANOS
+            ? now + DELAYED_LOOKUP_NANOS
             : call.deadlineNanos());
   }
 

@@ -75,6 +75,13 @@ final class RetryAgeTest {
   }
 
   @Test
+  void theLookupOfADelayedWriteNearItsDeadlineIsNotCutShort() {
+    home.replica().handle(call(put(0).late(7 * SECOND / 2)));
+    pass(14);
+    assertEquals(List.of(), answers);
+  }
+
+  @Test
   void aRetryWaitsForTheOtherReplicasUntilItsDeadline() {
     home.replica().handle(call(put(SECOND)));
     pass(49);
