@@ -9,6 +9,7 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.TableId;
 import dev.gamut.node.connection.ClientConnections.ConnectionHost;
 import dev.gamut.node.request.Access;
+import dev.gamut.node.request.RequestChain;
 import dev.gamut.node.request.RequestCounters;
 import dev.gamut.node.request.TableTimes;
 import dev.gamut.node.strategy.replica.NodeCall;
@@ -74,8 +75,7 @@ public final class ClientConnection {
       ByteReader in = SendTime.messages(frame);
       while (in.remaining() > 0) {
         Request request = Request.read(new ByteReader(MessageBatch.next(in)));
-        admit(
-            lateNanos < LATE_NANOS_MIN ? request : request.late(lateNanos), host.monotonicNanos());
+        arrive(lateNanos < LATE_NANOS_MIN ? request : request.late(lateNanos));
       }
     } catch (MalformedException e) {
       host.event(
@@ -95,6 +95,14 @@ public final class ClientConnection {
     return Defect.TRUST_TIME_LEFT.isPlanted() ? 0 : Math.clamp(late, 0, NodeCall.TIME_NANOS_MAX);
   }
 
+  private void arrive(Request request) {
+    long now = host.monotonicNanos();
+    boolean yields = request.operation() instanceof Operation.Read && deferred.isBlocked();
+    if (!yields || !deferred.add(request, now)) {
+      admit(request, now);
+    }
+  }
+
   private void admit(Request request, long arrivedNanos) {
     if (isUnread(request)) {
       if (!deferred.add(request, arrivedNanos)) {
@@ -104,15 +112,14 @@ public final class ClientConnection {
     }
     Result.Refused refused = host.chain().admit(connection.caller(), request);
     if (refused == null) {
-      route(request, arrivedNanos);
+      host.route(new SessionCall(request, arrivedNanos, deadlineNanos(request, arrivedNanos)));
     } else if (!hold(request, refused, arrivedNanos)) {
       refuse(request, refused);
     }
   }
 
-  private void route(Request request, long arrivedNanos) {
-    long remaining = Math.min(request.envelope().remainingNanos(), NodeCall.TIME_NANOS_MAX);
-    host.route(new SessionCall(request, arrivedNanos, remaining));
+  private static long deadlineNanos(Request request, long arrivedNanos) {
+    return arrivedNanos + Math.min(request.envelope().remainingNanos(), NodeCall.TIME_NANOS_MAX);
   }
 
   private void refuse(Request request, Result.Refused refused) {
@@ -130,21 +137,28 @@ public final class ClientConnection {
     if (refused.reason() != Result.Reason.OVERLOADED || !host.chain().hasRoomToHold()) {
       return false;
     }
+    long bytes = RequestChain.queuedBytes(request);
     boolean isHeld =
-        host.load().hold(request.envelope(), refused, () -> proceed(request, arrivedNanos));
+        host.load().hold(request.envelope(), refused, () -> proceed(request, arrivedNanos, bytes));
     if (isHeld) {
-      host.chain().held();
+      host.chain().held(bytes);
     }
     return isHeld;
   }
 
-  private void proceed(Request request, long arrivedNanos) {
+  private void proceed(Request held, long arrivedNanos, long bytes) {
+    host.chain().resumed(bytes);
     if (closed) {
       return;
     }
+    // The client may have retried a write elsewhere in the meantime, as after a delay in transit.
+    Request request =
+        held.operation() instanceof Operation.Write
+            ? held.late(host.monotonicNanos() - arrivedNanos)
+            : held;
     Result.Refused refused = host.chain().admit(connection.caller(), request);
     if (refused == null) {
-      route(request, arrivedNanos);
+      host.route(new SessionCall(request, arrivedNanos, deadlineNanos(held, arrivedNanos)));
     } else {
       refuse(request, refused);
     }
@@ -211,12 +225,12 @@ public final class ClientConnection {
 
     private long longestWaitNanos;
 
-    SessionCall(Request received, long begunNanos, long remainingNanos) {
+    SessionCall(Request received, long begunNanos, long deadlineNanos) {
       this.received = received;
       this.request = host.chain().access().named(connection.caller(), received);
       this.begunNanos = begunNanos;
       this.waitsSinceNanos = begunNanos;
-      this.deadlineNanos = begunNanos + remainingNanos;
+      this.deadlineNanos = deadlineNanos;
       this.charged = host.chain().charged();
     }
 

@@ -23,7 +23,7 @@ final class DeferredReads {
 
   private static final long POLL_NANOS = 2_000_000;
 
-  private record Read(Request request, long arrivedNanos) {}
+  private record Read(Request request, long arrivedNanos, long bytes) {}
 
   private final ConnectionHost host;
   private final Connection connection;
@@ -59,15 +59,20 @@ final class DeferredReads {
   boolean add(Request request, long arrivedNanos) {
     ended(request.envelope().requestId());
     Operation operation = request.operation();
-    long bytes = RequestChain.weigh(request);
+    long bytes = RequestChain.queuedBytes(request);
     if (!(operation instanceof Operation.Get || operation instanceof Operation.PagedRead)
         || requestBytes + bytes > REQUEST_BYTES_MAX) {
       return false;
     }
     requestBytes += bytes;
-    waiting.add(new Read(request, arrivedNanos));
+    waiting.add(new Read(request, arrivedNanos, bytes));
     schedulePoll();
     return true;
+  }
+
+  /// Whether reads are waiting for the connection to drain. New reads would keep it from doing so.
+  boolean isBlocked() {
+    return !waiting.isEmpty() && connection.queuedBytes() > resumeBytesMax;
   }
 
   /// Records that a request, deferred or not, is no longer in flight.
@@ -99,7 +104,7 @@ final class DeferredReads {
         break;
       }
       waiting.remove();
-      requestBytes -= RequestChain.weigh(request);
+      requestBytes -= first.bytes();
       if (isExpired) {
         expire.accept(request);
       } else {

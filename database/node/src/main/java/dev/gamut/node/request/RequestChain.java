@@ -1,5 +1,6 @@
 package dev.gamut.node.request;
 
+import dev.gamut.base.ByteWriter;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limit;
@@ -29,8 +30,8 @@ public final class RequestChain {
   /// Bytes a request weighs beside its key and value: what the node keeps while it is under way.
   private static final long REQUEST_OVERHEAD = 512;
 
-  /// Most are smaller; what they all are is not added up.
-  private static final long HELD_SIZE = 2 << 10;
+  /// The least that a held request is charged, which limits their number.
+  private static final long HELD_SIZE_MIN = 2 << 10;
 
   private static final long RETRY_AFTER_MILLIS = 50;
 
@@ -46,6 +47,7 @@ public final class RequestChain {
   private Mode mode = Mode.RECOVERING;
   private String journalFault = "";
   private long usedBytes;
+  private long heldBytes;
 
   /// What tables have under way beyond the part of the budget that needs no bound.
   private final SharedCapacity<TableId> tables;
@@ -117,6 +119,18 @@ public final class RequestChain {
     return REQUEST_OVERHEAD + (operation instanceof Operation.Query ? 0 : operation.size());
   }
 
+  /// Returns the memory that a request occupies while it waits. Unlike [#weigh], this excludes the
+  /// response.
+  public static long queuedBytes(Request request) {
+    Operation operation = request.operation();
+    if (operation instanceof Operation.Write || operation instanceof Operation.Get) {
+      return REQUEST_OVERHEAD + operation.size();
+    }
+    ByteWriter encoded = new ByteWriter();
+    operation.write(encoded);
+    return REQUEST_OVERHEAD + encoded.size();
+  }
+
   /// Null when the request may pass; it then counts against the budget until [#release].
   ///
   /// @param caller who is at the other end of its connection
@@ -135,14 +149,21 @@ public final class RequestChain {
     return null;
   }
 
-  /// A request that was refused waits instead.
-  public void held() {
+  /// Records that a rejected request waits instead, until [#resumed].
+  ///
+  /// @param bytes its [#queuedBytes]
+  public void held(long bytes) {
     refusedCount--;
+    heldBytes += Math.max(HELD_SIZE_MIN, bytes);
+  }
+
+  public void resumed(long bytes) {
+    heldBytes -= Math.max(HELD_SIZE_MIN, bytes);
   }
 
   /// Whether one more request may wait until the node is less busy.
   public boolean hasRoomToHold() {
-    return usedBytes + HELD_SIZE * admission.held() < budgetBytes / 2;
+    return usedBytes + heldBytes < budgetBytes / 2;
   }
 
   /// The table that a request asks; null for the catalog, and one that is not known yet.

@@ -1,6 +1,7 @@
 package dev.gamut.node.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -56,6 +57,39 @@ final class ClientConnectionTest {
       Result result = lone.await(read);
       assertInstanceOf(Result.Found.class, result, result::toString);
     }
+  }
+
+  @Test
+  void deferredScansAreNotChargedForTheirResponses() throws IOException {
+    LoneNode lone = LoneNode.started();
+    Requests to = Requests.to(lone.table(named("t")).getFirst().id()).within(5_000_000_000L);
+    Operation.Scan scan = new Operation.Scan(Bytes.EMPTY, null, Bytes.EMPTY, 10, 1 << 20);
+    lone.unreadBytes = 5 << 20;
+    List<Long> scans = Stream.generate(() -> lone.send(to, scan)).limit(50).toList();
+    lone.loop.pass(10_000_000);
+    assertTrue(scans.stream().noneMatch(lone::isAnswered));
+    lone.unreadBytes = 0;
+    for (long id : scans) {
+      Result result = lone.await(id);
+      assertFalse(result instanceof Result.Refused, result::toString);
+    }
+  }
+
+  @Test
+  void newReadsDoNotOvertakeDeferredOnes() throws IOException {
+    LoneNode lone = LoneNode.started();
+    Requests to = Requests.to(lone.table(named("t")).getFirst().id()).within(5_000_000_000L);
+    Operation.Get get = new Operation.Get(Key.of("k").place(PartitionBy.RANGE));
+    lone.unreadBytes = 5 << 20;
+    long first = lone.send(to, get);
+    lone.loop.pass(10_000_000);
+    lone.unreadBytes = 3 << 20;
+    long second = lone.send(to, get);
+    lone.loop.pass(10_000_000);
+    assertFalse(lone.isAnswered(second));
+    lone.unreadBytes = 0;
+    assertInstanceOf(Result.Missing.class, lone.await(first));
+    assertInstanceOf(Result.Missing.class, lone.await(second));
   }
 
   @Test
