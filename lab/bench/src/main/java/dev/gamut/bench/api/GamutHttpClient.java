@@ -38,17 +38,19 @@ import org.jspecify.annotations.Nullable;
 /// Keys must be ASCII text that needs no percent-encoding.
 public final class GamutHttpClient implements ApiClient {
   private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(NioIoHandler.newFactory());
-  private final List<Channel> connections = new ArrayList<>();
+  private final Bootstrap bootstrap =
+      new Bootstrap().group(loops).channel(NioSocketChannel.class).handler(new Http2Initializer());
+  private final List<Integer> ports;
+  private final List<ChannelFuture> connections = new ArrayList<>();
   private final String path;
 
   /// @param ports one loopback port for each connection
   public GamutHttpClient(List<Integer> ports, String table) throws InterruptedException {
     path = "/v1/tables/" + table + "/items/";
-    Bootstrap bootstrap = new Bootstrap().group(loops).channel(NioSocketChannel.class);
-    bootstrap.handler(new Http2Initializer());
+    this.ports = List.copyOf(ports);
     try {
       for (int port : ports) {
-        connections.add(bootstrap.connect("127.0.0.1", port).sync().channel());
+        connections.add(bootstrap.connect("127.0.0.1", port).sync());
       }
     } finally {
       if (connections.size() < ports.size()) {
@@ -77,13 +79,23 @@ public final class GamutHttpClient implements ApiClient {
             .authority("127.0.0.1")
             .path(path + new String(key, StandardCharsets.US_ASCII));
     Exchange exchange = new Exchange(headers, body);
-    Channel connection = connections.get(client % connections.size());
-    var _ =
-        new Http2StreamChannelBootstrap(connection)
-            .handler(exchange)
-            .open()
-            .addListener(exchange::failUnlessSuccessful);
+    ChannelFuture connection = connection(client % ports.size());
+    if (connection.isDone()) {
+      exchange.start(connection);
+    } else {
+      var _ = connection.addListener(_ -> exchange.start(connection));
+    }
     return exchange.result;
+  }
+
+  /// Reconnects if the node has closed the connection, as it does while other systems are measured.
+  private synchronized ChannelFuture connection(int index) {
+    ChannelFuture connection = connections.get(index);
+    if (connection.isDone() && !connection.channel().isActive()) {
+      connection = bootstrap.connect("127.0.0.1", ports.get(index));
+      var _ = connections.set(index, connection);
+    }
+    return connection;
   }
 
   @Override
@@ -115,6 +127,17 @@ public final class GamutHttpClient implements ApiClient {
     Exchange(Http2Headers request, byte @Nullable [] body) {
       this.request = request;
       this.body = body;
+    }
+
+    void start(ChannelFuture connection) {
+      failUnlessSuccessful(connection);
+      if (connection.isSuccess()) {
+        var _ =
+            new Http2StreamChannelBootstrap(connection.channel())
+                .handler(this)
+                .open()
+                .addListener(this::failUnlessSuccessful);
+      }
     }
 
     @Override
