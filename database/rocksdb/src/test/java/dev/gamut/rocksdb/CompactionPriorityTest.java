@@ -2,6 +2,7 @@ package dev.gamut.rocksdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.storage.Store.Batch;
@@ -11,17 +12,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-@EnabledOnOs(OS.LINUX)
 final class CompactionPriorityTest {
   private static final int NICE_FIELD = 19;
   private static final int NICE_MAX = 19;
 
   @Test
   void onlyCompactionRunsAtALowerPriority(@TempDir Path parent) throws Exception {
+    assumeTrue("Linux".equals(System.getProperty("os.name")), "requires per-thread nice values");
     int normal = nice(Path.of("/proc/self"));
     RocksSubject subject = new RocksSubject(parent, new TestLoop());
     try (RocksStore store = subject.open(RocksConfig.small())) {
