@@ -6,14 +6,21 @@ import dev.gamut.base.MalformedException;
 
 /// One operation on its way to a node.
 public record Request(Envelope envelope, Operation operation) {
-  /// Clients that wait a little longer in vain send a request to another node.
-  private static final long SENT_AGAIN_NANOS = 150_000_000;
+  /// How long a client waits for a response before it may send an unconditional write to a second
+  /// replica of a leaderless table. Nodes look up writes that were delayed for as long.
+  public static final long SENT_AGAIN_NANOS = 150_000_000;
 
   /// The same request after it was on its way for so long. A write without a condition may have
   /// been carried out elsewhere since, and replaced; with one it is judged again anyway.
   public Request late(long nanos) {
+    return late(nanos, 0);
+  }
+
+  /// Adds a delay to a request whose envelope already accounts for `earlierNanos` of delay.
+  public Request late(long nanos, long earlierNanos) {
     boolean isPlain = operation instanceof Operation.Write write && !write.isConditional();
-    return new Request(envelope.late(nanos, isPlain && nanos >= SENT_AGAIN_NANOS), operation);
+    boolean isOvertaken = isPlain && earlierNanos + nanos >= SENT_AGAIN_NANOS;
+    return new Request(envelope.late(nanos, isOvertaken), operation);
   }
 
   public void write(ByteWriter out) {

@@ -62,7 +62,11 @@ public final class ClientConnection {
     this.connection = connection;
     this.deferred =
         new DeferredReads(
-            host, connection, UNREAD_BYTES_MAX / 2, this::admit, read -> refuse(read, UNREAD));
+            host,
+            connection,
+            UNREAD_BYTES_MAX / 2,
+            (read, arrivedNanos) -> admit(read, arrivedNanos, 0),
+            read -> refuse(read, UNREAD));
   }
 
   /// Takes a frame of requests. A frame that cannot be read ends the connection: whoever wrote it
@@ -75,7 +79,7 @@ public final class ClientConnection {
       ByteReader in = SendTime.messages(frame);
       while (in.remaining() > 0) {
         Request request = Request.read(new ByteReader(MessageBatch.next(in)));
-        arrive(lateNanos < LATE_NANOS_MIN ? request : request.late(lateNanos));
+        arrive(lateNanos < LATE_NANOS_MIN ? request : request.late(lateNanos), lateNanos);
       }
     } catch (MalformedException e) {
       host.event(
@@ -95,15 +99,15 @@ public final class ClientConnection {
     return Defect.TRUST_TIME_LEFT.isPlanted() ? 0 : Math.clamp(late, 0, NodeCall.TIME_NANOS_MAX);
   }
 
-  private void arrive(Request request) {
+  private void arrive(Request request, long transitNanos) {
     long now = host.monotonicNanos();
     boolean yields = request.operation() instanceof Operation.Read && deferred.isBlocked();
     if (!yields || !deferred.add(request, now)) {
-      admit(request, now);
+      admit(request, now, transitNanos);
     }
   }
 
-  private void admit(Request request, long arrivedNanos) {
+  private void admit(Request request, long arrivedNanos, long transitNanos) {
     if (isUnread(request)) {
       if (!deferred.add(request, arrivedNanos)) {
         refuse(request, UNREAD);
@@ -113,7 +117,7 @@ public final class ClientConnection {
     Result.Refused refused = host.chain().admit(connection.caller(), request);
     if (refused == null) {
       host.route(new SessionCall(request, arrivedNanos, deadlineNanos(request, arrivedNanos)));
-    } else if (!hold(request, refused, arrivedNanos)) {
+    } else if (!hold(request, refused, arrivedNanos, transitNanos)) {
       refuse(request, refused);
     }
   }
@@ -133,20 +137,21 @@ public final class ClientConnection {
   }
 
   /// Whether the request waits here until the node is less busy.
-  private boolean hold(Request request, Result.Refused refused, long arrivedNanos) {
+  private boolean hold(
+      Request request, Result.Refused refused, long arrivedNanos, long transitNanos) {
     if (refused.reason() != Result.Reason.OVERLOADED || !host.chain().hasRoomToHold()) {
       return false;
     }
     long bytes = RequestChain.queuedBytes(request);
-    boolean isHeld =
-        host.load().hold(request.envelope(), refused, () -> proceed(request, arrivedNanos, bytes));
+    Runnable resume = () -> proceed(request, arrivedNanos, transitNanos, bytes);
+    boolean isHeld = host.load().hold(request.envelope(), refused, resume);
     if (isHeld) {
       host.chain().held(bytes);
     }
     return isHeld;
   }
 
-  private void proceed(Request held, long arrivedNanos, long bytes) {
+  private void proceed(Request held, long arrivedNanos, long transitNanos, long bytes) {
     host.chain().resumed(bytes);
     if (closed) {
       return;
@@ -154,7 +159,7 @@ public final class ClientConnection {
     // The client may have retried a write elsewhere in the meantime, as after a delay in transit.
     Request request =
         held.operation() instanceof Operation.Write
-            ? held.late(host.monotonicNanos() - arrivedNanos)
+            ? held.late(host.monotonicNanos() - arrivedNanos, transitNanos)
             : held;
     Result.Refused refused = host.chain().admit(connection.caller(), request);
     if (refused == null) {

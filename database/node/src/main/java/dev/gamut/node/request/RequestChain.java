@@ -116,15 +116,23 @@ public final class RequestChain {
   public static long weigh(Request request) {
     Operation operation = request.operation();
     // All partitions are asked for as much as a query's page has, and most find little.
-    return REQUEST_OVERHEAD + (operation instanceof Operation.Query ? 0 : operation.size());
+    long size = operation instanceof Operation.Query ? 0 : operation.size();
+    return REQUEST_OVERHEAD + size + expectedValueBytes(operation);
+  }
+
+  private static int expectedValueBytes(Operation operation) {
+    return operation instanceof Operation.Write write
+            && write.condition().ofItem() instanceof Condition.ValueIs(var expected)
+        ? expected.bytes().length()
+        : 0;
   }
 
   /// Returns the memory that a request occupies while it waits. Unlike [#weigh], this excludes the
   /// response.
   public static long queuedBytes(Request request) {
     Operation operation = request.operation();
-    if (operation instanceof Operation.Write || operation instanceof Operation.Get) {
-      return REQUEST_OVERHEAD + operation.size();
+    if (operation.changes() || operation instanceof Operation.Get) {
+      return weigh(request);
     }
     ByteWriter encoded = new ByteWriter();
     operation.write(encoded);

@@ -8,10 +8,12 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.Value;
 import dev.gamut.node.Requests;
 import dev.gamut.node.admission.AdmissionConfig;
 import dev.gamut.node.admission.Backpressure;
@@ -22,6 +24,9 @@ import dev.gamut.node.request.RequestChain;
 import dev.gamut.node.request.RequestCounters;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.wire.MessageBatch;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Request;
+import dev.gamut.wire.SendTime;
 import dev.gamut.world.Connection;
 import dev.gamut.world.Loop;
 import dev.gamut.world.StepLoop;
@@ -37,6 +42,7 @@ final class HeldRequestsTest implements ClientConnections.ConnectionHost, Connec
   private static final NodeId SELF = new NodeId(1);
   private static final long SECOND = 1_000_000_000L;
   private static final long BUDGET_BYTES = 16 << 20;
+  private static final Bytes PLACE = Key.of("k").place(PartitionBy.RANGE);
 
   private final StepLoop loop = new StepLoop();
   private final Backpressure backpressure = new Backpressure(SELF, loop, loop, () -> 0, 0, _ -> {});
@@ -75,23 +81,52 @@ final class HeldRequestsTest implements ClientConnections.ConnectionHost, Connec
   }
 
   @Test
+  void delaysInTransitAndInTheQueueAddUp() {
+    long delayNanos = Request.SENT_AGAIN_NANOS * 2 / 3;
+    nowNanos = delayNanos;
+    MessageBatch batch = new MessageBatch();
+    SendTime.write(batch, 0);
+    send(batch, Requests.put(PLACE, "v"));
+    nowNanos += delayNanos;
+    loop.runUntil(() -> routed.size() == 2, SECOND);
+    assertTrue(routed.getLast().request().envelope().attempts().isDelayed());
+  }
+
+  @Test
+  void heldWritesAreChargedTheValueOfTheirCondition() {
+    int valueBytes = 500_000;
+    Condition condition = new Condition.ValueIs(Value.bytes(Bytes.wrap(new byte[valueBytes])));
+    for (int i = 0; i < 40; i++) {
+      send(new MessageBatch(), new Operation.Delete(PLACE, condition));
+    }
+    assertHeldWithinBudget(valueBytes);
+  }
+
+  @Test
   void heldWritesAreChargedTheirSize() {
     int valueBytes = 500_000;
     for (int i = 0; i < 40; i++) {
       put("v".repeat(valueBytes));
     }
+    assertHeldWithinBudget(valueBytes);
+  }
+
+  private void assertHeldWithinBudget(int valueBytes) {
     int held = load.admission().held();
     assertTrue(held > 10 && held <= 2 + BUDGET_BYTES / 2 / valueBytes, held + " are held");
   }
 
   private void put(String value) {
+    send(new MessageBatch(), Requests.put(PLACE, value));
+  }
+
+  private void send(MessageBatch batch, Operation operation) {
     lastId++;
-    MessageBatch batch = new MessageBatch();
     Requests.to(new PartitionId(1))
         .numbered(lastId)
         .named(Requests.name(7, lastId, 1))
         .within(5 * SECOND)
-        .asks(Requests.put(Key.of("k").place(PartitionBy.RANGE), value))
+        .asks(operation)
         .write(batch.begin());
     batch.end();
     client.receive(batch.take());

@@ -7,6 +7,7 @@ import dev.gamut.model.Outcome;
 import dev.gamut.resilience.LatencyEstimate;
 import dev.gamut.resilience.RetryBudget;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.Request;
 import org.jspecify.annotations.Nullable;
 
 /// Ends attempts and operations whose time has passed: its deadline, the end of a rest, or an
@@ -40,7 +41,16 @@ final class TimeoutPolicy {
     boolean isFirst = pending.latest == null || pending.latest.earlier == null;
     long hedgeNanos = route != null && isFirst ? hedging.delayNanos(pending, route) : 0;
     long first = hedgeNanos == 0 ? silence.quietNanos() : hedgeNanos;
-    dispatcher.waitUntil(pending, nowNanos + Math.min(first, silence.quietNanos()));
+    long waitNanos = Math.min(first, silence.quietNanos());
+    if (route != null && route.isLeaderless() && isUnconditionalWrite(pending.operation)) {
+      // A node executes a write that is delayed for less without looking for other attempts.
+      waitNanos = Math.max(waitNanos, Request.SENT_AGAIN_NANOS);
+    }
+    dispatcher.waitUntil(pending, nowNanos + waitNanos);
+  }
+
+  private static boolean isUnconditionalWrite(Operation operation) {
+    return operation instanceof Operation.Write write && !write.isConditional();
   }
 
   void timeHasCome(PendingOperation pending, long nowNanos) {

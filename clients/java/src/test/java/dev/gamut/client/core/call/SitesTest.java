@@ -167,6 +167,21 @@ final class SitesTest {
     assertTrue(ages.getLast() >= ToyCluster.SECOND, ages.toString());
   }
 
+  /// The first replica would execute it without looking for the second attempt.
+  @Test
+  void anUnconditionalWriteIsNotSentToASecondReplicaEarlyDespiteAShortAttemptTimeout() {
+    ClientConfig config = ClientConfig.of(List.of("n4:7400")).withSite("us");
+    cluster.core = cluster.client(config.withAttemptTimeoutNanos(400 * ToyWorld.MILLI));
+    assertEquals("[4]", served(() -> put("profiles", 1)));
+    cluster.node(4).script = _ -> {};
+    int before = cluster.node(5).seen.size() + cluster.node(6).seen.size();
+    put("profiles", 1);
+    cluster.world.runMillis(140);
+    assertEquals(before, cluster.node(5).seen.size() + cluster.node(6).seen.size());
+    cluster.world.runMillis(20);
+    assertEquals(before + 1, cluster.node(5).seen.size() + cluster.node(6).seen.size());
+  }
+
   private void read(String table, Level level, int count) {
     for (int i = 0; i < count; i++) {
       ReadTerms terms = new ReadTerms(level, false, 10 * ToyCluster.SECOND);

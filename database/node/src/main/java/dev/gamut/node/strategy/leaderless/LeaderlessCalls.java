@@ -44,9 +44,12 @@ final class LeaderlessCalls {
   /// sent another attempt, and asking it is faster than waiting for a slow replica or site.
   private static final long DELAYED_LOOKUP_NANOS = 500_000_000;
 
-  /// With less time left, the lookup may take all of it: every attempt of a distant client is
+  /// With less time left, the lookup may take most of it: every attempt of a distant client is
   /// delayed, and the replicas may never answer within the limit above.
-  private static final long LAST_ATTEMPT_NANOS = 2_000_000_000L;
+  private static final long LONG_LOOKUP_NANOS = 2_000_000_000L;
+
+  /// The time that a long lookup leaves for one more attempt, which may not be delayed.
+  private static final long LAST_ATTEMPT_NANOS = 300_000_000;
 
   private static final Result.Refused SEND_AGAIN =
       Result.Refused.forNow(
@@ -178,9 +181,12 @@ final class LeaderlessCalls {
         Math.max(1, call.ageNanos(now)),
         envelope.attempts().isOfSite(),
         quorum,
-        isDelayed && call.deadlineNanos() - now > LAST_ATTEMPT_NANOS
-            ? now + DELAYED_LOOKUP_NANOS
-            : call.deadlineNanos());
+        isDelayed ? now + delayedLookupNanos(call.deadlineNanos() - now) : call.deadlineNanos());
+  }
+
+  private static long delayedLookupNanos(long remainingNanos) {
+    long longNanos = remainingNanos > LONG_LOOKUP_NANOS ? 0 : remainingNanos - LAST_ATTEMPT_NANOS;
+    return Math.min(remainingNanos, Math.max(DELAYED_LOOKUP_NANOS, longNanos));
   }
 
   /// What a call asks of the protocol; null when it is answered already, or later.

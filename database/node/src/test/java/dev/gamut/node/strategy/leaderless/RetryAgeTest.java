@@ -75,10 +75,12 @@ final class RetryAgeTest {
   }
 
   @Test
-  void theLookupOfADelayedWriteNearItsDeadlineIsNotCutShort() {
+  void theLookupOfADelayedWriteNearItsDeadlineLeavesTimeForOnlyOneMoreAttempt() {
     home.replica().handle(call(put(0).late(7 * SECOND / 2)));
-    pass(14);
+    pass(11);
     assertEquals(List.of(), answers);
+    pass(2);
+    assertInstanceOf(Result.Refused.class, answers.getFirst());
   }
 
   @Test
