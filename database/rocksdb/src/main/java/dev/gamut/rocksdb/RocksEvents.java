@@ -68,13 +68,13 @@ final class RocksEvents extends AbstractEventListener {
   @Override
   @SuppressWarnings("LockNotBeforeTry") // Nothing runs under the lock.
   public void onCompactionBegin(RocksDB database, CompactionJobInfo info) {
-    CompactionPriority.applyToCurrentThread();
     RocksStore receiver = store;
     if (receiver != null) {
       Lock gate = receiver.reclaimer().compactionGate();
       gate.lock();
       gate.unlock();
     }
+    CompactionPriority.applyToCurrentThread();
   }
 
   /// RocksDB flushes memtables in the order in which they were written and installs the results in
