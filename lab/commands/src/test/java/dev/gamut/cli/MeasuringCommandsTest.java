@@ -1,10 +1,13 @@
 package dev.gamut.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.cli.data.Tables;
 import dev.gamut.cli.local.PreparedNodes;
 import dev.gamut.cli.local.ScratchCluster;
+import dev.gamut.lab.bench.TableTarget;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -95,6 +98,25 @@ final class MeasuringCommandsTest {
       String levels = run("levels", "tickets");
       assertTrue(levels.contains("answered by a majority, using Paxos"), levels);
       assertEquals("0\n", run("count", "tickets"));
+    }
+  }
+
+  @Test
+  void itemsThatCannotBeRemovedAreReported() throws IOException, InterruptedException {
+    try (ScratchCluster cluster = ScratchCluster.startSingle(temporary.resolve("cluster"));
+        TcpClient client = cluster.connect()) {
+      run("table", "create", "stock");
+      long timeoutNanos = TimeUnit.SECONDS.toNanos(5);
+      TableTarget target =
+          new TableTarget(
+              client,
+              Tables.find(client, "stock", timeoutNanos),
+              new TableTarget.Items(10, 100),
+              timeoutNanos);
+      target.fill();
+      cluster.cluster().kill(cluster.cluster().nodes().getFirst());
+      String message = assertThrows(CommandException.class, target::close).getMessage();
+      assertTrue(message.contains("cannot remove the benchmark items from table stock"), message);
     }
   }
 }

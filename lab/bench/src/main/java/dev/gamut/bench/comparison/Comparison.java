@@ -136,6 +136,12 @@ public final class Comparison {
         new CpuBreakdown(ThreadCpu.read(nodes).secondsSince(before), result.operations());
     progress.accept(
         Text.format("  %.0f/s, JIT compilers %.0f %%", result.perSecond(), used.percent(Role.JIT)));
+    if (result.failures() > 0) {
+      progress.accept(
+          Text.format(
+              "  %d operations failed during the warm-up: %s",
+              result.failures(), result.firstFailure().orElse("")));
+    }
     return used;
   }
 

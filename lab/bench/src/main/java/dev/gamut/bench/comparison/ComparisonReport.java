@@ -123,12 +123,16 @@ public record ComparisonReport(
     return name.startsWith("gamut");
   }
 
-  /// Returns the throughput of each Gamut client relative to the other system.
+  /// Returns the throughput of each Gamut client relative to the other system. Results with failed
+  /// operations are not comparable, and get no ratio.
   private static Map<String, Double> ratios(Row row) {
     Measured peer = first(row, false);
     Map<String, Double> ratios = new LinkedHashMap<>();
     for (Map.Entry<String, Measured> entry : row.byName().entrySet()) {
-      if (isGamut(entry.getKey()) && peer != null && peer.perSecond() > 0) {
+      if (isGamut(entry.getKey())
+          && peer != null
+          && peer.perSecond() > 0
+          && peer.failures() + entry.getValue().failures() == 0) {
         ratios.put(
             entry.getKey(), Measured.rounded(entry.getValue().perSecond() / peer.perSecond(), 100));
       }

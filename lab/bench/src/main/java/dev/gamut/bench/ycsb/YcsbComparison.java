@@ -37,13 +37,20 @@ public final class YcsbComparison {
 
   /// The results of one workload, by system in the order of the runs.
   private record Row(Workload workload, Map<String, YcsbResult> results) {
-    /// Returns the throughput of the first system relative to the second.
+    /// Returns the throughput of the first system relative to the second, unless an operation
+    /// failed.
     Optional<Double> ratio() {
       List<YcsbResult> all = List.copyOf(results.values());
-      return all.size() == 2 && all.getLast().perSecond() > 0
+      return all.size() == 2 && all.getLast().perSecond() > 0 && !hasFailures()
           ? Optional.of(
               Measured.rounded(all.getFirst().perSecond() / all.getLast().perSecond(), 100))
           : Optional.empty();
+    }
+
+    /// Failed inserts of the load do not count, because they are retried.
+    boolean hasFailures() {
+      return workload != Workload.LOAD
+          && results.values().stream().anyMatch(result -> result.failures() > 0);
     }
   }
 
@@ -97,12 +104,9 @@ public final class YcsbComparison {
             + " minutes after the last request");
   }
 
-  /// Returns whether an operation of a workload failed. Failed inserts of the load were retried.
+  /// Returns whether an operation of a workload failed.
   public boolean hasFailures() {
-    return rows.stream()
-        .filter(row -> row.workload() != Workload.LOAD)
-        .flatMap(row -> row.results().values().stream())
-        .anyMatch(result -> result.failures() > 0);
+    return rows.stream().anyMatch(Row::hasFailures);
   }
 
   public Map<String, Object> toMap() {

@@ -61,8 +61,8 @@ import picocli.CommandLine.Spec;
       "  gamut bench peers --against cassandra",
       "  gamut bench check --against porcupine",
       "",
-      "Exit codes: 0 success; 1 some operations failed, or the table was not found; 2 an"
-          + " option is out of range; 4 no node responded."
+      "Exit codes: 0 success; 1 some operations failed, benchmark items remain, or the table was"
+          + " not found; 2 an option is out of range; 4 no node responded."
     })
 public final class BenchCommand implements Callable<Integer> {
   @Mixin private OutputOptions output = new OutputOptions();
@@ -107,21 +107,16 @@ public final class BenchCommand implements Callable<Integer> {
     MixPlan plan = plan();
     TableTarget.Items items = new TableTarget.Items(sizes.keys, sizes.valueSize);
     try (Interruption _ = Interruption.ofThisThread();
-        TcpClient client = connection.open()) {
-      TableTarget target =
-          new TableTarget(
-              client,
-              Tables.find(client, name, connection.timeoutNanos()),
-              items,
-              connection.timeoutNanos());
-      MixReport report;
-      try {
-        output.progress(Text.format("writing %,d items of %d bytes", sizes.keys, sizes.valueSize));
-        target.fill();
-        report = MixedLoop.run(plan, target, output::progress);
-      } finally {
-        target.clear();
-      }
+        TcpClient client = connection.open();
+        TableTarget target =
+            new TableTarget(
+                client,
+                Tables.find(client, name, connection.timeoutNanos()),
+                items,
+                connection.timeoutNanos())) {
+      output.progress(Text.format("writing %,d items of %d bytes", sizes.keys, sizes.valueSize));
+      target.fill();
+      MixReport report = MixedLoop.run(plan, target, output::progress);
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("table", name);
       fields.putAll(report.toMap());

@@ -24,11 +24,12 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Option;
 
 /// Items of a benchmark in a table that may hold others: under keys that nobody else has, and in a
 /// range table a share of them right behind the start of each partition.
-public final class TableTarget implements MixedLoop.Target {
+public final class TableTarget implements MixedLoop.Target, AutoCloseable {
   /// In every key and at the start of every value.
   static final String MARK = " gamut-bench ";
 
@@ -166,7 +167,10 @@ public final class TableTarget implements MixedLoop.Target {
 
   /// Writes every item once, so that gets find something.
   public void fill() throws InterruptedException {
-    String wrong = each(Mix.Kind.PUT);
+    String wrong = each(Mix.Kind.PUT, Thread.currentThread()::isInterrupted);
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
     if (!wrong.isEmpty()) {
       throw CommandException.unavailable(
           "cannot write the benchmark items: " + wrong, "See `gamut status`.");
@@ -174,19 +178,29 @@ public final class TableTarget implements MixedLoop.Target {
     isFilled = true;
   }
 
-  /// Removes every item, as far as that is possible.
-  public void clear() throws InterruptedException {
-    each(Mix.Kind.DELETE);
+  /// Removes every item, even if the thread is interrupted.
+  ///
+  /// @throws CommandException if items may remain
+  @Override
+  public void close() {
+    String wrong = each(Mix.Kind.DELETE, () -> false);
+    if (!wrong.isEmpty()) {
+      throw CommandException.refused(
+          "cannot remove the benchmark items from table " + table.name() + ": " + wrong,
+          "Their keys contain '"
+              + MARK.strip()
+              + "'. Run the command again when `gamut status` reports no problem.");
+    }
   }
 
   /// One operation on every key, a bounded number at once; returns an error, if there was one.
-  private String each(Mix.Kind kind) throws InterruptedException {
+  private String each(Mix.Kind kind, BooleanSupplier isCanceled) {
     int width = 256;
     Semaphore places = new Semaphore(width);
     AtomicReference<String> wrong = new AtomicReference<>("");
     try {
-      for (int i = 0; i < keys.size() && wrong.get().isEmpty(); i++) {
-        places.acquire();
+      for (int i = 0; i < keys.size() && wrong.get().isEmpty() && !isCanceled.getAsBoolean(); i++) {
+        places.acquireUninterruptibly();
         var _ =
             begin(0, kind, i)
                 .whenComplete(

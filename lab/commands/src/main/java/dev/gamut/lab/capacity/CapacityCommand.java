@@ -63,8 +63,8 @@ import picocli.CommandLine.Parameters;
       "  gamut capacity stock --svg capacity.svg      also write a chart",
       "  gamut capacity stock --server db1:7400       from another machine",
       "",
-      "Exit codes: 0 success; 1 the table was not found or cannot sustain the lowest load;"
-          + " 2 usage; 4 no node responded."
+      "Exit codes: 0 success; 1 the table was not found or cannot sustain the lowest load, or"
+          + " temporary items remain; 2 usage; 4 no node responded."
     })
 public final class CapacityCommand implements Callable<Integer> {
   private static final double SECONDS_MAX = 3600;
@@ -115,7 +115,20 @@ public final class CapacityCommand implements Callable<Integer> {
       // Who cannot write there learns of it first.
       OutputWriter.write(drawing, "");
     }
-    CapacityReport report = new CapacityReport(measure(plan, items));
+    try (Interruption _ = Interruption.ofThisThread();
+        TcpClient client = connection.open();
+        TableTarget target =
+            new TableTarget(
+                client,
+                Tables.find(client, table, connection.timeoutNanos()),
+                items,
+                Math.min(TIMEOUT_NANOS, connection.timeoutNanos()))) {
+      print(new CapacityReport(measure(client, target, plan)), drawing);
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private void print(CapacityReport report, @Nullable Path drawing) throws IOException {
     if (report.steps().isEmpty()) {
       throw CommandException.usage(
           "no operation was scheduled during a measurement", "Increase --seconds.");
@@ -136,29 +149,17 @@ public final class CapacityCommand implements Callable<Integer> {
     fields.put("mix", mix);
     fields.putAll(report.toMap());
     output.say(new CapacityText(report, output::styled).text(), fields);
-    return ExitCode.DONE.code();
   }
 
-  private List<Step> measure(RisingLoad.Plan plan, TableTarget.Items items)
+  private List<Step> measure(TcpClient client, TableTarget target, RisingLoad.Plan plan)
       throws IOException, InterruptedException {
-    try (Interruption _ = Interruption.ofThisThread();
-        TcpClient client = connection.open()) {
-      TableTarget target =
-          new TableTarget(
-              client,
-              Tables.find(client, table, connection.timeoutNanos()),
-              items,
-              Math.min(TIMEOUT_NANOS, connection.timeoutNanos()));
-      try {
-        output.progressInPlace(
-            Text.format("writing %,d items of %d bytes", sizes.keys, sizes.valueSize));
-        target.fill();
-        return new RisingLoad(client, target, plan, output::progressInPlace).run();
-      } finally {
-        output.progressInPlace("removing the items");
-        target.clear();
-        output.endProgress();
-      }
+    try {
+      output.progressInPlace(
+          Text.format("writing %,d items of %d bytes", sizes.keys, sizes.valueSize));
+      target.fill();
+      return new RisingLoad(client, target, plan, output::progressInPlace).run();
+    } finally {
+      output.endProgress();
     }
   }
 

@@ -142,9 +142,7 @@ final class TableProbe {
         }
       }
     } finally {
-      for (TableTarget target : targets) {
-        target.clear();
-      }
+      targets.forEach(TableTarget::close);
     }
     return operations.stream()
         .map(each -> LatencyRow.of(each.group(), each.name(), each.nanos(), null))
