@@ -223,7 +223,8 @@ final class ComparisonTest {
     List<String> progress = new ArrayList<>();
     List<SystemUnderTest> systems =
         List.of(new MapPeer("gamut", true), new MapPeer("other", false));
-    List<?> rows = (List<?>) new Comparison(PLAN, systems, progress::add).run().toMap().get("rows");
+    ComparisonReport report = new Comparison(PLAN, systems, progress::add).run();
+    List<?> rows = (List<?>) Objects.requireNonNull(report.toMap().get("rows"));
     assertTrue(((Map<?, ?>) rows.get(0)).containsKey("ratio"), "puts succeed");
     assertFalse(((Map<?, ?>) rows.get(1)).containsKey("ratio"), "gets fail");
     assertTrue(progress.toString().contains("failed during the warm-up"), progress.toString());
