@@ -115,7 +115,7 @@ final class MeasuringCommandsTest {
               timeoutNanos);
       target.fill();
       cluster.cluster().kill(cluster.cluster().nodes().getFirst());
-      String message = assertThrows(CommandException.class, target::close).getMessage();
+      String message = assertThrows(CommandException.class, target::close).toString();
       assertTrue(message.contains("cannot remove the benchmark items from table stock"), message);
     }
   }
