@@ -10,7 +10,6 @@ import java.time.Duration;
 final class Reclamation {
   private static final double RETURN_SECONDS_MAX = 120;
   private static final double FIRST_PAGE_MILLIS_MAX = 100;
-  private static final Duration SCAN_INTERVAL = Duration.ofSeconds(15);
 
   /// The share of the table's space that may remain.
   private static final double REMAINDER = 0.25;
@@ -69,43 +68,26 @@ final class Reclamation {
 
   private void measure(String table) throws IOException, InterruptedException {
     Report report = testbed.report();
-    long began = System.nanoTime();
     long growth = bytesFull - bytesBefore;
     if (growth < MEASURABLE_BYTES_MIN) {
       reportUnmeasured(report, table, items, growth);
     } else {
       report.progress(table + ": waiting for the disk space");
+      long began = System.nanoTime();
       double seconds = 0;
       while (testbed.usage().storeBytes() > bytesBefore + growth * REMAINDER
           && seconds < 2 * RETURN_SECONDS_MAX) {
         Thread.sleep(1_000);
-        seconds = secondsSince(began);
+        seconds = (System.nanoTime() - began) / 1e9;
       }
       report.require(table, "reclaim: space returned after", seconds, "s", RETURN_SECONDS_MAX);
     }
-    measureScan(table, began);
-    testbed.gamut().dropTable(table);
-  }
-
-  /// The limit applies to a compacted table. Tombstones take little space, so they can outlast the
-  /// return of the space, but not the time that is allowed for it.
-  private void measureScan(String table, long emptiedNanos)
-      throws IOException, InterruptedException {
     testbed.usage().awaitIdle();
     // The first scan of a process also loads classes, so the second is measured.
     firstPageMillis(table);
-    double millis = firstPageMillis(table);
-    testbed.report().add(table, "reclaim: first page when the space is back", millis, "ms");
-    while (millis > FIRST_PAGE_MILLIS_MAX
-        && secondsSince(emptiedNanos) + SCAN_INTERVAL.toSeconds() < RETURN_SECONDS_MAX) {
-      Thread.sleep(SCAN_INTERVAL);
-      millis = firstPageMillis(table);
-    }
-    testbed.report().require(table, "reclaim: first page", millis, "ms", FIRST_PAGE_MILLIS_MAX);
-  }
-
-  private static double secondsSince(long nanos) {
-    return (System.nanoTime() - nanos) / 1e9;
+    report.require(
+        table, "reclaim: first page", firstPageMillis(table), "ms", FIRST_PAGE_MILLIS_MAX);
+    testbed.gamut().dropTable(table);
   }
 
   /// Fails the run, unless the table is too small for its space to be measured.

@@ -89,12 +89,7 @@ record ScaleRun(List<StrategyKind> strategies, Set<Step> steps, int items, int m
         (step, micros) -> {
           double growth = micros / Objects.requireNonNull(baseline.get(step));
           String name = Text.label(step) + ": growth of CPU per item";
-          if (strategy == strategies.getFirst()) {
-            report.require(table, name, growth, "times", GROWTH_MAX);
-          } else {
-            // The stores also contain the earlier tables, so they grew more than tenfold.
-            report.add(table, name + ", shared store", growth, "times");
-          }
+          report.require(table, name, growth, "times", GROWTH_MAX);
         });
     if (steps.contains(Step.GET)) {
       new PointReads(testbed, table, items).run();
