@@ -131,7 +131,10 @@ public final class RequestChain {
   /// response.
   public static long queuedBytes(Request request) {
     Operation operation = request.operation();
-    if (operation.changes() || operation instanceof Operation.Get) {
+    if (operation instanceof Operation.Write
+        || operation instanceof Operation.Get
+        || operation instanceof Operation.OfTransaction
+        || operation instanceof Operation.OfCopy) {
       return weigh(request);
     }
     ByteWriter encoded = new ByteWriter();
