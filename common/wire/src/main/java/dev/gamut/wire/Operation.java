@@ -121,6 +121,10 @@ public sealed interface Operation
     return this instanceof Get || this instanceof Write;
   }
 
+  default boolean isUnconditionalWrite() {
+    return this instanceof Write write && !write.isConditional();
+  }
+
   /// Whether a node takes it however busy it is.
   default boolean isUrgent() {
     return false;

@@ -18,8 +18,8 @@ public record Request(Envelope envelope, Operation operation) {
 
   /// Adds a delay to a request whose envelope already accounts for `earlierNanos` of delay.
   public Request late(long nanos, long earlierNanos) {
-    boolean isPlain = operation instanceof Operation.Write write && !write.isConditional();
-    boolean isOvertaken = isPlain && earlierNanos + nanos >= SENT_AGAIN_NANOS;
+    boolean isOvertaken =
+        operation.isUnconditionalWrite() && earlierNanos + nanos >= SENT_AGAIN_NANOS;
     return new Request(envelope.late(nanos, isOvertaken), operation);
   }
 

@@ -42,15 +42,11 @@ final class TimeoutPolicy {
     long hedgeNanos = route != null && isFirst ? hedging.delayNanos(pending, route) : 0;
     long first = hedgeNanos == 0 ? silence.quietNanos() : hedgeNanos;
     long waitNanos = Math.min(first, silence.quietNanos());
-    if (route != null && route.isLeaderless() && isUnconditionalWrite(pending.operation)) {
+    if (route != null && route.isLeaderless() && pending.operation.isUnconditionalWrite()) {
       // A node executes a write that is delayed for less without looking for other attempts.
       waitNanos = Math.max(waitNanos, Request.SENT_AGAIN_NANOS);
     }
     dispatcher.waitUntil(pending, nowNanos + waitNanos);
-  }
-
-  private static boolean isUnconditionalWrite(Operation operation) {
-    return operation instanceof Operation.Write write && !write.isConditional();
   }
 
   void timeHasCome(PendingOperation pending, long nowNanos) {
