@@ -184,9 +184,8 @@ public final class LatencyCommand implements Callable<Integer> {
     for (Member member : catalog.members()) {
       roundTrip(member, sockets, rows);
     }
-    TableProbe probe = new TableProbe(client, timeoutNanos);
     TemporaryTables temporary = new TemporaryTables(client, timeoutNanos);
-    try {
+    try (TableProbe probe = new TableProbe(client, timeoutNanos)) {
       if (named != null) {
         probe.add("table " + named.name() + ", " + named.spec().strategy().label(), named);
       } else {
@@ -450,11 +449,11 @@ public final class LatencyCommand implements Callable<Integer> {
 
     private Map<String, LatencyRow> measure(TcpClient client, Table table)
         throws InterruptedException {
-      TableProbe probe = new TableProbe(client, connection.timeoutNanos());
-      probe.addLevels(table);
       output.progress("measuring for about " + NANOS / 1_000_000_000 + " s");
       Map<String, LatencyRow> measured = new LinkedHashMap<>();
-      try (Interruption _ = Interruption.ofThisThread()) {
+      try (Interruption _ = Interruption.ofThisThread();
+          TableProbe probe = new TableProbe(client, connection.timeoutNanos())) {
+        probe.addLevels(table);
         probe.measure(NANOS).forEach(row -> measured.put(row.name(), row));
       }
       return measured;

@@ -31,7 +31,7 @@ import org.HdrHistogram.Histogram;
 ///
 /// All take turns several times, so that nodes that get quicker while they are compiled, and
 /// neighbours on the machine, do the same to each. The first turns are not counted.
-final class TableProbe {
+final class TableProbe implements AutoCloseable {
   private static final int ROUNDS = 6;
   private static final int ROUNDS_BEFORE = 2;
   private static final long BOUND_NANOS = 2_000_000_000L;
@@ -128,25 +128,27 @@ final class TableProbe {
   }
 
   List<LatencyRow> measure(long forNanos) throws InterruptedException {
-    try {
-      for (TableTarget target : targets) {
-        target.fill();
-      }
-      long turn = forNanos / ROUNDS / operations.size();
-      for (int round = 0; round < ROUNDS; round++) {
-        for (Operation operation : operations) {
-          if (round == ROUNDS_BEFORE) {
-            operation.nanos().reset();
-          }
-          OneCaller.repeat(operation.begin(), operation.nanos(), turn);
+    for (TableTarget target : targets) {
+      target.fill();
+    }
+    long turn = forNanos / ROUNDS / operations.size();
+    for (int round = 0; round < ROUNDS; round++) {
+      for (Operation operation : operations) {
+        if (round == ROUNDS_BEFORE) {
+          operation.nanos().reset();
         }
+        OneCaller.repeat(operation.begin(), operation.nanos(), turn);
       }
-    } finally {
-      targets.forEach(TableTarget::close);
     }
     return operations.stream()
         .map(each -> LatencyRow.of(each.group(), each.name(), each.nanos(), null))
         .toList();
+  }
+
+  /// Removes the items that were written for the measurement.
+  @Override
+  public void close() {
+    targets.forEach(TableTarget::close);
   }
 
   /// Does the same operation again and again, each when the one before was answered. Like `gamut
