@@ -8,7 +8,7 @@ import java.time.Duration;
 /// Fills a table of one partition, empties it by deletes or by expiry, and measures how soon the
 /// idle nodes return the disk space and how long a scan then takes.
 final class Reclamation {
-  private static final double RETURN_SECONDS_MAX = 120;
+  private static final int RETURN_SECONDS_MAX = 120;
   private static final double FIRST_PAGE_MILLIS_MAX = 100;
 
   /// The share of the table's space that may remain.
@@ -68,12 +68,12 @@ final class Reclamation {
 
   private void measure(String table) throws IOException, InterruptedException {
     Report report = testbed.report();
+    long began = System.nanoTime();
     long growth = bytesFull - bytesBefore;
     if (growth < MEASURABLE_BYTES_MIN) {
       reportUnmeasured(report, table, items, growth);
     } else {
       report.progress(table + ": waiting for the disk space");
-      long began = System.nanoTime();
       double seconds = 0;
       while (testbed.usage().storeBytes() > bytesBefore + growth * REMAINDER
           && seconds < 2 * RETURN_SECONDS_MAX) {
@@ -81,6 +81,10 @@ final class Reclamation {
         seconds = (System.nanoTime() - began) / 1e9;
       }
       report.require(table, "reclaim: space returned after", seconds, "s", RETURN_SECONDS_MAX);
+      // The limit on the first page applies to a compacted table. Some of the table may remain
+      // when its space counts as returned, so the nodes get the rest of the allowed time.
+      report.progress(table + ": waiting for compaction to finish");
+      Thread.sleep(Duration.ofSeconds(RETURN_SECONDS_MAX).minusNanos(System.nanoTime() - began));
     }
     testbed.usage().awaitIdle();
     // The first scan of a process also loads classes, so the second is measured.

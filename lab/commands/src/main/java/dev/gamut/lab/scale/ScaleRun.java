@@ -52,15 +52,13 @@ record ScaleRun(List<StrategyKind> strategies, Set<Step> steps, int items, int m
   }
 
   private void run(Testbed testbed) throws IOException, InterruptedException {
-    // The small tables come first, so that their stores contain nothing else.
-    Map<StrategyKind, Map<Step, Double>> baselines = new LinkedHashMap<>();
-    for (StrategyKind strategy : strategies) {
-      runAndDrop(testbed, new Report(_ -> {}), strategy, items / 100);
-      baselines.put(strategy, runAndDrop(testbed, testbed.report(), strategy, items / 10));
-    }
     Map<String, StrategyKind> tables = new LinkedHashMap<>();
-    for (Map.Entry<StrategyKind, Map<Step, Double>> baseline : baselines.entrySet()) {
-      tables.put(runLarge(testbed, baseline.getKey(), baseline.getValue()), baseline.getKey());
+    for (StrategyKind strategy : strategies) {
+      // The baseline directly precedes its large table, so that both share the stores with the
+      // same other tables.
+      runAndDrop(testbed, new Report(_ -> {}), strategy, items / 100);
+      Map<Step, Double> baseline = runAndDrop(testbed, testbed.report(), strategy, items / 10);
+      tables.put(runLarge(testbed, strategy, baseline), strategy);
     }
     double peakMebibytes = testbed.usage().peakMebibytes();
     if (steps.contains(Step.REBUILD)) {
