@@ -62,8 +62,18 @@ final class ReplicasComparedTest {
   /// Each partition has six pairs: twelve comparisons are one of each.
   private void awaitComparisons(EmbeddedCluster cluster, int more)
       throws IOException, InterruptedException {
+    for (String address : cluster.httpAddresses()) {
+      awaitReplica(address);
+    }
     double before = sum(cluster, COMPARISONS);
     while (sum(cluster, COMPARISONS) < before + more) {
+      Thread.onSpinWait();
+    }
+  }
+
+  /// A node exports the counters once it has opened its replica, possibly after `createTable`.
+  private static void awaitReplica(String address) throws IOException, InterruptedException {
+    while (!HttpCalls.metrics(address).has(COMPARISONS)) {
       Thread.onSpinWait();
     }
   }
@@ -109,6 +119,7 @@ final class ReplicasComparedTest {
       PartitionDescriptor partition = partition(gamut);
       NodeId from = partition.replicas().getFirst();
       String left = cluster.httpAddresses().get(from.value() - 1);
+      awaitReplica(left);
       while (HttpCalls.metrics(left).value(COMPARISONS) < 2) {
         Thread.onSpinWait();
       }
