@@ -88,6 +88,7 @@
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <forbiddenapis.version>3.11</forbiddenapis.version>
+    <cyclonedx.version>2.9.3</cyclonedx.version>
     <gjf.version>1.36.1</gjf.version>
     <!-- The name of a jar on the module path. Each module sets it to its root package. -->
     <module.name>dev.gamut</module.name>

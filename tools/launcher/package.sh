@@ -1,29 +1,86 @@
-# `./gamut package`: a release that runs from any folder. Sourced by ./gamut, after a build.
+# `./gamut package`: a release archive for each requested platform. Sourced by ./gamut, after a build.
+
+platforms='linux-x86_64 linux-arm64 macos-x86_64 macos-arm64'
+
+package_usage() {
+  printf '%s\n' "Usage: gamut package [--platform PLATFORM]" "" \
+    "Build a release archive from this checkout, and print its path:" \
+    "target/release/gamut-VERSION-PLATFORM.tar.gz. It contains the launcher, jars, manual," \
+    "deployment files, licenses and an SBOM. It runs from any directory, and downloads JDK 25 if" \
+    "none is installed. The archive for this machine is also target/gamut-VERSION.tar.gz." "" \
+    "  --platform PLATFORM   linux-x86_64, linux-arm64, macos-x86_64, macos-arm64, or all." \
+    "                        Default: the platform of this machine."
+}
 
 package() {
-  case ${1:-} in
-    '') ;;
+  find_platform
+  case $#:${1:-} in
+    0:) wanted=$platform ;;
+    1:--platform=*) wanted=${1#*=} ;;
+    2:--platform) wanted=$2 ;;
+    *:-h | *:--help)
+      package_usage
+      exit 0
+      ;;
     *)
-      printf '%s\n' "Usage: gamut package" "" \
-        "Build a release archive from this checkout: target/gamut-VERSION.tar.gz. It contains the" \
-        "launcher, jars, license, manual, a systemd unit and a Containerfile. It runs from any" \
-        "directory on Linux or macOS, and downloads JDK 25 if none is installed."
-      case $1 in -h | --help) exit 0 ;; *) exit 2 ;; esac
+      package_usage >&2
+      exit 2
+      ;;
+  esac
+  case $wanted in
+    all) wanted=$platforms ;;
+    linux-x86_64 | linux-arm64 | macos-x86_64 | macos-arm64) ;;
+    *)
+      say "the platform '$wanted' is not supported; use --platform with one of: $platforms all"
+      exit 2
       ;;
   esac
   version=$(sed -n 's/.*<revision>\(.*\)<\/revision>.*/\1/p' "$home/pom.xml" | head -n 1)
   release=gamut-$version
-  folder=$out/package.$$/$release
-  mkdir -p "$folder"
-  cp -R "$build/bin" "$build/lib" "$build/native" "$home/docs" "$home/examples" \
+  bom=$home/lab/commands/target/fast/bom.json
+  locked build list_dependencies || exit 4
+  staging=$out/package.$$
+  trap 'rm -rf "$staging"' EXIT
+  trap 'exit 130' INT
+  trap 'exit 143' TERM HUP
+  for each in $wanted; do pack "$each"; done
+}
+
+# Has Maven write the SBOM of all platforms, unless no pom has changed since it last did.
+list_dependencies() {
+  if [ -r "$bom" ] && [ -z "$(find "$home/pom.xml" "$home"/*/*/pom.xml -newer "$bom")" ]; then return; fi
+  find_maven
+  say "listing the dependencies (log: target/gamut/sbom.log)"
+  rm -f "$bom"
+  maven -Pfast,sbom,'!format' -DwithoutTests -pl :gamut-commands -am validate >"$out/sbom.log" 2>&1 || {
+    rm -f "$bom"
+    fail "cannot list the dependencies; see $out/sbom.log"
+  }
+}
+
+pack() { # PLATFORM
+  archive=target/release/$release-$1.tar.gz
+  folder=$staging/$release
+  say "packing $release for $1"
+  mkdir -p "$folder" "$home/target/release"
+  cp -R "$build/bin" "$build/lib" "$home/docs" "$home/examples" \
     "$home/LICENSE" "$home/NOTICE" "$home/SECURITY.md" "$home/README.md" "$home/CHANGELOG.md" \
     "$home/CONTRIBUTING.md" \
     "$home/tools/launcher/gamut.service" "$home/tools/launcher/Containerfile" "$folder/"
+  if [ -d "$home/deploy" ]; then cp -R "$home/deploy" "$folder/"; fi
+  find "$folder/examples" -name target -type d -prune -exec rm -rf {} +
   mkdir -p "$folder/clients/grpc/src/main" # docs/reference/grpc.md links to it
   cp -R "$home/clients/grpc/src/main/proto" "$folder/clients/grpc/src/main/"
-  say "packing $release"
-  tar -czf "$home/target/$release.tar.gz.new" -C "${folder%/*}" "$release"
-  mv "$home/target/$release.tar.gz.new" "$home/target/$release.tar.gz"
-  rm -rf "${folder%/*}"
-  printf '%s\n' "target/$release.tar.gz"
+  "$jdk/bin/java" "@$build/lib/jvm.options" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
+    -cp "$build/lib/gamut.jar" dev.gamut.lab.release.ReleaseAssembler \
+    "$folder" "$1" "$bom" "$home/tools/launcher/licenses" || fail "cannot assemble the release for $1"
+  tar -czf "$staging/archive" -C "$staging" "$release"
+  mv "$staging/archive" "$home/$archive"
+  rm -rf "$folder"
+  # The only name that an archive had up to 0.4.0.
+  if [ "$1" = "$platform" ]; then
+    rm -f "$home/target/$release.tar.gz"
+    ln "$home/$archive" "$home/target/$release.tar.gz" 2>/dev/null || cp "$home/$archive" "$home/target/$release.tar.gz"
+  fi
+  printf '%s\n' "$archive"
 }

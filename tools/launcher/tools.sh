@@ -35,6 +35,17 @@ stay_first_process() { # SCRIPT ARGUMENT…
 
 have() { command -v "$1" >/dev/null 2>&1; }
 
+# Sets platform to this machine's, as in the name of a release archive. It is empty without uname.
+find_platform() {
+  platform=$(uname -sm 2>/dev/null) || return 0
+  case $platform in
+    'Linux x86_64' | 'Linux amd64') platform=linux-x86_64 ;;
+    'Linux aarch64' | 'Linux arm64') platform=linux-arm64 ;;
+    'Darwin x86_64') platform=macos-x86_64 ;;
+    'Darwin arm64') platform=macos-arm64 ;;
+  esac
+}
+
 # ---- finding a JDK -------------------------------------------------------------------------
 
 # Whether a folder has a JDK 25 that can be used.
