@@ -43,11 +43,20 @@ final class MetricFamilies {
   ///
   /// @param name without the `_total` that it gets
   void counter(String name, long value, Object... labels) {
+    addCounter(name, (double) value, labels);
+  }
+
+  /// Adds a counter of elapsed time, which is exported in seconds.
+  void secondsCounter(String name, long nanos) {
+    addCounter(name, nanos / NANOS_A_SECOND);
+  }
+
+  private void addCounter(String name, double value, Object... labels) {
     counters
         .computeIfAbsent(name, _ -> CounterSnapshot.builder().name(name).help(help(name)))
         .dataPoint(
             CounterSnapshot.CounterDataPointSnapshot.builder()
-                .value((double) value)
+                .value(value)
                 .labels(labels(labels))
                 .build());
   }

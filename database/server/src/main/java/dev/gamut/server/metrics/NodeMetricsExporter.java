@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 final class NodeMetricsExporter {
   private static final double MILLIS_A_SECOND = 1e3;
 
+  /// The roles in leaderless and multi-leader tables, whose partitions never have a leader.
+  private static final List<String> LEADERLESS_ROLES =
+      List.of("home", "fallback", "rebuilding", "joining", "leaving", "retiring", "withdrawing");
+
   private NodeMetricsExporter() {}
 
   static void add(NodeMetrics node, MetricFamilies to) {
@@ -152,9 +156,8 @@ final class NodeMetricsExporter {
     }
   }
 
-  /// Where nobody leads, nobody is missed.
   private static boolean isLed(ReplicaStatus replica) {
-    return !replica.role().equals("home") && !replica.role().equals("fallback");
+    return !LEADERLESS_ROLES.contains(replica.role());
   }
 
   private static Map<TableId, String> names(NodeMetrics node) {
@@ -184,6 +187,8 @@ final class NodeMetricsExporter {
       Cutover cutover = Cutover.of(table.spec());
       long failed = cutover == null ? 0 : cutover.failedAttempts();
       to.gauge("gamut_cutover_failed_attempts", failed, "table", table.name());
+      Object[] of = {"table", table.name(), "strategy", table.spec().strategy().label()};
+      to.gauge("gamut_table_replication_factor", table.spec().replicaCount(), of);
     }
     Map<String, Map<ReplicaEvent, Long>> counts = new TreeMap<>();
     tables.keySet().forEach(name -> counts.put(name, new EnumMap<>(ReplicaEvent.class)));

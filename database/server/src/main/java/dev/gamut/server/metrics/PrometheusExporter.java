@@ -1,5 +1,6 @@
 package dev.gamut.server.metrics;
 
+import com.sun.management.OperatingSystemMXBean;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Release;
 import dev.gamut.node.metrics.NodeMetrics;
@@ -32,8 +33,10 @@ import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -95,6 +98,8 @@ public final class PrometheusExporter implements AutoCloseable {
     families.fraction("gamut_certificate_remaining_seconds", certificateSeconds());
     NodeMetricsExporter.add(metrics.node(), families);
     memory(families);
+    processors(families);
+    fileSystem(families);
     disk(metrics, families);
     network(metrics, families);
     consumers.all().forEach(each -> consumer(each, families));
@@ -115,6 +120,25 @@ public final class PrometheusExporter implements AutoCloseable {
     to.fraction("gamut_memory_resident_bytes", resident.bytes());
     to.fraction("gamut_memory_resident_peak_bytes", resident.peakBytes());
     to.gauge("gamut_memory_limit_bytes", MemoryPlan.of(node.config()).totalBytes());
+  }
+
+  /// Replaces `process_cpu_time_ns_total` and `system_cpu_count`, two names from Micrometer that
+  /// violate Prometheus's conventions. They are deprecated but still exported.
+  private static void processors(MetricFamilies to) {
+    if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
+      to.secondsCounter("process_cpu_seconds", Math.max(0, system.getProcessCpuTime()));
+    }
+    to.gauge("system_cpus", Runtime.getRuntime().availableProcessors());
+  }
+
+  /// Adds nothing for an in-memory node, which has no data directory.
+  private void fileSystem(MetricFamilies to) {
+    File directory = node.config().dataDirectory().toFile();
+    long sizeBytes = directory.getTotalSpace();
+    if (sizeBytes > 0) {
+      to.gauge("gamut_disk_size_bytes", sizeBytes);
+      to.gauge("gamut_disk_available_bytes", directory.getUsableSpace());
+    }
   }
 
   private static void consumer(ConsumerLag lag, MetricFamilies to) {
