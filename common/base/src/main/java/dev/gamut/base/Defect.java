@@ -469,7 +469,13 @@ public enum Defect {
   /// Redis interface: a command overtakes earlier ones for the same key.
   REORDER_REDIS_PIPELINE,
   /// Leaderless tables: whoever takes a replica's place says of its writes that they never came.
-  DENY_WRITES_OF_PREDECESSOR;
+  DENY_WRITES_OF_PREDECESSOR,
+  /// Discovery: empty seeds create a cluster although a member of an existing one dials them.
+  CREATE_SECOND_CLUSTER,
+  /// Relays: a relayed client gets the privileges of the relaying node.
+  RELAY_AS_NODE,
+  /// Shutdown: the gateways close without waiting for requests in flight.
+  SKIP_GATEWAY_DRAIN;
 
   private static final boolean[] PLANTED = new boolean[values().length];
 

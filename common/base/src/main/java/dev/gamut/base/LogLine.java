@@ -1,5 +1,9 @@
 package dev.gamut.base;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// What a node writes into its log: the name of an event and what belongs to it, so that people can
@@ -12,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// whoever reads the log as a command, and none is so long that it drives older lines out.
 public final class LogLine {
   private static final int VALUE_LENGTH_MAX = 4_000;
+  private static final Pattern NAME = Pattern.compile("[a-z][\\w.-]*");
+  private static final Pattern CODE_UNIT = Pattern.compile("u[0-9a-f]{4}");
 
   private LogLine() {}
 
@@ -28,6 +34,58 @@ public final class LogLine {
       }
     }
     return line.toString();
+  }
+
+  /// The parts of a line.
+  public record Parsed(String event, Map<String, String> fields) {}
+
+  /// Parses the result of [#of], or returns null for any other message.
+  public static @Nullable Parsed parse(String line) {
+    Matcher name = NAME.matcher(line);
+    if (!name.lookingAt()) {
+      return null;
+    }
+    String event = name.group();
+    Map<String, String> fields = new LinkedHashMap<>();
+    int at = name.end();
+    while (at < line.length()) {
+      if (line.charAt(at) != ' '
+          || !name.region(at + 1, line.length()).lookingAt()
+          || !line.startsWith("=", name.end())) {
+        return null;
+      }
+      StringBuilder value = new StringBuilder();
+      at = readValue(line, name.end() + 1, value);
+      if (at < 0) {
+        return null;
+      }
+      fields.put(name.group(), value.toString());
+    }
+    return new Parsed(event, fields);
+  }
+
+  /// Returns the position after the value, or -1 if it is malformed.
+  private static int readValue(String line, int start, StringBuilder value) {
+    if (!line.startsWith("\"", start)) {
+      int space = line.indexOf(' ', start);
+      int end = space < 0 ? line.length() : space;
+      value.append(line, start, end);
+      return end;
+    }
+    int at = start + 1;
+    while (at < line.length() && line.charAt(at) != '"') {
+      char c = line.charAt(at++);
+      if (c != '\\' || at == line.length()) {
+        value.append(c);
+      } else if (CODE_UNIT.matcher(line).region(at, line.length()).lookingAt()) {
+        value.append((char) Integer.parseInt(line, at + 1, at + 5, 16));
+        at += 5;
+      } else {
+        char escaped = line.charAt(at++);
+        value.append(escaped == 'n' ? '\n' : escaped == 'r' ? '\r' : escaped);
+      }
+    }
+    return at < line.length() ? at + 1 : -1;
   }
 
   private static void append(StringBuilder line, String value) {

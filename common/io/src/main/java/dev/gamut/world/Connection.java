@@ -1,6 +1,9 @@
 package dev.gamut.world;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// One end of a stream of whole frames between a client and a node. In order and without doubles
 /// while it lasts; may end at any moment, and then nothing is known of the frames under way.
@@ -29,6 +32,22 @@ public interface Connection {
     return Caller.ANYBODY;
   }
 
+  /// Returns the node that accepted this connection, or null if that is not known.
+  default @Nullable NodeId node() {
+    return null;
+  }
+
+  /// Returns whether another node passes on the frames of this connection.
+  default boolean isRelayed() {
+    return false;
+  }
+
+  /// The node that a client wants to reach at an address.
+  ///
+  /// @param relay the address of any node of the cluster, through which to connect if the direct
+  ///   attempt fails or is slow; null for none
+  record Destination(UUID cluster, NodeId node, @Nullable String relay) {}
+
   /// Whoever owns an end; called on its loop.
   interface Handler {
     void opened(Connection connection);
@@ -39,11 +58,19 @@ public interface Connection {
 
     /// Comes before `closed` when there can be nobody at the address, because it names no host.
     default void nobodyThere() {}
+
+    /// Comes before `closed` if the attempt through a relay failed too.
+    default void relayFailed(String reason) {}
   }
 
   /// The interface through which a client reaches nodes.
   interface Dialer {
     /// Starts to connect; the handler hears `opened` or `closed` on the caller's loop.
     void dial(String address, Handler handler);
+
+    /// Starts to connect to a specific node. A dialer that cannot relay just dials the address.
+    default void dial(String address, Destination destination, Handler handler) {
+      dial(address, handler);
+    }
   }
 }

@@ -6,7 +6,7 @@ package dev.gamut.world;
 ///
 ///     ca.crt    the authorities whose certificates are believed
 ///     tls.crt   the own certificate, and those up to its authority; nodes and administrators only
-///     tls.key   its private key, PKCS #8
+///     tls.key   its private key: PKCS #8, PKCS #1 or SEC 1
 ///     token     of a user
 ///
 /// @param token of a user; empty for that of the folder, if it has one

@@ -35,6 +35,7 @@ public final class RequestChannel {
   private final ChannelConfig config;
   private final String address;
   private final NodeHealth health;
+  private final ChannelRoute route;
   private final RequestSlots slots = new RequestSlots();
   private final WaitingRequests waiting = new WaitingRequests();
   private final MessageBatch batch = new MessageBatch();
@@ -52,6 +53,8 @@ public final class RequestChannel {
     /// Null while the node does not tell the time.
     @Nullable NodeClock clock;
 
+    String relayError = "";
+
     @Override
     public void opened(Connection connection) {
       if (link != this) {
@@ -59,6 +62,7 @@ public final class RequestChannel {
         return;
       }
       this.connection = connection;
+      route.opened(connection, channels.now());
       if (connection.acceptedAtNanos() != Connection.UNKNOWN) {
         clock = new NodeClock(connection.acceptedAtNanos(), channels.now());
       }
@@ -83,6 +87,11 @@ public final class RequestChannel {
     }
 
     @Override
+    public void relayFailed(String reason) {
+      relayError = route.relayFailed(reason);
+    }
+
+    @Override
     public void closed(Connection connection, String reason) {
       if (link == this) {
         isRefusing = this.connection == null;
@@ -90,7 +99,7 @@ public final class RequestChannel {
           // The other end saves connections that nobody uses: that says nothing against it.
           RequestChannel.this.close(reason);
         } else {
-          disconnect(reason);
+          disconnect(reason + relayError);
         }
       }
     }
@@ -101,11 +110,19 @@ public final class RequestChannel {
     this.config = channels.config();
     this.address = address;
     health = new NodeHealth(channels, address);
+    route = new ChannelRoute(address, channels.routes());
     inFlight = new SharedCapacity<>(config.inFlightSizeMax());
   }
 
   public String address() {
     return address;
+  }
+
+  /// A seed address may have led to another node than the member that has the same address.
+  void closeIfMisdirected() {
+    if (link != null && link.connection != null && route.isMisdirected(link.connection)) {
+      close("the address belongs to another node");
+    }
   }
 
   public boolean isOpen() {
@@ -170,12 +187,16 @@ public final class RequestChannel {
 
   /// Takes a request to be sent at the end of this turn, or once connected.
   public void enqueue(ChannelRequest request) {
+    Connection open = link == null ? null : link.connection;
+    if (open != null && open.isRelayed() && isIdle() && route.isStaleDetour(open, channels.now())) {
+      close("reconnecting directly");
+    }
     request.becomeWaiting();
     waiting.add(request);
     if (link == null) {
       link = new Link();
       health.asked(channels.now());
-      channels.dialer().dial(address, link);
+      route.dial(channels.dialer(), link);
     } else {
       channels.markDirty(this);
     }

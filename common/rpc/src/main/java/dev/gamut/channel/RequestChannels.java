@@ -1,6 +1,7 @@
 package dev.gamut.channel;
 
 import dev.gamut.base.RandomSource;
+import dev.gamut.model.Catalog;
 import dev.gamut.resilience.Backoff;
 import dev.gamut.world.Clock;
 import dev.gamut.world.Connection;
@@ -20,6 +21,7 @@ public final class RequestChannels {
   private final Backoff backoff;
   private final Map<String, RequestChannel> byAddress = new LinkedHashMap<>();
   private final Consumer<ChannelStatus> changes;
+  private final MemberRoutes routes = new MemberRoutes();
   private final Runnable flush = this::flush;
   private List<RequestChannel> dirty = new ArrayList<>();
   private List<RequestChannel> flushing = new ArrayList<>();
@@ -78,6 +80,10 @@ public final class RequestChannels {
     return dependencies.dialer();
   }
 
+  MemberRoutes routes() {
+    return routes;
+  }
+
   /// In the next turn of the loop.
   void soon(Runnable task) {
     dependencies.loop().post(task);
@@ -103,6 +109,13 @@ public final class RequestChannels {
       channel.flush();
     }
     ready.clear();
+  }
+
+  /// Follows the membership of a cluster. From now on, the channel of each member connects only to
+  /// that member, if necessary through a seed or another member.
+  public void follow(Catalog catalog, List<String> seeds) {
+    routes.update(catalog, seeds);
+    List.copyOf(byAddress.values()).forEach(RequestChannel::closeIfMisdirected);
   }
 
   /// Lets go of nodes at other addresses, as soon as nothing is under way there.

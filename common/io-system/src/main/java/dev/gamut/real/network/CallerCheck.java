@@ -1,5 +1,6 @@
 package dev.gamut.real.network;
 
+import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.User;
@@ -75,12 +76,29 @@ final class CallerCheck {
     }
     if (hello.role() == ConnectionRole.PEER) {
       NodeId claimed = new NodeId(hello.node());
-      return holder.nodes().contains(claimed)
+      return holder.covers(claimed)
           ? new Finding.Known(Caller.NODE)
           : new Finding.Refused(
               "the caller claims to be " + claimed + ", but its certificate identifies " + holder);
     }
-    return new Finding.Known(caller(holder, hello.token()));
+    return hello.role() == ConnectionRole.CLIENT
+        ? new Finding.Known(caller(holder, hello.token()))
+        : relayed(holder, hello);
+  }
+
+  /// Only a node is trusted to report how it authenticated the client whose connection it relays.
+  private static Finding relayed(CertificateHolder relay, Hello hello) {
+    if (!relay.isNode()) {
+      return new Finding.Refused(
+          "only a node may relay a connection, but the certificate identifies " + relay);
+    }
+    if (hello.role() == ConnectionRole.RELAYED_NODE || Defect.RELAY_AS_NODE.isPlanted()) {
+      return new Finding.Known(Caller.NODE);
+    }
+    return new Finding.Known(
+        hello.role() == ConnectionRole.RELAYED_ADMINISTRATOR
+            ? Caller.ADMINISTRATOR
+            : caller(CertificateHolder.NOBODY, hello.token()));
   }
 
   /// A token counts more than the administrator's certificate: whoever has both and shows a token

@@ -7,6 +7,7 @@ import dev.gamut.wire.frame.Hello;
 import dev.gamut.wire.frame.Hello.ConnectionRole;
 import dev.gamut.wire.frame.NodeIdentity;
 import dev.gamut.wire.frame.Versions;
+import dev.gamut.world.Connection;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,19 @@ public record ClientIdentity(
 
   Hello hello() {
     return new Hello(versions, ConnectionRole.CLIENT, cluster, 0, 0, 0, payloadSizeMax, software);
+  }
+
+  /// Returns the handshake for a specific node, which any other node of the cluster relays.
+  Hello hello(Connection.Destination to) {
+    return new Hello(
+        versions,
+        ConnectionRole.CLIENT,
+        to.cluster(),
+        0,
+        0,
+        to.node().value(),
+        payloadSizeMax,
+        software);
   }
 
   /// What is wrong with a node's welcome, or null.

@@ -8,6 +8,7 @@ import dev.gamut.real.loop.NettyLoop;
 import dev.gamut.real.tls.TlsEndpoint;
 import dev.gamut.wire.frame.FrameKind;
 import dev.gamut.wire.frame.HandshakeResponse.Refused;
+import dev.gamut.wire.frame.HandshakeResponse.Welcome;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.wire.frame.NodeIdentity;
 import dev.gamut.world.Connection;
@@ -34,6 +35,8 @@ public final class ClientListener {
   /// What waits for a client is counted from here on: its socket is not writable then, and says so
   /// when it is again.
   private static final long COUNTED_FROM = 3 << 19;
+
+  private static final String UPSTREAM = "upstream of ";
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientListener.class);
 
@@ -90,10 +93,38 @@ public final class ClientListener {
   /// Takes over a connection for which [#enter] gave a place.
   void accept(FrameSocket socket, Hello hello, String address) {
     int index = next++ % loops.size();
-    Line line = new Line(address, handlers.apply(index));
+    accept(socket, hello.payloadSizeMax(), new Line(address, handlers.apply(index), true), index);
+  }
+
+  /// Takes the two places of a relayed connection, or says why it cannot.
+  @Nullable Refused enterRelay(String address) {
+    Refused refused = enter(address);
+    if (refused == null) {
+      refused = enter(UPSTREAM + address);
+      if (refused != null) {
+        places.leave(address);
+      }
+    }
+    return refused;
+  }
+
+  /// Takes over both sockets of a relay, which stay on the first loop. The target's socket is
+  /// always read: the target stops reading while its responses wait, so pausing would deadlock.
+  void acceptRelay(
+      Relay.Client client,
+      Connection.Handler ofClient,
+      FrameSocket target,
+      Welcome welcome,
+      Connection.Handler ofTarget) {
+    String address = client.address();
+    accept(client.socket(), client.hello().payloadSizeMax(), new Line(address, ofClient, true), 0);
+    accept(target, welcome.payloadSizeMax(), new Line(UPSTREAM + address, ofTarget, false), 0);
+  }
+
+  private void accept(FrameSocket socket, int sendPayloadSizeMax, Line line, int index) {
     open.add(socket);
     connections.incrementAndGet();
-    socket.open(self.payloadSizeMax(), hello.payloadSizeMax(), limits.outputBytesMax());
+    socket.open(self.payloadSizeMax(), sendPayloadSizeMax, limits.outputBytesMax());
     socket.unacknowledgedMillisMax(UNACKNOWLEDGED_MILLIS_MAX);
     socket.owner(line);
     if (index == 0) {
@@ -129,6 +160,7 @@ public final class ClientListener {
   private final class Line implements FrameSocket.Owner {
     private final String address;
     private final Connection.Handler handler;
+    private final boolean pausesReading;
     private Loop.@Nullable Timer idle;
 
     /// Of what waits for this client, the part that is in [#unread].
@@ -136,7 +168,8 @@ public final class ClientListener {
 
     private boolean slow;
 
-    Line(String address, Connection.Handler handler) {
+    Line(String address, Connection.Handler handler, boolean pausesReading) {
+      this.pausesReading = pausesReading;
       this.address = address;
       this.handler = handler;
     }
@@ -186,7 +219,7 @@ public final class ClientListener {
       if (channel.isWritable()) {
         count(0);
       }
-      channel.config().setAutoRead(channel.isWritable());
+      channel.config().setAutoRead(channel.isWritable() || !pausesReading);
     }
 
     @Override

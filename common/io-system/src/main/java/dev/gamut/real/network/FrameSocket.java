@@ -3,6 +3,7 @@ package dev.gamut.real.network;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.real.loop.NettyLoop;
 import dev.gamut.real.loop.TrafficCounters;
@@ -11,6 +12,7 @@ import dev.gamut.wire.frame.FrameDecoder;
 import dev.gamut.wire.frame.FrameEncoder;
 import dev.gamut.wire.frame.FrameKind;
 import dev.gamut.wire.frame.Goodbye;
+import dev.gamut.wire.frame.HandshakeResponse.Welcome;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.world.Caller;
 import dev.gamut.world.Connection;
@@ -56,6 +58,8 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
   private long outputBytesMax = Hello.HANDSHAKE_SIZE_MAX * 4L;
   private int sendPayloadSizeMax = Hello.HANDSHAKE_SIZE_MAX;
   private long acceptedAtNanos = UNKNOWN;
+  private @Nullable NodeId node;
+  private boolean isRelayed;
   private Caller caller = Caller.ANYBODY;
   private long lastReceivedNanos;
   private long lastSentNanos;
@@ -100,8 +104,21 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
     this.outputBytesMax = outputBytesMax;
   }
 
-  void acceptedAtNanos(long nodeNanos) {
-    acceptedAtNanos = nodeNanos;
+  /// Records which node accepted a client's connection, and when.
+  void accepted(Welcome welcome, boolean throughRelay) {
+    acceptedAtNanos = welcome.clockNanos();
+    node = new NodeId(welcome.node());
+    isRelayed = throughRelay;
+  }
+
+  @Override
+  public @Nullable NodeId node() {
+    return node;
+  }
+
+  @Override
+  public boolean isRelayed() {
+    return isRelayed;
   }
 
   @Override

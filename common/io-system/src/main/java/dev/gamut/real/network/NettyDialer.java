@@ -3,12 +3,16 @@ package dev.gamut.real.network;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.real.loop.NettyLoop;
+import dev.gamut.real.network.ClientHandshake.Failure;
 import dev.gamut.real.tls.TlsEndpoint;
 import dev.gamut.wire.frame.FrameKind;
-import dev.gamut.wire.frame.HandshakeResponse.Refused;
 import dev.gamut.wire.frame.HandshakeResponse.Welcome;
+import dev.gamut.wire.frame.Hello;
 import dev.gamut.world.Connection;
 import dev.gamut.world.Loop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Connects a client to nodes, on one loop. There is no retry here: who asked hears `closed` with a
@@ -16,10 +20,16 @@ import org.jspecify.annotations.Nullable;
 public final class NettyDialer implements Connection.Dialer {
   private static final int UNACKNOWLEDGED_MILLIS_MAX = 10_000;
 
+  /// The head start of the direct attempt, as between the address families of RFC 8305.
+  private static final long RELAY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private final NettyLoop loop;
   private final ClientIdentity self;
   private final @Nullable TlsEndpoint tls;
   private final SocketOpener opener;
+
+  /// A relay would bypass the simulated latency and partitions between sites.
+  private final boolean usesRelays;
 
   public NettyDialer(NettyLoop loop, ClientIdentity self) {
     this(loop, self, SiteLinks.NONE, null);
@@ -33,72 +43,139 @@ public final class NettyDialer implements Connection.Dialer {
     this.self = self;
     this.tls = tls;
     opener = new SocketOpener(loop, UNACKNOWLEDGED_MILLIS_MAX, links, tls);
+    usesRelays = !links.isSimulated();
   }
 
   /// From any thread; the handler is called on this dialer's loop.
   @Override
   public void dial(String address, Connection.Handler handler) {
+    start(address, new Race(self.hello(), null, handler));
+  }
+
+  @Override
+  public void dial(String address, Connection.Destination to, Connection.Handler handler) {
+    start(address, new Race(self.hello(to), usesRelays ? to.relay() : null, handler));
+  }
+
+  private void start(String address, Race race) {
     if (loop.isCurrent()) {
-      opener.open(address, null, new FrameSocket(loop, new Line(handler), address));
+      race.start(address);
     } else {
-      loop.post(() -> dial(address, handler));
+      loop.post(() -> race.start(address));
     }
   }
 
-  /// A connection, first in its handshake and then open.
-  private final class Line implements FrameSocket.Owner {
+  /// The direct attempt and the one through a relay. The first to complete its handshake wins.
+  private final class Race {
+    private final Hello hello;
     private final Connection.Handler handler;
-    private Loop.Timer deadline = () -> {};
-    private boolean open;
+    private final List<FrameSocket> attempts = new ArrayList<>();
+    private @Nullable String unusedRelay;
+    private Loop.Timer relayTimer = () -> {};
+    private @Nullable Failure directFailure;
+    private @Nullable Failure relayFailure;
+    private boolean isWon;
 
-    Line(Connection.Handler handler) {
+    Race(Hello hello, @Nullable String relay, Connection.Handler handler) {
+      this.hello = hello;
+      this.unusedRelay = relay;
       this.handler = handler;
     }
 
-    @Override
-    public void connected(FrameSocket socket) {
-      // Somebody else could read it on the way.
-      String token = tls == null || socket.session() == null ? "" : tls.token();
-      socket.send(FrameKind.HELLO, self.hello().withToken(token).encode());
-      long end = loop.clock().monotonicNanos() + self.handshakeNanosMax();
-      deadline = loop.schedule(end, () -> socket.close("the node did not respond in time"));
+    void start(String address) {
+      if (unusedRelay != null) {
+        long due = loop.clock().monotonicNanos() + RELAY_DELAY_NANOS;
+        relayTimer = loop.schedule(due, this::startRelay);
+      }
+      open(address, false);
     }
 
+    private void startRelay() {
+      String relay = unusedRelay;
+      unusedRelay = null;
+      relayTimer.cancel();
+      if (relay != null) {
+        open(relay, true);
+      }
+    }
+
+    private void open(String address, boolean isRelay) {
+      ClientHandshake handshake =
+          new ClientHandshake(
+              () -> hello.withToken(tls == null ? "" : tls.token()),
+              self.handshakeNanosMax(),
+              new Attempt(isRelay));
+      FrameSocket socket = new FrameSocket(loop, handshake, address);
+      attempts.add(socket);
+      opener.open(address, null, socket);
+    }
+
+    private final class Attempt implements ClientHandshake.Listener {
+      private final boolean isRelay;
+
+      Attempt(boolean isRelay) {
+        this.isRelay = isRelay;
+      }
+
+      @Override
+      public void welcomed(FrameSocket socket, Welcome welcome) {
+        String objection = self.objection(welcome);
+        if (objection != null) {
+          socket.goodbye(objection);
+          return;
+        }
+        isWon = true;
+        relayTimer.cancel();
+        attempts.remove(socket);
+        List.copyOf(attempts).forEach(other -> other.close("connected by another route"));
+        socket.accepted(welcome, isRelay);
+        socket.open(self.payloadSizeMax(), welcome.payloadSizeMax(), self.outputBytesMax());
+        socket.owner(new Line(handler));
+        handler.opened(socket);
+      }
+
+      @Override
+      public void failed(FrameSocket socket, Failure failure) {
+        attempts.remove(socket);
+        if (isWon) {
+          return;
+        }
+        if (isRelay) {
+          relayFailure = failure;
+        } else {
+          directFailure = failure;
+          startRelay();
+        }
+        if (attempts.isEmpty() && directFailure != null) {
+          report(socket, directFailure);
+        }
+      }
+    }
+
+    private void report(FrameSocket socket, Failure direct) {
+      if (direct.isUnknownHost()) {
+        handler.nobodyThere();
+      }
+      if (relayFailure != null) {
+        handler.relayFailed(relayFailure.reason());
+      }
+      handler.closed(socket, direct.reason());
+    }
+  }
+
+  /// The owner of a connection after its handshake.
+  private record Line(Connection.Handler handler) implements FrameSocket.Owner {
     @Override
     public void receive(FrameSocket socket, FrameKind kind, Bytes payload)
         throws MalformedException {
-      if (open && kind == FrameKind.DATA) {
-        handler.receive(socket, payload);
-      } else if (!open && kind == FrameKind.WELCOME) {
-        welcomed(socket, Welcome.decode(payload));
-      } else if (!open && kind == FrameKind.REFUSED) {
-        socket.close("refused: " + Refused.decode(payload).text());
-      } else {
+      if (kind != FrameKind.DATA) {
         throw new MalformedException("unexpected " + kind + " frame");
       }
-    }
-
-    @Override
-    public void unknownHost() {
-      handler.nobodyThere();
-    }
-
-    private void welcomed(FrameSocket socket, Welcome welcome) {
-      deadline.cancel();
-      String objection = self.objection(welcome);
-      if (objection != null) {
-        socket.goodbye(objection);
-        return;
-      }
-      open = true;
-      socket.acceptedAtNanos(welcome.clockNanos());
-      socket.open(self.payloadSizeMax(), welcome.payloadSizeMax(), self.outputBytesMax());
-      handler.opened(socket);
+      handler.receive(socket, payload);
     }
 
     @Override
     public void ended(FrameSocket socket, String reason) {
-      deadline.cancel();
       handler.closed(socket, reason);
     }
   }

@@ -19,19 +19,17 @@ import dev.gamut.wire.frame.NodeIdentity;
 import dev.gamut.world.Caller;
 import dev.gamut.world.Loop;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -112,6 +110,22 @@ public final class NodeListener {
   /// Starts to listen; not from the loop. Port 0 takes a free one.
   public InetSocketAddress bind(InetSocketAddress address, PeerLimits peerLimits)
       throws IOException {
+    Channel bound = listen(loop, address, peerLimits, tls, Stranger::new);
+    channel = bound;
+    if (tls != null) {
+      loop.post(() -> watchCertificates(tls, tls.authorities()));
+    }
+    return (InetSocketAddress) bound.localAddress();
+  }
+
+  /// Opens a port whose connections each get a new owner; not from the loop.
+  static Channel listen(
+      NettyLoop loop,
+      InetSocketAddress address,
+      PeerLimits peerLimits,
+      @Nullable TlsEndpoint tls,
+      Supplier<FrameSocket.Owner> owners)
+      throws IOException {
     Transport transport = loop.transport();
     ServerBootstrap bootstrap =
         new ServerBootstrap()
@@ -128,7 +142,7 @@ public final class NodeListener {
                       accepted.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator());
                       accepted.pipeline().addLast(new TlsDetector(tls));
                     }
-                    accepted.pipeline().addLast(new FrameSocket(loop, new Stranger(), "stranger"));
+                    accepted.pipeline().addLast(new FrameSocket(loop, owners.get(), "stranger"));
                   }
                 });
     SocketOpener.setOptions(
@@ -137,11 +151,7 @@ public final class NodeListener {
     if (!bound.isSuccess()) {
       throw new IOException("cannot listen on " + address, bound.cause());
     }
-    channel = bound.channel();
-    if (tls != null) {
-      loop.post(() -> watchCertificates(tls, tls.authorities()));
-    }
-    return (InetSocketAddress) bound.channel().localAddress();
+    return bound.channel();
   }
 
   /// Has the certificates read again all the time, for those who connect to this node.
@@ -170,6 +180,7 @@ public final class NodeListener {
     private String address = "";
     private boolean hasPlace;
     private Loop.@Nullable Timer deadline;
+    private @Nullable Relay relay;
 
     @Override
     public void connected(FrameSocket socket) {
@@ -191,6 +202,9 @@ public final class NodeListener {
     @Override
     public void receive(FrameSocket socket, FrameKind kind, Bytes payload)
         throws MalformedException {
+      if (relay != null) {
+        throw new MalformedException("a frame was sent before the handshake response");
+      }
       if (kind != FrameKind.HELLO) {
         throw new MalformedException("expected a handshake, received a " + kind + " frame");
       }
@@ -226,12 +240,38 @@ public final class NodeListener {
 
     private void greet(FrameSocket socket, Hello hello, Caller proven, String caller) {
       switch (judge(hello)) {
+        case Refused refused
+            when refused.reason() == Refused.Reason.WRONG_NODE
+                && hello.role() == ConnectionRole.CLIENT ->
+            relay(socket, hello, proven);
         case Refused refused -> refuse(socket, refused, caller);
         case Welcome welcome -> {
           socket.caller(proven);
           welcome(socket, hello, welcome, caller);
         }
       }
+    }
+
+    private void relay(FrameSocket socket, Hello hello, Caller proven) {
+      String from = socket.remote();
+      Runnable onWelcome =
+          () -> {
+            leave();
+            if (tls != null) {
+              AUDIT_LOG.info(LogLine.of("relayed", "from", from, "to", "n" + hello.target()));
+            }
+          };
+      // Clients try a relay whenever a node is down, so these refusals are not logged.
+      Consumer<Refused> onRefusal =
+          refused -> socket.closeAfter(FrameKind.REFUSED, refused.encode(), refused.text());
+      relay =
+          new Relay(self, clients, new Relay.Client(socket, hello, address, onWelcome, onRefusal));
+      relay.start(peers, proven);
+    }
+
+    /// Relayed connections are counted apart from those of the relay's own gateways.
+    private String limitKey(Hello hello) {
+      return hello.role() == ConnectionRole.CLIENT ? address : "relay at " + address;
     }
 
     private HandshakeResponse judge(Hello hello) {
@@ -247,7 +287,8 @@ public final class NodeListener {
       Refused objection =
           switch (hello.role()) {
             case PEER -> peers.objection(hello);
-            case CLIENT -> clients.enter(address);
+            case CLIENT, RELAYED_CLIENT, RELAYED_ADMINISTRATOR, RELAYED_NODE ->
+                clients.enter(limitKey(hello));
           };
       return objection == null ? answer : objection;
     }
@@ -259,7 +300,8 @@ public final class NodeListener {
       socket.send(FrameKind.WELCOME, welcome.at(now).encode());
       switch (hello.role()) {
         case PEER -> peers.accept(socket, hello);
-        case CLIENT -> clients.accept(socket, hello, address);
+        case CLIENT, RELAYED_CLIENT, RELAYED_ADMINISTRATOR, RELAYED_NODE ->
+            clients.accept(socket, hello, limitKey(hello));
       }
     }
 
@@ -275,6 +317,9 @@ public final class NodeListener {
     @Override
     public void ended(FrameSocket socket, String reason) {
       leave();
+      if (relay != null) {
+        relay.cancel();
+      }
       LOG.debug("connection from {} closed before its handshake: {}", address, reason);
     }
 
@@ -293,30 +338,5 @@ public final class NodeListener {
   private static String hostOf(String remote) {
     int colon = remote.lastIndexOf(':');
     return colon < 0 ? remote : remote.substring(0, colon);
-  }
-
-  /// Finds out whether an accepted connection is encrypted, by the tenth byte: in a frame it is the
-  /// payload's format, 1, and in the first record of TLS it belongs to the version, 3. The first
-  /// bytes would not do, because a frame begins with a checksum.
-  private static final class TlsDetector extends ByteToMessageDecoder {
-    private static final int OFFSET = 9;
-    private static final int TLS = 3;
-
-    private final TlsEndpoint tls;
-
-    TlsDetector(TlsEndpoint tls) {
-      this.tls = tls;
-    }
-
-    @Override
-    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-      if (in.readableBytes() <= OFFSET) {
-        return;
-      }
-      if (in.getByte(in.readerIndex() + OFFSET) == TLS) {
-        context.pipeline().addAfter(context.name(), null, tls.accepting(context.alloc()));
-      }
-      context.pipeline().remove(this);
-    }
   }
 }

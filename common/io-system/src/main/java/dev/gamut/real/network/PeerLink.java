@@ -78,6 +78,10 @@ final class PeerLink {
     dial();
   }
 
+  @Nullable String address() {
+    return address;
+  }
+
   boolean hasAddress() {
     return address != null;
   }

@@ -128,6 +128,20 @@ public final class PeerNetwork implements Network {
     return link != null && link.isReachable();
   }
 
+  /// Starts to connect a socket to a peer's port, for a relay; on the first loop.
+  ///
+  /// @return null if the peer is not connected, in which case an attempt would only take time
+  @Nullable FrameSocket dial(NodeId peer, FrameSocket.Owner owner) {
+    PeerLink link = links.get(peer);
+    String address = link == null || !link.isReachable() ? null : link.address();
+    if (address == null) {
+      return null;
+    }
+    FrameSocket socket = new FrameSocket(context.loop(), owner, address);
+    context.opener().open(address, peer, socket);
+    return socket;
+  }
+
   /// Frames to the peer that were dropped; from any thread.
   public long droppedFrames(NodeId peer) {
     PeerLink link = links.get(peer);

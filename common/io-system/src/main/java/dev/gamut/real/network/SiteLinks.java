@@ -60,6 +60,10 @@ public final class SiteLinks {
     return cut;
   }
 
+  boolean isSimulated() {
+    return !byAddress.isEmpty();
+  }
+
   /// Null for a node whose connections are left alone.
   @Nullable SiteLink to(String address) {
     return byAddress.get(address);

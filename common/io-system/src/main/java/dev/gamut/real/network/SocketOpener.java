@@ -243,7 +243,7 @@ public final class SocketOpener {
   private static String reason(Throwable cause) {
     // Netty repeats the address in the message, and the address is known to whoever logs it.
     return cause instanceof IOException
-        ? String.valueOf(cause.getMessage()).replaceAll(": /?[\\[\\]0-9a-fA-F.:]+$", "")
+        ? String.valueOf(cause.getMessage()).replaceAll(": ([^ /]*/)?[\\[\\]0-9a-fA-F.:]+$", "")
         : String.valueOf(cause);
   }
 

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -23,7 +24,7 @@ public final class Pem {
   private static final String CERTIFICATE = "CERTIFICATE";
   private static final String KEY = "PRIVATE KEY";
   private static final Pattern KEY_BLOCK =
-      Pattern.compile("-----BEGIN " + KEY + "-----([^-]+)-----END " + KEY + "-----");
+      Pattern.compile("-----BEGIN ((?:RSA |EC )?" + KEY + ")-----([^-]+)-----END \\1-----");
 
   private Pem() {}
 
@@ -83,23 +84,27 @@ public final class Pem {
     return found;
   }
 
-  /// @param algorithm of the public key that belongs to it
+  /// Reads an unencrypted private key in PKCS #8, PKCS #1 or SEC 1 format.
+  ///
+  /// @param owner the public key that belongs to it
   /// @throws CredentialsException when the file has something else in it
-  public static PrivateKey key(Path file, String algorithm) throws IOException {
-    return key(file, Bytes.wrap(Files.readAllBytes(file)), algorithm);
+  public static PrivateKey key(Path file, PublicKey owner) throws IOException {
+    return key(file, Bytes.wrap(Files.readAllBytes(file)), owner);
   }
 
   /// @param text that the file has
-  static PrivateKey key(Path file, Bytes text, String algorithm) throws CredentialsException {
+  static PrivateKey key(Path file, Bytes text, PublicKey owner) throws CredentialsException {
     Matcher found = KEY_BLOCK.matcher(text.toUtf8());
     if (!found.find()) {
       throw new CredentialsException(
           file
-              + " contains no PKCS #8 private key ('BEGIN PRIVATE KEY'): convert other"
-              + " formats with openssl pkcs8 -topk8 -nocrypt");
+              + " contains no unencrypted private key in PEM format (PKCS #8, PKCS #1 or SEC 1):"
+              + " convert it with openssl pkcs8 -topk8 -nocrypt");
     }
+    String algorithm = owner.getAlgorithm();
     try {
-      byte[] encoded = Base64.getMimeDecoder().decode(found.group(1));
+      byte[] key = Base64.getMimeDecoder().decode(found.group(2));
+      byte[] encoded = found.group(1).equals(KEY) ? key : Pkcs8.wrap(key, owner);
       return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new CredentialsException(

@@ -85,20 +85,44 @@ public final class TlsEndpoint {
   /// @throws IOException that says which file is wrong, and what to do
   public static TlsEndpoint ofNode(NodeId node, Path folder, boolean acceptsPlain)
       throws IOException {
-    CredentialsFolder found = new CredentialsFolder(folder, System::nanoTime, node);
-    Path certificate = folder.resolve(Credentials.CERTIFICATE);
-    if (found.current().chain().isEmpty()) {
-      throw new CredentialsException(
-          certificate + " is missing: create a certificate for each node with gamut cert create");
-    }
-    found.current().requireKeyOfCertificate(folder);
+    CredentialsFolder found = readNodeFolder(folder, node);
     CertificateHolder holder = found.current().holder();
-    if (!holder.nodes().contains(node)) {
+    if (!holder.covers(node)) {
       throw new CredentialsException(
-          certificate + " identifies " + holder + ", but this node is " + node);
+          folder.resolve(Credentials.CERTIFICATE)
+              + " identifies "
+              + holder
+              + ", but this node is "
+              + node);
     }
     found.warnUnlessFit();
     return new TlsEndpoint(found, "", acceptsPlain, SslContext.defaultServerProvider());
+  }
+
+  /// Opens the credentials of a node that does not have an id yet.
+  ///
+  /// @throws IOException that says which file is wrong, and what to do
+  public static TlsEndpoint ofUnidentifiedNode(Path folder, boolean acceptsPlain)
+      throws IOException {
+    return new TlsEndpoint(
+        readNodeFolder(folder, null), "", acceptsPlain, SslContext.defaultServerProvider());
+  }
+
+  private static CredentialsFolder readNodeFolder(Path folder, @Nullable NodeId node)
+      throws IOException {
+    CredentialsFolder found = new CredentialsFolder(folder, System::nanoTime, node);
+    if (found.current().chain().isEmpty()) {
+      throw new CredentialsException(
+          folder.resolve(Credentials.CERTIFICATE)
+              + " is missing: create a certificate for each node with gamut cert create");
+    }
+    found.current().requireKeyOfCertificate(folder);
+    return found;
+  }
+
+  /// Returns the identity in this end's current certificate.
+  public CertificateHolder holder() {
+    return folder.current().holder();
   }
 
   /// Whether the files were read within the last second.
@@ -191,7 +215,7 @@ public final class TlsEndpoint {
     if (!folder.current().holder().isNode()) {
       return null;
     }
-    boolean isMeant = node == null ? other.isNode() : other.nodes().contains(node);
+    boolean isMeant = node == null ? other.isNode() : other.covers(node);
     return isMeant
         ? null
         : "its certificate identifies " + other + ", not " + (node == null ? "a node" : node);

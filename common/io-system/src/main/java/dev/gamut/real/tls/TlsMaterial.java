@@ -116,7 +116,7 @@ record TlsMaterial(
     if (shown.length == 0) {
       return "is missing";
     }
-    if (!holder().nodes().contains(self)) {
+    if (!holder().covers(self)) {
       return "identifies " + holder() + ", but this node is " + self;
     }
     try {
@@ -138,7 +138,7 @@ record TlsMaterial(
       throw new CredentialsException(
           file + " is missing: it must contain the private key of " + certificateOf(file));
     }
-    return Pem.key(file, pem, owner.getPublicKey().getAlgorithm());
+    return Pem.key(file, pem, owner.getPublicKey());
   }
 
   /// The certificate that a key lies beside.

@@ -107,7 +107,7 @@ final class CredentialsFolderTest {
     replace(Credentials.CERTIFICATE);
     assertRefused("tls.crt identifies n2, but this node is n1");
     Files.writeString(folder.resolve(Credentials.KEY), "-----BEGIN RSA PRIVATE KEY-----");
-    assertRefused("convert other formats with openssl pkcs8 -topk8 -nocrypt");
+    assertRefused("convert it with openssl pkcs8 -topk8 -nocrypt");
     Files.delete(folder.resolve(Credentials.KEY));
     assertRefused("tls.key is missing");
     Files.delete(folder.resolve(Credentials.CERTIFICATE));

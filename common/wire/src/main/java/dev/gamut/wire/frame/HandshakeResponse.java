@@ -38,7 +38,9 @@ public sealed interface HandshakeResponse {
       /// The two nodes do not take the same nodes for those of their cluster.
       OTHER_MEMBERS,
       /// The node that greets was removed from the cluster.
-      REMOVED
+      REMOVED,
+      /// The node has an empty data directory, and has not found or formed its cluster yet.
+      UNINITIALIZED
     }
 
     public Bytes encode() {

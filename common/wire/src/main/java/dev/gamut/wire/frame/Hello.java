@@ -14,7 +14,7 @@ import java.util.UUID;
 ///     offset 0   magic           u64   "GAMUT/FR" read little-endian
 ///            8   versionMin      u16
 ///           10   versionMax      u16
-///           12   role            u8    1 peer, 2 client
+///           12   role            u8    1 peer, 2 client, 3 to 5 relayed: see ConnectionRole
 ///           13   cluster         u64 × 2   high half first; zeros: any (clients only)
 ///           29   node            u32   who dialled; 0 for a client
 ///           33   incarnation     u64   of the node's process; 0 for a client
@@ -173,7 +173,15 @@ public record Hello(
     /// Another node of the cluster.
     PEER(1),
     /// Somebody who asks for data.
-    CLIENT(2);
+    CLIENT(2),
+    /// A node that relays the connection of an anonymous client, or of the user in the token.
+    /// Relaying has its own roles because an earlier release would ignore an option, and give the
+    /// client the privileges of the relay.
+    RELAYED_CLIENT(3),
+    /// A node that relays a connection with the administrator's certificate.
+    RELAYED_ADMINISTRATOR(4),
+    /// A node that relays a connection with a node's certificate.
+    RELAYED_NODE(5);
 
     private final int code;
 
@@ -189,6 +197,9 @@ public record Hello(
       return switch (code) {
         case 1 -> PEER;
         case 2 -> CLIENT;
+        case 3 -> RELAYED_CLIENT;
+        case 4 -> RELAYED_ADMINISTRATOR;
+        case 5 -> RELAYED_NODE;
         default -> throw new MalformedException("unknown role: " + code);
       };
     }

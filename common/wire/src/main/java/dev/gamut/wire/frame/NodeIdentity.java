@@ -87,7 +87,7 @@ public record NodeIdentity(
               "%s belongs to cluster %s, not to %s: check the addresses and the data directory",
               node, cluster, hello.cluster()));
     }
-    if (hello.target() != 0 && hello.target() != node.value()) {
+    if (hello.target() != 0 && hello.target() != node.value() && !asksForRemovedNode(hello)) {
       return refuse(
           Refused.Reason.WRONG_NODE,
           Text.format("this is %s, not n%d: check the address", node, hello.target()));
@@ -123,6 +123,12 @@ public record NodeIdentity(
               theirs));
     }
     return new Welcome(version, cluster, node.value(), incarnation, payloadSizeMax, software);
+  }
+
+  /// Such a client has a stale catalog, and needs any node to refresh it.
+  private boolean asksForRemovedNode(Hello hello) {
+    return hello.role() == ConnectionRole.CLIENT
+        && membership.get().hasRemoved(new NodeId(hello.target()));
   }
 
   public Refused refuse(Refused.Reason reason, String text) {

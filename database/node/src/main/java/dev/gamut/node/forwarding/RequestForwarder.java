@@ -191,6 +191,7 @@ public final class RequestForwarder {
       partitions = catalog.partitionsWithReplicas();
       noteSites(catalog);
       preferred.keySet().retainAll(partitions.keySet());
+      channels.follow(catalog, List.of());
       channels.retain(catalog.members().stream().map(Member::address).collect(Collectors.toSet()));
     }
     PartitionDescriptor descriptor = partitions.get(partition);

@@ -71,8 +71,9 @@ public final class CertCommand implements Runnable {
       },
       footer = {
         "",
-        "Example:",
+        "Examples:",
         "  gamut cert create --nodes db1.internal,db2.internal,db3.internal",
+        "  gamut cert create --shared --nodes '*.db.internal,db.example.com'",
         "",
         "Exit codes: 0 created; 1 the directory already exists; 2 usage; 4 the directory is"
             + " not writable."
@@ -87,6 +88,13 @@ public final class CertCommand implements Runnable {
         required = true,
         description = "The host names or IP addresses of nodes 1, 2 and so on.")
     private List<String> nodes = new ArrayList<>();
+
+    @Option(
+        names = "--shared",
+        description =
+            "Create one certificate for all nodes, in the directory 'node'. It is valid for"
+                + " all hosts of --nodes, which may include wildcards, and for any node ID.")
+    private boolean isShared;
 
     @Option(
         names = "--out",
@@ -106,7 +114,8 @@ public final class CertCommand implements Runnable {
     @Override
     public Integer call() throws IOException, InterruptedException {
       requireDays(days);
-      CertificateFolder made = CertificateFolder.create(folder, Holder.nodes(nodes), days);
+      List<Holder> holders = isShared ? List.of(Holder.shared(nodes)) : Holder.nodes(nodes);
+      CertificateFolder made = CertificateFolder.create(folder, holders, days);
       CertificateView.say(
           output,
           made,
@@ -193,6 +202,7 @@ public final class CertCommand implements Runnable {
         "  gamut cert renew --nodes n2,admin",
         "  gamut cert renew --nodes n2=db9.internal       n2 has moved to another host",
         "  gamut cert renew --nodes n1=db1.internal,admin   from authority/ca.key alone",
+        "  gamut cert renew --nodes node=db1,node=db2     one certificate for all nodes",
         "  gamut cert renew --authority",
         "",
         "Exit codes: 0 renewed; 1 no certificates found, or some of their files are"
@@ -253,8 +263,14 @@ public final class CertCommand implements Runnable {
       for (String typed : nodes.isEmpty() ? known : nodes) {
         String[] parts = typed.strip().split("=", 2);
         String name = parts[0].matches("[0-9]+") ? "n" + parts[0] : parts[0];
-        boolean isNode = name.matches("n[1-9][0-9]{0,4}");
-        if (parts.length == 2 && isNode) {
+        if (parts.length == 2 && name.equals(Holder.SHARED)) {
+          List<String> hosts = new ArrayList<>();
+          if (chosen.containsKey(name)) {
+            hosts.addAll(chosen.get(name).hosts());
+          }
+          hosts.add(parts[1]);
+          chosen.put(name, Holder.shared(hosts));
+        } else if (parts.length == 2 && Holder.isOfNodes(name)) {
           chosen.put(name, new Holder(name, List.of(Holder.host(parts[1]))));
         } else if (known.contains(name)) {
           chosen.put(name, certificates.holder(name));

@@ -181,7 +181,7 @@ public final class CertificateFolder {
     try (Stream<Path> entries = Files.list(path)) {
       return entries
           .map(entry -> entry.getFileName().toString())
-          .filter(name -> name.matches("n[1-9][0-9]{0,4}") || name.equals(Holder.ADMIN))
+          .filter(name -> Holder.isOfNodes(name) || name.equals(Holder.ADMIN))
           .sorted(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()))
           .toList();
     }
@@ -336,7 +336,7 @@ public final class CertificateFolder {
               + " docs/how-to/operate/security.md.");
     }
     X509Certificate own = believed.getFirst();
-    Identity signer = new Identity(Pem.key(key, own.getPublicKey().getAlgorithm()), own);
+    Identity signer = new Identity(Pem.key(key, own.getPublicKey()), own);
     if (!signer.isWhole()) {
       throw CommandException.refused(
           key + " does not match the ca.crt in the same directory",

@@ -17,10 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Whom a certificate is for.
 ///
-/// @param name of its folder: `n1` for a node, or [#ADMIN]
+/// @param name of its folder: `n1` for a node, [#SHARED] or [#ADMIN]
 /// @param hosts names and addresses at which a node is reached; none for the administrator
 public record Holder(String name, List<String> hosts) {
   static final String ADMIN = "admin";
+
+  /// The name of the certificate that all nodes share.
+  static final String SHARED = "node";
+
   static final Holder ADMINISTRATOR = new Holder(ADMIN, List.of());
 
   /// At which a node is reached on its own host.
@@ -60,6 +64,21 @@ public record Holder(String name, List<String> hosts) {
       nodes.add(node(new NodeId(nodes.size() + 1), host));
     }
     return nodes;
+  }
+
+  /// Returns the holder of one certificate for all nodes. A host may be a wildcard name.
+  static Holder shared(List<String> hosts) {
+    return new Holder(
+        SHARED,
+        hosts.stream()
+            .map(String::strip)
+            .map(host -> host.startsWith("*.") ? "*." + host(host.substring(2)) : host(host))
+            .toList());
+  }
+
+  /// Returns whether a directory name is that of a node's certificate or of the shared one.
+  static boolean isOfNodes(String name) {
+    return name.equals(SHARED) || name.matches("n[1-9][0-9]{0,4}");
   }
 
   /// As certificates have it: in small letters, and addresses in their usual form.
@@ -118,7 +137,7 @@ public record Holder(String name, List<String> hosts) {
     } else {
       hosts.forEach(host -> names.add(named(host)));
       LOCAL.forEach(host -> names.add(named(host)));
-      names.add("uri:gamut:node/" + name.substring(1));
+      names.add("uri:gamut:node" + (name.equals(SHARED) ? "" : "/" + name.substring(1)));
     }
     return new Keytool.Statement(
         name,

@@ -123,7 +123,9 @@ final class CertCommandTest {
       X509Certificate certificate = chain(now(name)).getFirst();
       Path file = now(name).resolve("tls.key");
       assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
-      assertTrue(new Keytool.Identity(Pem.key(file, "EC"), certificate).isWhole(), name);
+      assertTrue(
+          new Keytool.Identity(Pem.key(file, certificate.getPublicKey()), certificate).isWhole(),
+          name);
     }
   }
 
@@ -188,7 +190,7 @@ final class CertCommandTest {
         run("renew", "--nodes", "n1"));
     Files.writeString(now("authority/ca.key"), "secret");
     unusable(
-        now("authority/ca.key") + " contains no PKCS #8 private key",
+        now("authority/ca.key") + " contains no unencrypted private key",
         run("renew", "--nodes", "n1"));
     Files.delete(now("authority/ca.key"));
     refused(now("authority/ca.key") + " is missing", run("renew", "--nodes", "n1"));

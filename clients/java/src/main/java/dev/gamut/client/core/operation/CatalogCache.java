@@ -282,6 +282,7 @@ public final class CatalogCache extends TimedTask {
       return;
     }
     if (view == null && sites.isToBeFound(catalog)) {
+      dispatcher.channels().follow(catalog, dispatcher.config().seeds());
       sites.find(
           catalog,
           () -> {
@@ -309,6 +310,7 @@ public final class CatalogCache extends TimedTask {
 
   private void place(Catalog catalog) {
     view = new CatalogView(catalog, dispatcher.channels(), sites.site(catalog), view);
+    dispatcher.channels().follow(catalog, dispatcher.config().seeds());
     Set<String> addresses = new HashSet<>();
     catalog.members().stream().map(Member::address).forEach(addresses::add);
     dispatcher.channels().retain(addresses);
