@@ -192,6 +192,11 @@ public final class Node {
     mode.enter(Mode.DRAINING);
   }
 
+  /// Returns whether a loop has requests that a shutdown should wait for; on that loop.
+  public boolean hasRequestsInFlight(int loopIndex) {
+    return shards.all().get(loopIndex).chain().hasBriefRequests();
+  }
+
   /// Stops every replica; on the first loop, in a world whose loops are one thread or still run.
   public void close() {
     housekeeping.close();

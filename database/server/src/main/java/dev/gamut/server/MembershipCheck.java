@@ -50,6 +50,8 @@ final class MembershipCheck implements PeerEvents {
   /// Without founders until the node has served.
   private volatile MembershipFile.Content known;
 
+  private volatile boolean hasReachedPeer;
+
   MembershipCheck(NodeSetup setup, RealWorld world) throws IOException {
     NodeConfig config = setup.config();
     directory = setup.storage().directory();
@@ -121,6 +123,11 @@ final class MembershipCheck implements PeerEvents {
     return catalog.members().stream().map(Member::id).toList();
   }
 
+  /// Returns whether this process has had a connection to another node; from any thread.
+  boolean hasReachedPeer() {
+    return hasReachedPeer;
+  }
+
   /// Which nodes there are for this one; from any thread.
   ClusterMembership ours() {
     return known.now();
@@ -176,6 +183,7 @@ final class MembershipCheck implements PeerEvents {
 
   @Override
   public void reachable(NodeId peer, boolean reachable) {
+    hasReachedPeer = true;
     LOG.info(LogLine.of(reachable ? "peer-reachable" : "peer-unreachable", "peer", peer));
   }
 

@@ -1,5 +1,6 @@
 package dev.gamut.server;
 
+import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.protocol.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.protocol.raft.message.RaftConfig;
@@ -9,9 +10,13 @@ import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.RedisConfig;
 import dev.gamut.server.gateway.IndexKeeper;
 import dev.gamut.server.http.HttpGateway;
+import dev.gamut.server.http.ProbeServer;
 import dev.gamut.server.redis.RedisGateway;
 import dev.gamut.storage.StoreFailedException;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
@@ -25,8 +30,8 @@ import org.slf4j.LoggerFactory;
 ///               configured and then the HTTP port, and start the background jobs ([IndexKeeper])
 ///     restart   if the store fails, for example on a damaged block, stop everything and start
 ///               again in the same process, as after a crash; the store is salvaged when it opens
-///     stop      transfer leadership to other nodes, for about two seconds at most, and then close
-///               the jobs, the gateways and the node
+///     stop      fail the readiness check, transfer leadership, keep serving for the shutdown
+///               delay, finish the requests in flight, and close the jobs, gateways and node
 ///
 /// Any other failure halts the process, and so does a store that keeps failing. The HTTP port opens
 /// after the Redis port because it reports whether the node is serving. Starts and stops never
@@ -36,7 +41,12 @@ final class NodeProcess {
   private static final int RESTARTS_MAX = 5;
 
   private static final long RESIGNATION_NANOS_MAX = 2_000_000_000L;
-  private static final long RESIGNATION_PAUSE_NANOS = 5_000_000L;
+  private static final long POLL_NANOS = 5_000_000L;
+  private static final Duration GATEWAY_DRAIN_MAX = Duration.ofSeconds(20);
+  private static final Duration NODE_DRAIN_MAX = Duration.ofSeconds(5);
+
+  /// A start that takes longer, such as a long journal replay, answers health checks meanwhile.
+  private static final Duration SLOW_START = Duration.ofSeconds(5);
 
   private final NodeConfig config;
   private final NodeStorage storage;
@@ -48,7 +58,7 @@ final class NodeProcess {
   private final ReentrantLock changing = new ReentrantLock();
 
   private int restarts;
-  private @Nullable ServerNode node;
+  private volatile @Nullable ServerNode node;
   private @Nullable HttpGateway http;
   private @Nullable RedisGateway redis;
   private @Nullable IndexKeeper indexes;
@@ -64,15 +74,7 @@ final class NodeProcess {
   void start() throws IOException {
     changing.lock();
     try {
-      ServerNode started =
-          ServerNode.start(
-              new NodeSetup(
-                  config,
-                  RaftConfig.defaults(),
-                  ConsistencyCheckConfig.defaults(),
-                  storage,
-                  links,
-                  this::broke));
+      ServerNode started = startNode();
       node = started;
       RedisConfig ofRedis = config.redis();
       // Before the port that says whether the node serves.
@@ -82,6 +84,45 @@ final class NodeProcess {
     } finally {
       changing.unlock();
     }
+  }
+
+  private ServerNode startNode() throws IOException {
+    CompletableFuture<Boolean> isSlow =
+        new CompletableFuture<Boolean>()
+            .completeOnTimeout(true, SLOW_START.toNanos(), TimeUnit.NANOSECONDS);
+    CompletableFuture<@Nullable ProbeServer> probes =
+        isSlow.thenApply(slow -> slow ? openProbeServer() : null);
+    try {
+      return ServerNode.start(
+          new NodeSetup(
+              config,
+              RaftConfig.defaults(),
+              ConsistencyCheckConfig.defaults(),
+              storage,
+              links,
+              this::broke));
+    } finally {
+      isSlow.complete(false);
+      ProbeServer opened = probes.join();
+      if (opened != null) {
+        opened.close();
+      }
+    }
+  }
+
+  private @Nullable ProbeServer openProbeServer() {
+    try {
+      return ProbeServer.open(config, "starting");
+    } catch (IOException e) {
+      LOG.debug("no health checks during the start; the gateway reports the cause", e);
+      return null;
+    }
+  }
+
+  /// Returns whether the running node has had a connection to another node.
+  boolean hasReachedPeer() {
+    ServerNode running = node;
+    return running != null && running.hasReachedPeer();
   }
 
   private void broke(String where, Throwable cause) {
@@ -117,12 +158,55 @@ final class NodeProcess {
       return;
     }
     try {
-      resign();
-      end();
+      try {
+        drain();
+      } finally {
+        end();
+      }
     } catch (IOException e) {
       LOG.error(LogLine.of("stop-failed", "reason", e.getMessage()), e);
     } finally {
       changing.unlock();
+    }
+  }
+
+  /// Ends a node that can no longer serve, without waiting for requests.
+  void abort() throws IOException {
+    changing.lock();
+    try {
+      end();
+    } finally {
+      changing.unlock();
+    }
+  }
+
+  private void drain() throws IOException {
+    ServerNode running = node;
+    HttpGateway forHttp = http;
+    RedisGateway forRedis = redis;
+    if (running == null || forHttp == null || Defect.SKIP_GATEWAY_DRAIN.isPlanted()) {
+      return;
+    }
+    forHttp.beginShutdown();
+    resign();
+    long delayEnd = System.nanoTime() + config.process().shutdownDelay().toNanos();
+    while (System.nanoTime() - delayEnd < 0) {
+      LockSupport.parkNanos(delayEnd - System.nanoTime());
+    }
+    long deadline = System.nanoTime() + GATEWAY_DRAIN_MAX.toNanos();
+    if (forRedis != null) {
+      forRedis.beginDrain();
+    }
+    int open = forHttp.drain(deadline) + (forRedis == null ? 0 : forRedis.awaitDrain(deadline));
+    // Leadership may have returned. The gateways use the native port, so it drains last.
+    resign();
+    running.drain();
+    deadline = System.nanoTime() + NODE_DRAIN_MAX.toNanos();
+    while (running.hasRequestsInFlight() && System.nanoTime() - deadline < 0) {
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    if (open > 0) {
+      LOG.warn(LogLine.of("drain-timeout", "connections", open));
     }
   }
 
@@ -158,7 +242,7 @@ final class NodeProcess {
       while (running != null
           && running.resign()
           && System.nanoTime() - begun < RESIGNATION_NANOS_MAX) {
-        LockSupport.parkNanos(RESIGNATION_PAUSE_NANOS);
+        LockSupport.parkNanos(POLL_NANOS);
       }
     } catch (IOException e) {
       LOG.warn(LogLine.of("resign-failed", "reason", e.getMessage()));

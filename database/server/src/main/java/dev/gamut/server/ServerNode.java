@@ -19,6 +19,7 @@ import dev.gamut.real.RealWorld;
 import dev.gamut.real.loop.NettyLoop;
 import dev.gamut.real.loop.ThreadWorker;
 import dev.gamut.real.loop.TrafficCounters;
+import dev.gamut.real.network.DirectDialer;
 import dev.gamut.real.network.PeerNetwork;
 import dev.gamut.real.network.PeerNetwork.PeerMetrics;
 import dev.gamut.real.network.SiteLinks;
@@ -40,7 +41,6 @@ import dev.gamut.wire.frame.Versions;
 import dev.gamut.world.Loop;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -70,6 +70,7 @@ public final class ServerNode implements AutoCloseable {
   private final RecoveredJournal recovered;
   private final Node node;
   private final PeerNetwork network;
+  private final MembershipCheck members;
   private final JournalConfig journal;
   private final SiteLinks links;
   private final RequestMemoryLimiter gatewayMemory;
@@ -85,6 +86,7 @@ public final class ServerNode implements AutoCloseable {
       RecoveredJournal recovered,
       Node node,
       PeerNetwork network,
+      MembershipCheck members,
       NodeSettings settings,
       @Nullable TlsEndpoint tls) {
     this.config = setup.config();
@@ -93,6 +95,7 @@ public final class ServerNode implements AutoCloseable {
     this.recovered = recovered;
     this.node = node;
     this.network = network;
+    this.members = members;
     this.journal = setup.storage().journal();
     this.links = setup.links();
     this.gatewayMemory =
@@ -143,7 +146,7 @@ public final class ServerNode implements AutoCloseable {
             List.copyOf(world.loops()),
             world.clock(),
             network,
-            world.dialer(cluster(config), SOFTWARE),
+            new DirectDialer(world.dialer(cluster(config), SOFTWARE), config.localAliases()),
             world.newEntropy(),
             stores,
             recovered,
@@ -158,16 +161,17 @@ public final class ServerNode implements AutoCloseable {
     Node node = ask(first, () -> new Node(settings, dependencies));
     world.listen(node.peers(), node::clients);
     ServerNode server =
-        new ServerNode(setup, world, List.copyOf(stores), recovered, node, network, settings, tls);
+        new ServerNode(
+            setup, world, List.copyOf(stores), recovered, node, network, members, settings, tls);
     first.post(() -> node.tellAccess(access -> server.access = access));
-    first.post(() -> server.followCatalog(members));
+    first.post(server::followCatalog);
     first.post(node::start);
     first.post(() -> members.awaitServing(node));
     return server;
   }
 
   /// Nodes come, go and move, and indexes are made.
-  private void followCatalog(MembershipCheck members) {
+  private void followCatalog() {
     Map<NodeId, String> configured = addresses(config);
     node.tellCatalog(
         catalog -> {
@@ -191,8 +195,7 @@ public final class ServerNode implements AutoCloseable {
     FileDescriptorPlan files = FileDescriptorPlan.of(config, setup.storage().journal());
     RealConfiguration base =
         RealConfiguration.of(
-            config.dataDirectory(),
-            new InetSocketAddress(config.self().host(), config.self().framePort()));
+            config.dataDirectory(), config.listenAddress(config.self().framePort()));
     return new RealConfiguration(
         base.directory(),
         config.loops(),
@@ -215,7 +218,7 @@ public final class ServerNode implements AutoCloseable {
     if (tls != null) {
       return TlsEndpoint.ofNode(config.nodeId(), tls.folder(), tls.acceptPlain());
     }
-    String host = config.self().host();
+    String host = config.listenHost();
     InetAddress address = InetAddress.getByName(host);
     if (!address.isLoopbackAddress()) {
       LOG.warn(
@@ -227,7 +230,7 @@ public final class ServerNode implements AutoCloseable {
               "this node does not use TLS or authentication, so anyone who can reach it has"
                   + " full access",
               "help",
-              "configure certificates with 'tls' in its node.json; see"
+              "configure certificates with --tls, or 'tls' in its node.json; see"
                   + " docs/how-to/operate/security.md"));
     }
     return null;
@@ -435,10 +438,37 @@ public final class ServerNode implements AutoCloseable {
     return leads;
   }
 
+  boolean hasReachedPeer() {
+    return members.hasReachedPeer();
+  }
+
+  /// Rejects new requests from now on, with an error that clients retry on other nodes.
+  void drain() {
+    world.loops().getFirst().post(node::drain);
+  }
+
+  /// See [Node#hasRequestsInFlight].
+  boolean hasRequestsInFlight() throws IOException {
+    boolean hasAny = false;
+    for (int i = 0; i < world.loops().size(); i++) {
+      int loop = i;
+      hasAny |= ask(world.loops().get(i), () -> node.hasRequestsInFlight(loop));
+    }
+    return hasAny;
+  }
+
+  /// Completes when every event loop has run a task.
+  public CompletableFuture<Void> pingLoops() {
+    return CompletableFuture.allOf(
+        world.loops().stream()
+            .map(loop -> askSoon(loop, () -> true))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
   /// Stops in order: no new work, no more traffic, then the files. Bounded in time.
   @Override
   public void close() throws IOException {
-    world.loops().getFirst().post(node::drain);
+    drain();
     ask(world.loops().getFirst(), done(node::close));
     for (int i = 0; i < stores.size(); i++) {
       ask(world.loops().get(i), done(stores.get(i)::close));

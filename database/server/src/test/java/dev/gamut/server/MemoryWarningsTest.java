@@ -16,7 +16,8 @@ final class MemoryWarningsTest {
   })
   void aNodeWarnsIfItsLimitIsBelowItsMinimumOrAboveItsHost(
       int memory, int loops, long hostMebibytes, boolean isLow, boolean isHigh) {
-    String log = Main.memoryWarnings(memory, loops, new Host(2, hostMebibytes << 20)).toString();
+    String log =
+        StartLog.memoryWarnings(memory, loops, new Host(2, hostMebibytes << 20)).toString();
     assertEquals(isLow, log.contains("memory-limit-low"), log);
     assertEquals(isHigh, log.contains("memory-limit-high"), log);
   }

@@ -41,6 +41,7 @@ import dev.gamut.cli.table.RepairCommand;
 import dev.gamut.cli.table.TableCommand;
 import dev.gamut.cli.table.TableCommand.FailoverCommand;
 import dev.gamut.cli.user.UserCommand;
+import dev.gamut.real.network.NameCache;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -267,6 +268,7 @@ public final class Main implements Runnable {
   }
 
   public static void main(String[] decoded) throws IOException {
+    NameCache.shorten();
     PrintWriter out = OutputWriter.ofStandardOutput();
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     System.exit(execute(out, err, decoded));

@@ -48,6 +48,7 @@ public final class RequestChain {
   private String journalFault = "";
   private long usedBytes;
   private long heldBytes;
+  private int briefCount;
 
   /// What tables have under way beyond the part of the budget that needs no bound.
   private final SharedCapacity<TableId> tables;
@@ -156,8 +157,21 @@ public final class RequestChain {
       }
     }
     usedBytes += size;
+    briefCount += isBrief(request) ? 1 : 0;
     admission.admitted();
     return null;
+  }
+
+  /// Returns whether requests are in flight, other than those that may wait for an event.
+  public boolean hasBriefRequests() {
+    return briefCount > 0;
+  }
+
+  private static boolean isBrief(Request request) {
+    Operation operation = request.operation();
+    return !(operation instanceof Operation.ReadChanges
+        || operation instanceof Operation.OfLocks
+        || operation instanceof Operation.NewestCatalog);
   }
 
   /// Records that a rejected request waits instead, until [#resumed].
@@ -191,6 +205,7 @@ public final class RequestChain {
   public void release(Request request, @Nullable TableId chargedTo) {
     long size = weigh(request);
     usedBytes -= size;
+    briefCount -= isBrief(request) ? 1 : 0;
     if (chargedTo != null) {
       tables.release(chargedTo, size);
     }

@@ -4,9 +4,12 @@ import static dev.gamut.base.Invariant.require;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +39,8 @@ public record NodeConfig(
     @Nullable LogConfig log,
     AllowedOrigins allowedOrigins,
     @Nullable TlsConfig tls,
-    @Nullable RedisConfig redis) {
+    @Nullable RedisConfig redis,
+    ProcessConfig process) {
   private static final long CLUSTER_PREFIX = 0x67616d7574000001L;
   public static final int LOOPS_MAX = 64;
   public static final int MEMORY_MEBIBYTES_MIN = 64;
@@ -55,6 +59,32 @@ public record NodeConfig(
         memoryMebibytes,
         MEMORY_MEBIBYTES_MIN);
     requireMembers(nodeId, members);
+  }
+
+  /// With the default [ProcessConfig].
+  public NodeConfig(
+      long clusterId,
+      NodeId nodeId,
+      List<MemberAddress> members,
+      Path dataDirectory,
+      int loops,
+      int memoryMebibytes,
+      @Nullable LogConfig log,
+      AllowedOrigins allowedOrigins,
+      @Nullable TlsConfig tls,
+      @Nullable RedisConfig redis) {
+    this(
+        clusterId,
+        nodeId,
+        members,
+        dataDirectory,
+        loops,
+        memoryMebibytes,
+        log,
+        allowedOrigins,
+        tls,
+        redis,
+        ProcessConfig.DEFAULT);
   }
 
   /// Without a port for Redis clients.
@@ -117,6 +147,30 @@ public record NodeConfig(
   /// The member that this node is.
   public MemberAddress self() {
     return members.stream().filter(member -> member.id().equals(nodeId)).findFirst().orElseThrow();
+  }
+
+  /// Returns the host name or address that the node's ports are bound to.
+  public String listenHost() {
+    String listen = process.listen();
+    return listen == null ? self().host() : listen;
+  }
+
+  /// Resolves the address of one of the node's ports.
+  public InetSocketAddress listenAddress(int port) {
+    return new InetSocketAddress(listenHost(), port);
+  }
+
+  /// Maps the advertised address to the one at which the node reaches itself, if they differ. The
+  /// advertised one may not resolve yet, or may work only from outside a NAT.
+  public Map<String, String> localAliases() {
+    if (process.listen() == null) {
+      return Map.of();
+    }
+    int port = self().framePort();
+    InetAddress bound = listenAddress(port).getAddress();
+    boolean isWildcard = bound != null && bound.isAnyLocalAddress();
+    String host = isWildcard ? InetAddress.getLoopbackAddress().getHostAddress() : listenHost();
+    return Map.of(self().frameAddress(), host + ":" + port);
   }
 
   /// The cluster's name on the wire: a constant upper half, so that a foreign frame that happens to

@@ -1,9 +1,11 @@
 package dev.gamut.server.config;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.base.Text;
 import dev.gamut.real.disk.DurableFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -27,14 +29,17 @@ import tools.jackson.databind.node.ObjectNode;
 ///       "log": {"file": "/var/log/gamut/node.log", "fileMebibytesMax": 16, "filesMax": 8},
 ///       "allowedOrigins": ["https://app.example.com"],
 ///       "tls": {"folder": "tls", "acceptPlain": false},
-///       "redis": {"port": 7410, "databases": ["locks", "cache"]}
+///       "redis": {"port": 7410, "databases": ["locks", "cache"]},
+///       "listen": "0.0.0.0",
+///       "logFormat": "json",
+///       "shutdownDelay": "5s"
 ///     }
 ///
 /// Every field must be there and no other: a misspelt name is an error, never a silent default.
 /// Only these may be left out: `site`, when the cluster has none; `log`, when the node logs to its
 /// standard output; `allowedOrigins`, when no web page uses it; and `tls`, when connections are not
 /// encrypted, or its `acceptPlain`, when no others are taken; `redis`, when no Redis client uses
-/// it, or its `databases`. Without `memoryMebibytes` and `loops`, the node is sized for its [Host],
+/// it, or its `databases`; and the last three, see [ProcessConfig]. Without `memoryMebibytes` and `loops`, the node is sized for its [Host],
 /// except that an existing data directory keeps its loops. Relative paths are relative to the file.
 public final class NodeConfigFile {
   private static final String LOOPS = "loops";
@@ -47,6 +52,10 @@ public final class NodeConfigFile {
   private static final String DATABASES = "databases";
   private static final String ACCEPT_PLAIN = "acceptPlain";
 
+  private static final String LISTEN = "listen";
+  private static final String LOG_FORMAT = "logFormat";
+  private static final String SHUTDOWN_DELAY = "shutdownDelay";
+
   private NodeConfigFile() {}
 
   public static NodeConfig read(Path file) throws IOException {
@@ -55,7 +64,11 @@ public final class NodeConfigFile {
 
   /// @param host is queried only if the file omits a setting
   static NodeConfig read(Path file, Supplier<Host> host) throws IOException {
-    Fields fields = Fields.read(file);
+    return read(Fields.read(file), host);
+  }
+
+  static NodeConfig read(Fields fields, Supplier<Host> host) throws IOException {
+    Path file = fields.file();
     fields.allow(
         List.of(
             "clusterId",
@@ -67,7 +80,10 @@ public final class NodeConfigFile {
             LOG,
             ORIGINS,
             TLS,
-            REDIS));
+            REDIS,
+            LISTEN,
+            LOG_FORMAT,
+            SHUTDOWN_DELAY));
     List<MemberAddress> members = new ArrayList<>();
     Path folder = file.toAbsolutePath().getParent();
     try {
@@ -95,9 +111,31 @@ public final class NodeConfigFile {
           fields.has(LOG) ? readLog(fields.object(LOG), folder) : null,
           fields.has(ORIGINS) ? new AllowedOrigins(fields.texts(ORIGINS)) : AllowedOrigins.NONE,
           fields.has(TLS) ? readTls(fields.object(TLS), folder) : null,
-          fields.has(REDIS) ? readRedis(fields.object(REDIS)) : null);
+          fields.has(REDIS) ? readRedis(fields.object(REDIS)) : null,
+          readProcess(fields));
     } catch (IllegalArgumentException wrong) {
       throw new ConfigException(file + ": " + wrong.getMessage(), wrong);
+    }
+  }
+
+  private static ProcessConfig readProcess(Fields fields) throws ConfigException {
+    return new ProcessConfig(
+        fields.has(LISTEN) ? fields.text(LISTEN) : null,
+        ProcessConfig.LogFormat.parse(fields.has(LOG_FORMAT) ? fields.text(LOG_FORMAT) : "text"),
+        ProcessConfig.parseDelay(fields.has(SHUTDOWN_DELAY) ? fields.text(SHUTDOWN_DELAY) : "0"));
+  }
+
+  private static void writeProcess(ProcessConfig process, ObjectNode root) {
+    if (process.listen() != null) {
+      root.put(LISTEN, process.listen());
+    }
+    if (process.logFormat() != ProcessConfig.DEFAULT.logFormat()) {
+      root.put(LOG_FORMAT, Text.label(process.logFormat()));
+    }
+    Duration delay = process.shutdownDelay();
+    if (!delay.isZero()) {
+      boolean isWhole = delay.toMillisPart() == 0;
+      root.put(SHUTDOWN_DELAY, isWhole ? delay.toSeconds() + "s" : delay.toMillis() + "ms");
     }
   }
 
@@ -127,7 +165,7 @@ public final class NodeConfigFile {
   /// What lies beside the file is named from there, so that the folder can be moved and copied.
   private static String named(Path path, @Nullable Path folder) {
     return folder != null && path.startsWith(folder)
-        ? folder.relativize(path).toString()
+        ? path.equals(folder) ? "." : folder.relativize(path).toString()
         : path.toString();
   }
 
@@ -192,6 +230,7 @@ public final class NodeConfigFile {
         redis.databases().forEach(written.putArray(DATABASES)::add);
       }
     }
+    writeProcess(config.process(), root);
     DurableFile.write(file, root.toPrettyString() + "\n");
   }
 

@@ -20,6 +20,7 @@ import dev.gamut.model.Priority;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.request.Access;
 import dev.gamut.real.RealClientWorld;
+import dev.gamut.real.network.DirectDialer;
 import dev.gamut.real.network.SiteLinks;
 import dev.gamut.real.tls.TlsEndpoint;
 import dev.gamut.server.ServerNode;
@@ -113,7 +114,16 @@ public final class GatewayClient implements AutoCloseable {
             .withSite(config.self().frameAddress())
             .withPrincipal(tls == null || tls.acceptsPlain() ? Principal.NODE : Access.NOBODY)
             .withLimits(new ClientConfig.LimitConfig(IN_FLIGHT_BYTES_MAX, PENDING_BYTES_MAX));
-    return Gamut.connect(ClientOptions.of(client.withPriority(priority), api), world);
+    DirectDialer dialer = new DirectDialer(world.dialer(), config.localAliases());
+    return Gamut.connect(
+        ClientOptions.of(client.withPriority(priority), api),
+        new ClientWorld(
+            world.loop(),
+            world.clock(),
+            world.entropy(),
+            dialer,
+            world.alarm(),
+            world.resources()));
   }
 
   /// The terms that a read asks for.

@@ -81,7 +81,8 @@ public final class LockClient {
     if (!isRepeatable) {
       var _ = context.whenRequestCancelled().thenRun(() -> giveUp(claim, timeoutNanos, context));
     }
-    return Revocation.guard(context, client.ask(new LockCall.Acquire(claim, wait, timeoutNanos)))
+    CompletableFuture<Reply> asked = client.ask(new LockCall.Acquire(claim, wait, timeoutNanos));
+    return (wait == 0 ? Revocation.guard(context, asked) : Revocation.guardWait(context, asked))
         .whenComplete(
             (reply, _) -> {
               boolean isAnswered = reply instanceof Reply.LockIs;

@@ -62,6 +62,12 @@ public final class Revocation {
     return guarded;
   }
 
+  /// Like [#guard], for a result that may never come. See [LongWaits#untilShutdown].
+  public static <T> CompletableFuture<T> guardWait(
+      ServiceRequestContext context, CompletableFuture<T> pending) {
+    return guard(context, LongWaits.untilShutdown(context, pending));
+  }
+
   /// Runs an action when a check finds that the request's credential was revoked.
   static void whenDetected(ServiceRequestContext context, Runnable action) {
     Revocation revocation = context.attr(KEY);

@@ -71,7 +71,8 @@ final class ChangeStream {
       isReading = true;
       place.release(held);
       held = 0;
-      var _ = Revocation.guard(context, pages.next(QUIET)).whenCompleteAsync(this::answered, loop);
+      var _ =
+          Revocation.guardWait(context, pages.next(QUIET)).whenCompleteAsync(this::answered, loop);
     }
   }
 

@@ -5,6 +5,7 @@ import com.linecorp.armeria.server.grpc.GrpcService;
 import com.linecorp.armeria.server.grpc.GrpcServiceBuilder;
 import dev.gamut.api.v1.GamutGrpc;
 import dev.gamut.base.Text;
+import dev.gamut.server.gateway.LongWaits;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
@@ -57,7 +58,7 @@ public final class StandardServices {
         .build();
   }
 
-  /// The standard health service, for load balancers and orchestrators: SERVING when `/health`
+  /// The standard health service, for load balancers and orchestrators: SERVING when `/readyz`
   /// answers 200. It knows the whole node, named by the empty text, and `gamut.v1.Gamut`, which are
   /// one.
   private static final class HealthService extends HealthGrpc.HealthImplBase {
@@ -118,6 +119,9 @@ public final class StandardServices {
           new Watch(
               (ServerCallStreamObserver<HealthCheckResponse>) observer,
               context.eventLoop().withoutContext());
+      var _ =
+          LongWaits.untilShutdown(context, new CompletableFuture<>())
+              .whenCompleteAsync((_, _) -> watch.end(), context.eventLoop().withoutContext());
       if (isKnown(request)) {
         watch.look();
       } else {
@@ -130,6 +134,7 @@ public final class StandardServices {
       private final ServerCallStreamObserver<HealthCheckResponse> observer;
       private final EventLoop loop;
       private @Nullable ServingStatus told;
+      private boolean isEnded;
 
       Watch(ServerCallStreamObserver<HealthCheckResponse> observer, EventLoop loop) {
         this.observer = observer;
@@ -142,10 +147,17 @@ public final class StandardServices {
       }
 
       private void tellAndLookAgain(ServingStatus status) {
-        if (!observer.isCancelled()) {
+        if (!observer.isCancelled() && !isEnded) {
           tell(status);
           var _ = loop.schedule(this::look, LOOK_MILLIS, TimeUnit.MILLISECONDS);
         }
+      }
+
+      void end() {
+        tell(ServingStatus.NOT_SERVING);
+        isEnded = true;
+        observer.onError(
+            Status.UNAVAILABLE.withDescription("the node is shutting down").asRuntimeException());
       }
 
       void tell(ServingStatus status) {

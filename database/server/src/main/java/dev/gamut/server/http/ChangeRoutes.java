@@ -72,7 +72,7 @@ final class ChangeRoutes {
     }
     return routes.answer(
         exchange,
-        Revocation.guard(exchange.context(), pages.nextOrNone(Duration.ofMillis(waitMillis)))
+        Revocation.guardWait(exchange.context(), pages.nextOrNone(Duration.ofMillis(waitMillis)))
             .whenComplete((_, _) -> pages.close()),
         Reply.Changes.class,
         page -> {
@@ -174,7 +174,7 @@ final class ChangeRoutes {
 
     private void readMore() {
       var _ =
-          Revocation.guard(exchange.context(), pages.next(QUIET))
+          Revocation.guardWait(exchange.context(), pages.next(QUIET))
               .whenCompleteAsync(
                   (reply, failure) -> {
                     if (reply instanceof Reply.Changes page) {

@@ -50,6 +50,7 @@ final class FastPath {
   private final BooleanSupplier isGrpcReady;
   private final LongAdder served = new LongAdder();
   private volatile boolean isEnabled = true;
+  private volatile boolean isStopping;
   private volatile Timeouts timeouts = Timeouts.DEFAULT;
 
   /// @param unnoticed after which Armeria gets the next request of a connection
@@ -76,6 +77,15 @@ final class FastPath {
   /// Lets tests send the same request through both paths.
   void setEnabled(boolean enabled) {
     isEnabled = enabled;
+  }
+
+  /// From now on, each HTTP/1.1 connection ends after its next response, on either path.
+  void beginShutdown() {
+    isStopping = true;
+  }
+
+  boolean isStopping() {
+    return isStopping;
   }
 
   Timeouts timeouts() {

@@ -10,6 +10,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
@@ -17,6 +18,7 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.HttpRequest;
@@ -64,6 +66,11 @@ final class Http1FastPath extends ChannelDuplexHandler {
   /// Whether Armeria is going to close the connection, and ignores further requests.
   private boolean isEnding;
 
+  /// Whether the response that is being written is the last one before a shutdown.
+  private boolean isLastResponse;
+
+  private long respondedNanos = System.nanoTime();
+
   private Http1FastPath(FastPath fastPath, Channel channel) {
     this.fastPath = fastPath;
     connection = new FastConnection(channel);
@@ -85,11 +92,34 @@ final class Http1FastPath extends ChannelDuplexHandler {
     }
   }
 
+  /// Returns whether no request is in progress, and none was answered within this time.
+  boolean isIdleFor(long nanos) {
+    return head == null
+        && !isResponseDue
+        && unansweredByArmeria == 0
+        && pipelined.isEmpty()
+        && !isLastResponse
+        && System.nanoTime() - respondedNanos >= nanos;
+  }
+
+  private void markIfLast(HttpResponse response) {
+    if (fastPath.isStopping() && pipelined.isEmpty()) {
+      isLastResponse = true;
+      response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+    }
+  }
+
+  private ChannelFuture closeIfLast(ChannelFuture written) {
+    return isLastResponse ? written.addListener(ChannelFutureListener.CLOSE) : written;
+  }
+
   private boolean mustWait(Object message) {
-    return message instanceof HttpRequest && (isResponseDue || unansweredByArmeria > 0);
+    return message instanceof HttpRequest
+        && (isResponseDue || unansweredByArmeria > 0 || isLastResponse);
   }
 
   private void responded(ChannelHandlerContext context) {
+    respondedNanos = System.nanoTime();
     if (pipelined.isEmpty()) {
       CallerAttempt.responded(context.channel());
     } else {
@@ -236,10 +266,11 @@ final class Http1FastPath extends ChannelDuplexHandler {
             HEADERS,
             HEADERS);
     request.addHeaders(response, message.headers()::add);
+    markIfLast(message);
     running = null;
     isResponseDue = false;
     responded(context);
-    return context.writeAndFlush(message);
+    return closeIfLast(context.writeAndFlush(message));
   }
 
   @Override
@@ -247,13 +278,18 @@ final class Http1FastPath extends ChannelDuplexHandler {
     boolean isInterim = false;
     if (message instanceof HttpResponse response) {
       isInterim = response.status().codeClass() == HttpStatusClass.INFORMATIONAL;
+      if (!isInterim) {
+        markIfLast(response);
+      }
       isEnding |= !HttpUtil.isKeepAlive(response);
     }
     if (message instanceof LastHttpContent && !isInterim) {
       unansweredByArmeria--;
       responded(context);
+      var _ = closeIfLast(context.write(message, promise.unvoid()));
+    } else {
+      var _ = context.write(message, promise);
     }
-    var _ = context.write(message, promise);
   }
 
   /// After an upgrade to HTTP/2, the codec that this handler follows is gone.

@@ -33,7 +33,6 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -79,6 +78,8 @@ public final class HttpGateway implements AutoCloseable {
   private final GatewayClient client;
   private final PrometheusExporter metrics;
   private final FastPath fastPath;
+  private final Probes probes;
+  private final ConnectionDrain connections = new ConnectionDrain();
   private final Server server;
 
   private HttpGateway(ServerNode node) {
@@ -99,13 +100,15 @@ public final class HttpGateway implements AutoCloseable {
     Routes routes = new Routes(client, gate, largeBodies);
     routes.install(builder, new NodeRoutes(metrics).endpoints());
     install(builder, routes, node, consumerLag, PeerHistory.of(node, workers));
-    LateGrpcService grpc =
-        routes.installGrpc(builder, () -> node.modeSoon().thenApply(HttpGateway::serves));
+    probes = new Probes(node);
+    probes.install(builder);
+    LateGrpcService grpc = routes.installGrpc(builder, probes::isReady);
     fastPath = new FastPath(routes, gate, filters, grpc::isReady);
     server = builder.childChannelPipelineCustomizer(this::opened).build();
   }
 
   private void opened(ChannelPipeline connection) {
+    connections.opened(connection.channel());
     CallerAttempt.opened(connection);
     connection.addFirst(new FastPathInstaller(fastPath));
   }
@@ -116,7 +119,7 @@ public final class HttpGateway implements AutoCloseable {
     var _ =
         Server.builder()
             .meterRegistry(new CompositeMeterRegistry())
-            .service("/health", (_, _) -> health("recovering"))
+            .service("/health", (_, _) -> Probes.readiness("recovering"))
             .build();
   }
 
@@ -140,7 +143,6 @@ public final class HttpGateway implements AutoCloseable {
   /// have.
   private static ServerBuilder builder(
       ServerNode node, EventLoopGroup workers, FastPath.Filters filters, @Nullable HttpTls tls) {
-    var self = node.config().self();
     ServerBuilder builder =
         Server.builder()
             .workerGroup(workers, false)
@@ -159,9 +161,8 @@ public final class HttpGateway implements AutoCloseable {
             .decorator(signIn(filters.signIn()))
             .decorator(filters.webPages().decorator())
             .decorator(filters.pauses())
-            .decorator(new CallerAttempt())
-            .service("/health", (_, _) -> health(node));
-    HttpTls.open(builder, new InetSocketAddress(self.host(), self.httpPort()), tls);
+            .decorator(new CallerAttempt());
+    HttpTls.open(builder, node.config().listenAddress(node.config().self().httpPort()), tls);
     return builder;
   }
 
@@ -202,20 +203,17 @@ public final class HttpGateway implements AutoCloseable {
     return largeBodies;
   }
 
-  private static HttpResponse health(ServerNode node) {
-    return HttpResponse.of(node.modeSoon().thenApply(HttpGateway::health));
+  /// Fails the readiness check, and asks HTTP/1.1 clients to reconnect. Requests are still served.
+  public void beginShutdown() {
+    probes.beginShutdown();
+    fastPath.beginShutdown();
   }
 
-  private static boolean serves(String mode) {
-    return mode.equals("serving") || mode.startsWith("read-only");
-  }
-
-  private static HttpResponse health(String mode) {
-    return HttpResponse.of(
-        serves(mode) ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE,
-        MediaType.JSON,
-        "{\"mode\":\"%s\"}",
-        mode);
+  /// Closes the port, and waits until the requests in flight have their responses.
+  ///
+  /// @return the number of connections that are still open at the deadline
+  public int drain(long deadlineNanos) {
+    return connections.run(deadlineNanos);
   }
 
   /// Returns when the port and all its connections are closed. The server says only seconds later

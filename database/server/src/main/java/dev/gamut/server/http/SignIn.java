@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 final class SignIn implements DecoratingHttpServiceFunction {
   private static final AttributeKey<String> TOLD = AttributeKey.valueOf(SignIn.class, "TOLD");
   private static final String BEARER = "bearer ";
-  private static final String HEALTH = "/health";
   private static final String GRPC_HEALTH = "/grpc.health.v1.Health/";
 
   /// A node that was away may hear of a new user a moment later; and who guesses has to wait.
@@ -164,7 +163,7 @@ final class SignIn implements DecoratingHttpServiceFunction {
   /// @param path by which the request was routed, decoded and without its query: the text that was
   ///   sent may name another service than the one that answers
   private static boolean isForAll(String path) {
-    return path.equals(HEALTH) || path.startsWith(GRPC_HEALTH);
+    return Probes.isProbe(path) || path.startsWith(GRPC_HEALTH);
   }
 
   private static @Nullable String token(RequestHeaders headers) {

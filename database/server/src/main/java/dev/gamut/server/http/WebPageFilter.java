@@ -14,7 +14,6 @@ import dev.gamut.model.Refusal;
 import dev.gamut.server.config.AllowedOrigins;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.gateway.ApiError;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -73,7 +72,7 @@ final class WebPageFilter {
     hosts =
         config.members().stream().map(member -> member.host().toLowerCase(Locale.ROOT)).toList();
     // A host that is not known cannot be listened on either.
-    var address = new InetSocketAddress(config.self().host(), config.self().httpPort());
+    var address = config.listenAddress(config.self().httpPort());
     isLoopback = !address.isUnresolved() && address.getAddress().isLoopbackAddress();
   }
 

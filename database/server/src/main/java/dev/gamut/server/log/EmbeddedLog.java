@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.DefaultJoranConfigurator;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import java.util.List;
 
@@ -36,7 +37,7 @@ public final class EmbeddedLog extends ContextAwareBase implements Configurator 
 
   /// @param target `System.out` or `System.err`
   public static ConsoleAppender<ILoggingEvent> console(
-      LoggerContext context, String target, PatternLayoutEncoder encoder) {
+      LoggerContext context, String target, Encoder<ILoggingEvent> encoder) {
     encoder.setContext(context);
     encoder.start();
     ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();

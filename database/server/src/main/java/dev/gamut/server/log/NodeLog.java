@@ -6,6 +6,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.RollingPolicyBase;
 import ch.qos.logback.core.rolling.RolloverFailure;
@@ -14,6 +16,7 @@ import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
 import dev.gamut.base.Text;
 import dev.gamut.server.config.LogConfig;
+import dev.gamut.server.config.ProcessConfig.LogFormat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -23,8 +26,9 @@ import java.nio.file.StandardCopyOption;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a node's log into files of bounded size and number ([NumberedFiles]). A name always
-/// stands for the same age, so that `node.log` can be followed by its name.
+/// Writes a node's log to standard output, or into files of bounded size and number
+/// ([NumberedFiles]). A name always stands for the same age, so that `node.log` can be followed by
+/// its name.
 ///
 /// A thread of its own writes: a loop that logs must not wait for a disk, nor for a full file to be
 /// packed. When that thread falls behind by thousands of lines, what comes on top is dropped.
@@ -47,19 +51,23 @@ public final class NodeLog implements AutoCloseable {
     this.audit = audit;
   }
 
-  /// Everything that is logged from now on goes there, and nowhere else.
-  ///
-  /// @param isAudited whether the node knows its callers
+  /// Directs the log to files in the text format.
   public static NodeLog open(LoggerContext context, LogConfig config, boolean isAudited)
       throws IOException {
-    Path folder = config.file().toAbsolutePath().getParent();
-    if (folder != null) {
-      Files.createDirectories(folder);
+    return open(context, config, LogFormat.TEXT, isAudited);
+  }
+
+  /// Everything that is logged from now on goes there, and nowhere else.
+  ///
+  /// @param config null for standard output, which then gets the audit log too
+  /// @param isAudited whether the node knows its callers
+  public static NodeLog open(
+      LoggerContext context, @Nullable LogConfig config, LogFormat format, boolean isAudited)
+      throws IOException {
+    if (config != null) {
+      requireWritable(config.file());
     }
-    if (Files.exists(config.file()) && !Files.isWritable(config.file())) {
-      throw new IOException("no permission to write the log " + config.file());
-    }
-    AsyncAppender log = behind(context, "log", config);
+    AsyncAppender log = behind(context, "log", destination(context, config, format));
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.detachAndStopAllAppenders();
     root.addAppender(log);
@@ -68,9 +76,14 @@ public final class NodeLog implements AutoCloseable {
     if (!isAudited) {
       return new NodeLog(log, null);
     }
-    Path beside = config.file().resolveSibling("audit.log");
-    LogConfig ofAudit = new LogConfig(beside, config.fileMebibytesMax(), config.filesMax());
-    AsyncAppender audit = behind(context, AUDIT, ofAudit);
+    LogConfig ofAudit =
+        config == null
+            ? null
+            : new LogConfig(
+                config.file().resolveSibling("audit.log"),
+                config.fileMebibytesMax(),
+                config.filesMax());
+    AsyncAppender audit = behind(context, AUDIT, destination(context, ofAudit, format));
     Logger auditor = context.getLogger(AUDIT);
     auditor.setLevel(Level.INFO);
     auditor.setAdditive(false);
@@ -78,7 +91,27 @@ public final class NodeLog implements AutoCloseable {
     return new NodeLog(log, audit);
   }
 
-  private static AsyncAppender behind(LoggerContext context, String name, LogConfig config) {
+  private static void requireWritable(Path file) throws IOException {
+    Path folder = file.toAbsolutePath().getParent();
+    if (folder != null) {
+      Files.createDirectories(folder);
+    }
+    if (Files.exists(file) && !Files.isWritable(file)) {
+      throw new IOException("no permission to write the log " + file);
+    }
+  }
+
+  private static Appender<ILoggingEvent> destination(
+      LoggerContext context, @Nullable LogConfig config, LogFormat format) {
+    Encoder<ILoggingEvent> encoder =
+        format == LogFormat.JSON ? new JsonEncoder() : new LineEncoder();
+    return config == null
+        ? EmbeddedLog.console(context, "System.out", encoder)
+        : files(context, config, encoder);
+  }
+
+  private static AsyncAppender behind(
+      LoggerContext context, String name, Appender<ILoggingEvent> destination) {
     AsyncAppender behind = new AsyncAppender();
     behind.setContext(context);
     behind.setName(name);
@@ -86,13 +119,13 @@ public final class NodeLog implements AutoCloseable {
     behind.setDiscardingThreshold(0);
     behind.setNeverBlock(true);
     behind.setMaxFlushTime(FLUSH_MILLIS_MAX);
-    behind.addAppender(files(context, config));
+    behind.addAppender(destination);
     behind.start();
     return behind;
   }
 
-  private static RollingFileAppender<ILoggingEvent> files(LoggerContext context, LogConfig config) {
-    LineEncoder encoder = new LineEncoder();
+  private static RollingFileAppender<ILoggingEvent> files(
+      LoggerContext context, LogConfig config, Encoder<ILoggingEvent> encoder) {
     encoder.setContext(context);
     encoder.start();
     RollingFileAppender<ILoggingEvent> files = new RollingFileAppender<>();

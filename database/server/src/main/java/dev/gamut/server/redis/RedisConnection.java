@@ -8,10 +8,13 @@ import dev.gamut.server.redis.command.Resp;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -58,6 +61,11 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
   private boolean isScheduled;
   private boolean isInputOver;
   private boolean isEnding;
+
+  /// The node is shutting down, and further input is discarded.
+  private boolean isDraining;
+
+  private boolean isLingering;
 
   /// An encrypted channel stays open for a while after that.
   private boolean isClosed;
@@ -133,7 +141,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf bytes = (ByteBuf) message;
     try {
-      if (!isEnding) {
+      if (!isEnding && !isDraining) {
         makeRoom(bytes.readableBytes());
         input.writeBytes(bytes);
       }
@@ -200,6 +208,8 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
     channel.config().setAutoRead(isHungry || input.readableBytes() < INPUT_SIZE_KEPT);
     if (answers.isEmpty() && (isEnding || (isInputOver && isHungry))) {
       channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    } else if (answers.isEmpty() && isDraining && isHungry) {
+      linger();
     } else if (!isHungry && !isEnding && running == 0 && answers.isEmpty()) {
       proceedSoon();
     }
@@ -207,6 +217,35 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
       watch(sentBytes);
     }
     count();
+  }
+
+  /// Replies to the commands that were received so far, and then ends the connection. No later
+  /// command is executed, so a client can safely send it again.
+  void drain() {
+    isDraining = true;
+    proceed();
+  }
+
+  /// Ends the output first: closing a socket with unread input resets it, which could destroy the
+  /// last replies before the client has read them.
+  private void linger() {
+    if (isLingering) {
+      return;
+    }
+    isLingering = true;
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    ChannelFuture sent =
+        tls == null ? channel.writeAndFlush(Unpooled.EMPTY_BUFFER) : tls.closeOutbound();
+    var _ =
+        sent.addListener(
+            _ -> {
+              var _ = ((DuplexChannel) channel).shutdownOutput();
+              var _ = channel.eventLoop().schedule(this::endLinger, 1, TimeUnit.SECONDS);
+            });
+  }
+
+  private void endLinger() {
+    var _ = channel.close();
   }
 
   /// A client that reads only once it has sent everything would wait for ever.

@@ -22,6 +22,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.ChannelMatchers;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -60,6 +61,7 @@ public final class RedisGateway implements AutoCloseable {
   private final RedisShared shared;
   private final @Nullable TlsEndpoint tls;
   private final int connectionsMax;
+  private volatile boolean isDraining;
 
   private RedisGateway(ServerNode node, RedisConfig config) {
     this.loops =
@@ -92,7 +94,7 @@ public final class RedisGateway implements AutoCloseable {
                     gateway.accept(channel);
                   }
                 })
-            .bind(node.config().self().host(), config.port())
+            .bind(node.config().listenAddress(config.port()))
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
       gateway.close();
@@ -129,6 +131,9 @@ public final class RedisGateway implements AutoCloseable {
     RedisNode node = Objects.requireNonNull(nodes.get(channel.eventLoop()));
     channel.pipeline().addLast(new RedisConnection(node, channel));
     channels.add(channel);
+    if (isDraining) {
+      drain(channel);
+    }
   }
 
   private static void refuse(Channel channel, String reason) {
@@ -160,6 +165,29 @@ public final class RedisGateway implements AutoCloseable {
             "this port accepts only TLS connections: use rediss:// or redis-cli --tls");
       }
     }
+  }
+
+  /// Closes the port, and lets each connection finish the commands that it has received.
+  public void beginDrain() {
+    channels.close(ChannelMatchers.isServerChannel()).awaitUninterruptibly();
+    isDraining = true;
+    channels.forEach(RedisGateway::drain);
+  }
+
+  private static void drain(Channel channel) {
+    RedisConnection connection = channel.pipeline().get(RedisConnection.class);
+    if (connection != null) {
+      channel.eventLoop().execute(connection::drain);
+    }
+  }
+
+  /// Waits for the connections to end, after [#beginDrain].
+  ///
+  /// @return the number of connections that are still open at the deadline
+  public int awaitDrain(long deadlineNanos) {
+    long nanos = Math.max(0, deadlineNanos - System.nanoTime());
+    boolean isDone = channels.newCloseFuture().awaitUninterruptibly(nanos, TimeUnit.NANOSECONDS);
+    return isDone ? 0 : channels.size();
   }
 
   @Override

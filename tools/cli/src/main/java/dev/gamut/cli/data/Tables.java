@@ -32,8 +32,24 @@ public final class Tables {
       }
       names.add(member.id().toString());
     }
+    List<NodeId> atHost =
+        catalog.members().stream().filter(each -> isAt(each, name)).map(Member::id).toList();
+    if (atHost.size() == 1) {
+      return atHost.getFirst();
+    }
+    if (!atHost.isEmpty()) {
+      throw CommandException.usage(
+          "several nodes are on the host " + name + ": " + atHost,
+          "Specify the node ID, or HOST:PORT.");
+    }
     throw CommandException.refused(
         "node " + name + " does not exist" + NameSuggestions.hint(full, names),
         "Available nodes: " + String.join(", ", names) + ".");
+  }
+
+  private static boolean isAt(Member member, String name) {
+    String address = member.address();
+    return address.equalsIgnoreCase(name)
+        || address.replaceFirst(":[0-9]+$", "").equalsIgnoreCase(name);
   }
 }

@@ -8,6 +8,8 @@ import dev.gamut.server.BootstrapFile;
 import dev.gamut.server.config.MemoryPlan;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeConfigFile;
+import dev.gamut.server.config.NodeOptions;
+import dev.gamut.server.config.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,17 +29,23 @@ import picocli.CommandLine.Option;
     description = {
       "Run one node in the foreground, for example under systemd or in a container.",
       "",
-      "The configuration file specifies this node, all other nodes and the data directory; see"
-          + " docs/how-to/operate/deploy.md. Unless it sets the memory limit and the number of"
-          + " event loops, they are derived from the host or container. The node shuts down"
-          + " gracefully"
-          + " on SIGTERM and SIGINT. With --output, the command line is printed instead of run."
+      "The same command line works for every start. With --seeds, a node with an empty data"
+          + " directory recovers if the cluster knows its address, and otherwise joins as a new"
+          + " node. Three or more seeds that are all empty create a new cluster. Alternatively,"
+          + " --config names a file that lists the nodes; see docs/how-to/operate/deploy.md.",
+      "",
+      "Every option except --new-cluster can also be set in the environment: --data-directory as"
+          + " GAMUT_DATA_DIRECTORY, and so on. Options override variables, which override the file.",
+      "",
+      "On SIGTERM and SIGINT, the node finishes the requests in flight and exits. With --output,"
+          + " the command line is printed instead of run."
     },
     footer = {
       "",
       "Examples:",
+      "  gamut serve --single-node",
+      "  gamut serve --host db1 --seeds db1,db2,db3 --data-directory /var/lib/gamut",
       "  gamut serve --config /etc/gamut/node.json",
-      "  gamut serve --config /etc/gamut/node.json --new-cluster",
       "",
       "Exit codes: 0 or 143 the node was stopped or removed from the cluster; 2 the"
           + " configuration or data directory is not usable; 70 the node detected an internal"
@@ -46,12 +54,7 @@ import picocli.CommandLine.Option;
 public final class ServeCommand implements Callable<Integer> {
   @Mixin private OutputOptions output = new OutputOptions();
 
-  @Option(
-      names = "--config",
-      paramLabel = "FILE",
-      required = true,
-      description = "The node's configuration file (JSON).")
-  private Path file = Path.of("");
+  @Mixin private ServeOptions settings = new ServeOptions();
 
   @Option(
       names = "--new-cluster",
@@ -64,10 +67,15 @@ public final class ServeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    NodeOptions options = NodeOptions.of(settings.flags(), System.getenv());
+    NodeConfig config = options.read();
     if (newCluster) {
-      allowNewCluster(NodeConfigFile.read(file.toAbsolutePath().normalize()).dataDirectory());
+      allowNewCluster(config.dataDirectory());
     }
-    List<String> command = command(file);
+    NodeOptions sized =
+        options.discoversIdentity() ? options.withMemory(config.memoryMebibytes()) : options;
+    List<String> command =
+        new NodeJvm(List.of(), NodeJvm.NODE).command(sized.arguments(), MemoryPlan.of(config));
     output.say(String.join("\n", command), Map.of("command", command));
     return ExitCode.DONE.code();
   }
@@ -146,7 +154,7 @@ public final class ServeCommand implements Callable<Integer> {
     /// Compact object headers are refused by name, so that no variable of the environment asks for
     /// them either: with them the compiler of JDK 25 may lose the first bytes of a copied array
     /// without a word (JDK-8380060).
-    List<String> command(Path config, MemoryPlan memory) throws IOException {
+    List<String> command(List<String> arguments, MemoryPlan memory) throws IOException {
       int hostCores = Runtime.getRuntime().availableProcessors();
       List<String> command = new ArrayList<>(prefix);
       command.addAll(allocatorSettings(System.getenv()));
@@ -174,9 +182,12 @@ public final class ServeCommand implements Callable<Integer> {
       command.add("-cp");
       command.add(System.getProperty("java.class.path"));
       command.add(mainClass);
-      command.add("--config");
-      command.add(config.toString());
+      command.addAll(arguments);
       return command;
+    }
+
+    List<String> command(Path config, MemoryPlan memory) throws IOException {
+      return command(List.of(Setting.CONFIG.flag(), config.toString()), memory);
     }
 
     /// Returns the command prefix that keeps glibc's `malloc` from retaining freed memory. With

@@ -20,6 +20,7 @@ import dev.gamut.server.config.AllowedOrigins;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeConfigFile;
+import dev.gamut.server.config.ProcessConfig;
 import dev.gamut.server.config.TlsConfig;
 import dev.gamut.wire.CatalogChange;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +96,12 @@ final class AddCommand implements Callable<Integer> {
       required = true,
       description = "The host name or IP address at which other nodes and clients reach this host.")
   private String host = "";
+
+  @Option(
+      names = "--listen",
+      paramLabel = "ADDRESS",
+      description = "The address to bind all ports to, such as 0.0.0.0. Default: --host.")
+  private @Nullable String listen;
 
   @Option(
       names = "--port",
@@ -229,7 +237,9 @@ final class AddCommand implements Callable<Integer> {
         memoryMebibytes == null ? NodeConfig.MEMORY_MEBIBYTES_MIN : memoryMebibytes,
         null,
         AllowedOrigins.NONE,
-        tls == null ? null : new TlsConfig(tls.toAbsolutePath().normalize(), false));
+        tls == null ? null : new TlsConfig(tls.toAbsolutePath().normalize(), false),
+        null,
+        new ProcessConfig(listen, ProcessConfig.LogFormat.TEXT, Duration.ZERO));
   }
 
   /// A service is started again with the same line, also while no other node runs and after the
@@ -319,20 +329,22 @@ final class AddCommand implements Callable<Integer> {
   }
 
   /// Before the cluster gives replicas to a node that cannot listen.
-  private static void requireFree(MemberAddress self) throws IOException {
+  private void requireFree(MemberAddress self) throws IOException {
+    String bound = listen == null ? self.host() : listen;
+    String option = listen == null ? "--host" : "--listen";
     for (int each : new int[] {self.framePort(), self.httpPort()}) {
       try (ServerSocket socket = new ServerSocket()) {
         socket.setReuseAddress(true);
-        socket.bind(new InetSocketAddress(InetAddress.getByName(self.host()), each));
+        socket.bind(new InetSocketAddress(InetAddress.getByName(bound), each));
       } catch (UnknownHostException _) {
         throw CommandException.usage(
-            "--host: cannot resolve host " + self.host(),
+            option + ": cannot resolve host " + bound,
             "Specify the name at which other hosts reach this one, or its IP address.");
       } catch (BindException taken) {
         boolean isElsewhere = String.valueOf(taken.getMessage()).contains("assign");
         throw CommandException.unavailable(
             isElsewhere
-                ? "--host: " + self.host() + " is not an address of this machine"
+                ? option + ": " + bound + " is not an address of this machine"
                 : "another process is listening on port " + each,
             isElsewhere
                 ? "Run the command on the host that you want to add."
@@ -373,10 +385,9 @@ final class AddCommand implements Callable<Integer> {
               id,
               runs ? " that is running" : ", but " + file + " does not exist"),
           Text.format(
-              "If this is a different host, correct --host. If %s has lost its disk, add"
-                  + " this node with another --port, and then run: gamut node replace %s --server"
-                  + " %s",
-              id, id, seeds.getFirst()));
+              "If this is a different host, correct --host. If %s has lost its disk, rebuild it"
+                  + " with: gamut serve --host %s --port %d --seeds %s",
+              id, host, port, String.join(",", seeds)));
     }
   }
 

@@ -46,7 +46,9 @@ public final class NodeCommand implements Runnable {
 
   /// A command about a node of a cluster that runs.
   abstract static class OfNode extends DataCommand {
-    @Parameters(paramLabel = "NODE", description = "The node name, such as n2.")
+    @Parameters(
+        paramLabel = "NODE",
+        description = "The node ID, such as n2, or its HOST or HOST:PORT.")
     String name = "";
 
     Member member(TcpClient client) throws InterruptedException {

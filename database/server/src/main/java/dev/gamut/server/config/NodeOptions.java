@@ -1,0 +1,251 @@
+package dev.gamut.server.config;
+
+import dev.gamut.base.Text;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// The [Setting]s of one start. Flags override environment variables, which override the file.
+///
+/// With `--config`, that file gives the node its cluster and id. Otherwise the node discovers them
+/// at its first start, and stores them in [#IDENTITY_FILE] in its data directory. Immutable.
+public final class NodeOptions {
+  /// A configuration file that contains only the identity and the known members.
+  public static final String IDENTITY_FILE = "node.json";
+
+  private static final int DEFAULT_PORT = 7400;
+  private static final String IN_CONTAINER = "GAMUT_IN_CONTAINER";
+  private static final String CONTAINER_CONFIG = "/etc/gamut/node.json";
+
+  private final Map<Setting, String> values;
+
+  private NodeOptions(Map<Setting, String> values) {
+    this.values = values;
+  }
+
+  /// Combines flags with the environment, and applies the defaults.
+  public static NodeOptions of(Map<Setting, String> flags, Map<String, String> environment)
+      throws ConfigException {
+    Map<Setting, String> values = new EnumMap<>(Setting.class);
+    for (Setting setting : Setting.values()) {
+      String flag = flags.get(setting);
+      String variable = environment.getOrDefault(setting.variable(), "");
+      if (flag != null) {
+        values.put(setting, setting.normalize(setting.flag(), flag));
+      } else if (!variable.isBlank() && !isServiceLink(variable)) {
+        values.put(setting, setting.normalize(setting.variable(), variable));
+      }
+    }
+    values.remove(Setting.SINGLE_NODE, "false");
+    applyDefaults(values, !environment.getOrDefault(IN_CONTAINER, "").isEmpty());
+    long sources =
+        List.of(Setting.CONFIG, Setting.SEEDS, Setting.SINGLE_NODE).stream()
+            .filter(values::containsKey)
+            .count();
+    if (sources > 1) {
+      throw new ConfigException(
+          "--config, --seeds and --single-node are mutually exclusive: specify one of them, as a"
+              + " flag or as a GAMUT_ variable");
+    }
+    return new NodeOptions(values);
+  }
+
+  /// Kubernetes sets `GAMUT_PORT=tcp://…` in all pods if a Service is named `gamut`.
+  private static boolean isServiceLink(String value) {
+    return value.startsWith("tcp://");
+  }
+
+  private static void applyDefaults(Map<Setting, String> values, boolean isInContainer) {
+    boolean isSingle = values.containsKey(Setting.SINGLE_NODE);
+    boolean discovers = isSingle || values.containsKey(Setting.SEEDS);
+    if (isInContainer && !discovers && Files.exists(Path.of(CONTAINER_CONFIG))) {
+      values.putIfAbsent(Setting.CONFIG, CONTAINER_CONFIG);
+    }
+    if (values.containsKey(Setting.CONFIG)) {
+      return;
+    }
+    Path data = Path.of(isInContainer ? "/data" : "data");
+    values.putIfAbsent(Setting.DATA_DIRECTORY, data.toAbsolutePath().toString());
+    if (isInContainer) {
+      values.putIfAbsent(Setting.LISTEN, "0.0.0.0");
+    }
+    if (isSingle) {
+      values.putIfAbsent(Setting.HOST, "localhost");
+    }
+    String port = values.get(Setting.PORT);
+    if (port != null) {
+      values.putIfAbsent(Setting.HTTP_PORT, Integer.toString(Integer.parseInt(port) + 1));
+    }
+  }
+
+  /// Parses the result of [#arguments]. The environment is not read.
+  public static NodeOptions parse(List<String> arguments) throws ConfigException {
+    Map<Setting, String> flags = new EnumMap<>(Setting.class);
+    for (int i = 0; i < arguments.size(); i += 2) {
+      String flag = arguments.get(i);
+      Setting setting =
+          Arrays.stream(Setting.values())
+              .filter(each -> each.flag().equals(flag))
+              .findFirst()
+              .orElseThrow(() -> new ConfigException("unknown option " + flag));
+      flags.put(setting, i + 1 < arguments.size() ? arguments.get(i + 1) : "");
+    }
+    return of(flags, Map.of());
+  }
+
+  /// Returns each setting as a flag followed by its value.
+  public List<String> arguments() {
+    List<String> arguments = new ArrayList<>();
+    values.forEach((setting, value) -> arguments.addAll(List.of(setting.flag(), value)));
+    return arguments;
+  }
+
+  /// Returns a copy with a fixed memory limit. The derived one depends on the members, which may be
+  /// discovered only after the JVM was sized.
+  public NodeOptions withMemory(int mebibytes) {
+    Map<Setting, String> copy = new EnumMap<>(values);
+    copy.put(Setting.MEMORY, Integer.toString(mebibytes));
+    return new NodeOptions(copy);
+  }
+
+  /// Returns whether the node discovers its identity instead of reading it from `--config`.
+  public boolean discoversIdentity() {
+    return !values.containsKey(Setting.CONFIG);
+  }
+
+  public boolean isSingleNode() {
+    return values.containsKey(Setting.SINGLE_NODE);
+  }
+
+  /// Returns whether [#read] gives the node's real cluster and id.
+  public boolean hasIdentity() {
+    return !discoversIdentity() || Files.exists(file());
+  }
+
+  /// Returns the seeds as sorted `host:port` addresses. The default port is that of this node.
+  public List<String> seeds() throws ConfigException {
+    String list = values.get(Setting.SEEDS);
+    TreeSet<String> seeds = new TreeSet<>();
+    for (String seed : list == null ? new String[0] : list.split(",", -1)) {
+      String address = seed.matches("[^:]*|\\[.*]") ? seed + ":" + port() : seed;
+      String port = address.substring(address.lastIndexOf(':') + 1);
+      if (!address.matches("([\\w.-]+|\\[[\\w:.]+]):[1-9][0-9]{0,4}")
+          || Integer.parseInt(port) > 0xffff) {
+        throw new ConfigException("the seed '" + seed + "' is not of the form HOST or HOST:PORT");
+      }
+      seeds.add(Text.asciiLowerCase(address));
+    }
+    return List.copyOf(seeds);
+  }
+
+  private int port() {
+    return Integer.parseInt(values.getOrDefault(Setting.PORT, Integer.toString(DEFAULT_PORT)));
+  }
+
+  private Path dataDirectory() {
+    return Path.of(Objects.requireNonNull(values.get(Setting.DATA_DIRECTORY)));
+  }
+
+  private Path file() {
+    String config = values.get(Setting.CONFIG);
+    return config == null ? dataDirectory().resolve(IDENTITY_FILE) : Path.of(config);
+  }
+
+  /// Returns the configuration. Unless [#hasIdentity], its cluster and id are placeholders.
+  public NodeConfig read() throws IOException {
+    List<String> seeds = seeds();
+    Fields fields = hasIdentity() ? Fields.read(file()) : placeholder(seeds);
+    if (fields.node() instanceof ObjectNode root) {
+      values.forEach((setting, value) -> override(root, setting, value));
+      if (root.get("tls") instanceof ObjectNode tls && !tls.has("folder")) {
+        if (values.containsKey(Setting.TLS_ACCEPT_PLAIN)) {
+          throw new ConfigException("--tls-accept-plain requires --tls");
+        }
+      }
+    }
+    // An invalid value may not come from the file.
+    boolean isOnlyFile = !discoversIdentity() && values.size() == 1;
+    try {
+      return NodeConfigFile.read(fields, Host::current);
+    } catch (ConfigException e) {
+      if (isOnlyFile || !(e.getCause() instanceof IllegalArgumentException cause)) {
+        throw e;
+      }
+      String reason = String.valueOf(cause.getMessage());
+      throw new ConfigException(
+          "invalid setting: " + (hasIdentity() ? reason : reason.replace("n1", "this node")), e);
+    }
+  }
+
+  private Fields placeholder(List<String> seeds) throws ConfigException {
+    if (Files.exists(dataDirectory().resolve(StoredLoops.FILE))) {
+      throw new ConfigException(
+          dataDirectory()
+              + " belongs to a node that was started with a configuration file: start it with"
+              + " --config FILE, or specify an empty --data-directory");
+    }
+    if (seeds.isEmpty() && !isSingleNode()) {
+      throw new ConfigException(
+          "the node does not know its cluster: specify --single-node, or --host NAME with --seeds"
+              + " HOST,HOST,HOST, or --config FILE");
+    }
+    if (!values.containsKey(Setting.HOST)) {
+      throw new ConfigException(
+          "--seeds requires --host, the name at which other nodes reach this one");
+    }
+    ObjectNode root = JsonNodeFactory.instance.objectNode();
+    root.put("clusterId", "0000000000000001").put("nodeId", 1);
+    ObjectNode self = root.putArray("nodes").addObject();
+    self.put("id", 1).put("framePort", DEFAULT_PORT).put("httpPort", DEFAULT_PORT + 1);
+    return new Fields(file(), "", root);
+  }
+
+  private void override(ObjectNode root, Setting setting, String value) {
+    String key = setting.key();
+    int dot = key.indexOf('.');
+    boolean isUnused =
+        setting == Setting.TLS_ACCEPT_PLAIN && value.equals("false") && !root.has("tls");
+    ObjectNode parent =
+        key.isEmpty() || isUnused ? null : dot < 0 ? root : object(root, key.substring(0, dot));
+    if (parent == null) {
+      return;
+    }
+    String name = key.substring(dot + 1);
+    switch (setting.type()) {
+      case TEXT, PATH -> parent.put(name, isAddress(setting) ? Text.asciiLowerCase(value) : value);
+      case INTEGER -> parent.put(name, Integer.parseInt(value));
+      case BOOLEAN -> parent.put(name, Boolean.parseBoolean(value));
+      case LIST -> Arrays.stream(value.split(",", -1)).forEach(parent.putArray(name)::add);
+    }
+  }
+
+  /// Discovery compares addresses as text.
+  private boolean isAddress(Setting setting) {
+    return setting == Setting.HOST && discoversIdentity();
+  }
+
+  /// Returns the object that holds a nested key, or null if the file is invalid there.
+  private static @Nullable ObjectNode object(ObjectNode root, String name) {
+    if (!name.equals("nodes")) {
+      JsonNode found = root.has(name) ? root.get(name) : root.putObject(name);
+      return found instanceof ObjectNode object ? object : null;
+    }
+    for (JsonNode node : root.path(name)) {
+      if (node instanceof ObjectNode member && node.path("id").equals(root.path("nodeId"))) {
+        return member;
+      }
+    }
+    return null;
+  }
+}

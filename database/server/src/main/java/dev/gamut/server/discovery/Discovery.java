@@ -1,0 +1,138 @@
+package dev.gamut.server.discovery;
+
+import dev.gamut.base.LogLine;
+import dev.gamut.real.loop.FatalHandler;
+import dev.gamut.real.network.UninitializedPort;
+import dev.gamut.real.network.UninitializedPort.Probe;
+import dev.gamut.real.network.UninitializedPort.State;
+import dev.gamut.real.tls.TlsEndpoint;
+import dev.gamut.server.config.ConfigException;
+import dev.gamut.server.config.NodeConfig;
+import dev.gamut.server.config.TlsConfig;
+import dev.gamut.server.http.ProbeServer;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds the identity of a node with an empty data directory, by polling its seeds.
+///
+///     a seed is a member     recover the id of this address, or join ([Joining])
+///     all seeds are empty    create a cluster with them ([Founding])
+///     otherwise              wait, and log why
+///
+/// See `docs/internals/decisions/0064-identity-by-name.md`.
+public final class Discovery {
+  private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
+  private static final Duration POLL = Duration.ofMillis(500);
+  private static final Duration LOG_PAUSE_MIN = Duration.ofSeconds(5);
+  private static final Duration LOG_PAUSE_MAX = Duration.ofMinutes(1);
+
+  private final NodeConfig settings;
+  private final String self;
+  private final List<String> seeds;
+  private final @Nullable TlsEndpoint tls;
+  private final Founding founding;
+  private String loggedReason = "";
+  private long loggedNanos = System.nanoTime() - LOG_PAUSE_MAX.toNanos();
+
+  /// @param settings the configuration with placeholders for the identity
+  /// @param seeds sorted
+  /// @param isNewCluster whether the operator has stated that the cluster is new
+  public Discovery(NodeConfig settings, List<String> seeds, boolean isNewCluster)
+      throws IOException {
+    this.settings = settings;
+    this.seeds = List.copyOf(seeds);
+    self = settings.self().frameAddress();
+    TlsConfig files = settings.tls();
+    tls =
+        files == null ? null : TlsEndpoint.ofUnidentifiedNode(files.folder(), files.acceptPlain());
+    founding = new Founding(self, seeds, isNewCluster);
+  }
+
+  /// Returns the identity of the only node of a new cluster.
+  public static Identity ofSingleNode(NodeConfig settings) {
+    String self = settings.self().frameAddress();
+    return Identity.ofNewCluster(Identity.randomClusterId(), List.of(self), self);
+  }
+
+  /// Blocks until the identity is known. The node's ports are open until then.
+  public Identity run(FatalHandler fatal) throws IOException {
+    try (var _ = ProbeServer.open(settings, "discovering");
+        var port =
+            new UninitializedPort(
+                settings.listenAddress(settings.self().framePort()),
+                tls,
+                founding::called,
+                fatal)) {
+      Identity found = poll(port);
+      while (found == null) {
+        Thread.sleep(POLL);
+        found = poll(port);
+      }
+      return found;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while looking for the cluster");
+    }
+  }
+
+  private @Nullable Identity poll(UninitializedPort port) throws ConfigException {
+    Map<String, CompletableFuture<Probe>> pending = new TreeMap<>();
+    seeds.forEach(seed -> pending.put(seed, port.probe(seed)));
+    CompletableFuture<Probe> ownAddress = pending.computeIfAbsent(self, port::probe);
+    Map<String, Probe> probes = new TreeMap<>();
+    pending.forEach((address, probe) -> probes.put(address, probe.join()));
+    if (ownAddress.join().state() == State.MEMBER) {
+      logWaiting(
+          "another node is running at " + self + ": " + ownAddress.join().text(),
+          "give each node its own --host or --port");
+      return null;
+    }
+    Identity created = founding.decide(probes, System.nanoTime());
+    if (created != null) {
+      return created;
+    }
+    List<String> members =
+        probes.entrySet().stream()
+            .filter(probe -> probe.getValue().state() == State.MEMBER)
+            .map(Map.Entry::getKey)
+            .toList();
+    if (members.isEmpty()) {
+      logWaiting(describe(probes), founding.help());
+      return null;
+    }
+    try (Joining joining = new Joining(settings.self(), members, tls)) {
+      return joining.attempt(founding.callOfMember());
+    } catch (Joining.NotYetException e) {
+      logWaiting(String.valueOf(e.getMessage()), founding.help());
+      return null;
+    }
+  }
+
+  private String describe(Map<String, Probe> probes) {
+    String obstacles =
+        seeds.stream()
+            .filter(seed -> !founding.isReady(seed, probes))
+            .map(seed -> seed + ": " + Objects.requireNonNull(probes.get(seed)).text())
+            .collect(Collectors.joining("; "));
+    return obstacles.isEmpty() ? "all seeds are empty, and are creating a cluster" : obstacles;
+  }
+
+  private void logWaiting(String reason, String help) {
+    Duration pause = reason.equals(loggedReason) ? LOG_PAUSE_MAX : LOG_PAUSE_MIN;
+    if (System.nanoTime() - loggedNanos >= pause.toNanos()) {
+      loggedNanos = System.nanoTime();
+      loggedReason = reason;
+      LOG.info(LogLine.of("waiting-for-cluster", "reason", reason, "help", help));
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package dev.gamut.server.discovery;
+
+import dev.gamut.base.Defect;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.Text;
+import dev.gamut.real.network.UninitializedPort.Probe;
+import dev.gamut.real.network.UninitializedPort.State;
+import dev.gamut.wire.frame.ClusterMembership;
+import dev.gamut.wire.frame.Hello;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether the seeds create a new cluster.
+///
+/// The first seed in sorted order chooses a cluster id once all seeds have reported, for
+/// [#QUIET_NANOS], that they are empty and have the same seeds. It then starts as n1 and dials the
+/// others, which adopt the id from its handshake. Any sign of an existing cluster rules this out
+/// for the life of the process. Thread-safe.
+final class Founding {
+  /// Long enough for surviving members that are not seeds to redial.
+  static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(8);
+
+  /// Fewer empty seeds are not a majority of a cluster that has grown since.
+  private static final int SEEDS_MIN = 3;
+
+  private static final int SEEDS_TEXT_LENGTH_MAX = 400;
+
+  private final String self;
+  private final List<String> seeds;
+  private final boolean isAllowed;
+
+  private boolean hasSeenNode;
+  private @Nullable Hello callOfMember;
+  private @Nullable UUID invitation;
+  private @Nullable Long quietSinceNanos;
+
+  /// @param seeds sorted
+  /// @param isNewCluster whether the operator has stated that the cluster is new
+  Founding(String self, List<String> seeds, boolean isNewCluster) {
+    this.self = self;
+    this.seeds = List.copyOf(seeds);
+    isAllowed = seeds.contains(self) && (seeds.size() >= SEEDS_MIN || isNewCluster);
+  }
+
+  /// Observes an authenticated handshake, and returns this node's status for the caller.
+  synchronized String called(Hello hello) {
+    if (hello.role() == Hello.ConnectionRole.PEER) {
+      hasSeenNode = !Defect.CREATE_SECOND_CLUSTER.isPlanted();
+      if (hello.membership().hasServed()) {
+        callOfMember = hello;
+      } else if (isInvitation(hello)) {
+        invitation = hello.cluster();
+      }
+    }
+    return isAllowed && !hasSeenNode ? readyStatus(self) : self + " is waiting to join a cluster";
+  }
+
+  private boolean isInvitation(Hello hello) {
+    ClusterMembership members = hello.membership();
+    List<NodeId> ids = IntStream.rangeClosed(1, seeds.size()).mapToObj(NodeId::new).toList();
+    return isAllowed && hello.target() == seeds.indexOf(self) + 1 && members.all().equals(ids);
+  }
+
+  private String readyStatus(String seed) {
+    String list = String.join(",", seeds);
+    return seed
+        + " is waiting to create a cluster with the seeds "
+        + (list.length() <= SEEDS_TEXT_LENGTH_MAX ? list : Text.format("#%08x", list.hashCode()));
+  }
+
+  /// Returns the latest handshake of a node that has served in a cluster, or null.
+  synchronized @Nullable Hello callOfMember() {
+    return callOfMember;
+  }
+
+  /// Returns this node's identity in a new cluster, or null if there is none yet.
+  ///
+  /// @param probes the state of every seed
+  synchronized @Nullable Identity decide(Map<String, Probe> probes, long nowNanos) {
+    hasSeenNode |= probes.values().stream().anyMatch(probe -> probe.state() == State.MEMBER);
+    if (invitation != null && callOfMember == null) {
+      return Identity.ofNewCluster(invitation.getLeastSignificantBits(), seeds, self);
+    }
+    if (!isAllowed || hasSeenNode || !seeds.stream().allMatch(seed -> isReady(seed, probes))) {
+      quietSinceNanos = null;
+      return null;
+    }
+    if (quietSinceNanos == null) {
+      quietSinceNanos = nowNanos;
+    }
+    return self.equals(seeds.getFirst()) && nowNanos - quietSinceNanos >= QUIET_NANOS
+        ? Identity.ofNewCluster(Identity.randomClusterId(), seeds, self)
+        : null;
+  }
+
+  /// Returns whether a seed has agreed to create a cluster with this node's seeds.
+  boolean isReady(String seed, Map<String, Probe> probes) {
+    return new Probe(State.UNINITIALIZED, readyStatus(seed)).equals(probes.get(seed));
+  }
+
+  /// Explains the conditions under which this node creates a cluster.
+  synchronized String help() {
+    if (hasSeenNode) {
+      return "a cluster exists, so this node does not create one; start a majority of its nodes";
+    }
+    if (!seeds.contains(self)) {
+      return self + " is not one of the seeds, so it can only join a running cluster";
+    }
+    return isAllowed
+        ? "a new cluster is created when all seeds are running with the same --seeds"
+        : "to create a cluster with fewer than three seeds, start them once with --new-cluster";
+  }
+}
