@@ -71,6 +71,7 @@ pack() { # PLATFORM
   find "$folder/examples" -name target -type d -prune -exec rm -rf {} +
   mkdir -p "$folder/clients/grpc/src/main" # docs/reference/grpc.md links to it
   cp -R "$home/clients/grpc/src/main/proto" "$folder/clients/grpc/src/main/"
+  ln -s clients/grpc "$folder/api" # the location in releases up to 0.4.0
   "$jdk/bin/java" "@$build/lib/jvm.options" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
     -cp "$build/lib/gamut.jar" dev.gamut.lab.release.ReleaseAssembler \
     "$folder" "$1" "$bom" "$home/tools/launcher/licenses" || fail "cannot assemble the release for $1"

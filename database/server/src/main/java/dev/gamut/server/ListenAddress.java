@@ -31,7 +31,7 @@ final class ListenAddress {
     String host = config.listenHost();
     String problem = problem(host);
     if (problem != null && !isLiteral(host)) {
-      LOG.warn(LogLine.of("waiting-for-address", "reason", problem, "help", HELP));
+      LOG.warn(LogLine.of("address-waiting", "reason", problem, "help", HELP));
       long deadline = System.nanoTime() + WAIT_MAX.toNanos();
       while (problem != null && System.nanoTime() - deadline < 0) {
         LockSupport.parkNanos(POLL.toNanos());

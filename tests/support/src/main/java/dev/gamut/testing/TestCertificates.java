@@ -50,13 +50,19 @@ public final class TestCertificates {
   private static final AtomicInteger AUTHORITIES = new AtomicInteger();
 
   private final Path folder;
-  private final String name = "authority " + AUTHORITIES.incrementAndGet();
+  private final String name;
   private final KeyPair authority = newKey();
   private final byte[] certificate;
   private int serial;
 
   /// @param folder where the others are made
   public TestCertificates(Path folder) throws IOException {
+    this(folder, "authority " + AUTHORITIES.incrementAndGet());
+  }
+
+  /// @param name the common name of the authority
+  public TestCertificates(Path folder, String name) throws IOException {
+    this.name = name;
     this.folder = folder;
     byte[] isAuthority = der(SEQUENCE, BASIC_CONSTRAINTS, TRUE, der(OCTETS, der(SEQUENCE, TRUE)));
     certificate = sign(name, authority, LASTING, isAuthority);

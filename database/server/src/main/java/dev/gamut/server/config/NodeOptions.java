@@ -149,6 +149,10 @@ public final class NodeOptions {
     return List.copyOf(seeds);
   }
 
+  private boolean acceptsPlain() {
+    return Boolean.parseBoolean(values.get(Setting.TLS_ACCEPT_PLAIN));
+  }
+
   private int port() {
     return Integer.parseInt(values.getOrDefault(Setting.PORT, Integer.toString(DEFAULT_PORT)));
   }
@@ -168,10 +172,8 @@ public final class NodeOptions {
     Fields fields = hasIdentity() ? Fields.read(file()) : placeholder(seeds);
     if (fields.node() instanceof ObjectNode root) {
       values.forEach((setting, value) -> override(root, setting, value));
-      if (root.get("tls") instanceof ObjectNode tls && !tls.has("folder")) {
-        if (values.containsKey(Setting.TLS_ACCEPT_PLAIN)) {
-          throw new ConfigException("--tls-accept-plain requires --tls");
-        }
+      if (acceptsPlain() && !root.path("tls").has("folder")) {
+        throw new ConfigException("--tls-accept-plain requires --tls");
       }
     }
     // An invalid value may not come from the file.

@@ -68,7 +68,7 @@ public enum Setting {
       throw new ConfigException(source + " must not be empty or contain control characters");
     }
     return switch (type) {
-      case TEXT -> text;
+      case TEXT -> this == HOST ? host(source, text) : text;
       case LIST -> list(source, text);
       case PATH -> path(source, text);
       case INTEGER -> integer(source, text);
@@ -79,6 +79,16 @@ public enum Setting {
             default -> throw invalid(source, text, "true or false");
           };
     };
+  }
+
+  private static String host(String source, String text) throws ConfigException {
+    if (text.matches("0\\.0\\.0\\.0|\\[?::]?")) {
+      throw invalid(source, text, "an address that clients can reach; use --listen for wildcards");
+    }
+    if (text.matches("([^:]*|\\[.*]):[0-9]*")) {
+      throw invalid(source, text, "a host without a port; use --port");
+    }
+    return text;
   }
 
   private static String list(String source, String text) throws ConfigException {

@@ -132,7 +132,7 @@ public final class Discovery {
     if (System.nanoTime() - loggedNanos >= pause.toNanos()) {
       loggedNanos = System.nanoTime();
       loggedReason = reason;
-      LOG.info(LogLine.of("waiting-for-cluster", "reason", reason, "help", help));
+      LOG.info(LogLine.of("discovery-waiting", "reason", reason, "help", help));
     }
   }
 }

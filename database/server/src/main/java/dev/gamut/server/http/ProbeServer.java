@@ -45,6 +45,7 @@ public final class ProbeServer implements AutoCloseable {
           1, new DefaultThreadFactory("probes", true), NioIoHandler.newFactory());
   private final @Nullable TlsEndpoint tls;
   private final String mode;
+  private @Nullable Channel listener;
 
   private ProbeServer(@Nullable TlsEndpoint tls, String mode) {
     this.tls = tls;
@@ -75,12 +76,17 @@ public final class ProbeServer implements AutoCloseable {
           "cannot open HTTP port " + port + ": it may be in use. Choose another with --http-port",
           bound.cause());
     }
+    server.listener = bound.channel();
     return server;
   }
 
   /// Returns when the port is free.
   @Override
   public void close() {
+    if (listener != null) {
+      // First, because a connection that is accepted while the loop ends would never be closed.
+      listener.close().awaitUninterruptibly();
+    }
     loop.shutdownGracefully(0, TIMEOUT_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 

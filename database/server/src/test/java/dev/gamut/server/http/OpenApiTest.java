@@ -253,8 +253,10 @@ final class OpenApiTest {
     assertEquals(
         """
         get /health
+        get /livez
         get /metrics
         get /openapi.json
+        get /readyz
         get /v1/cluster
         get /v1/flags
         get /v1/flags/{flag}

@@ -210,7 +210,8 @@ public final class NodeCommand implements Runnable {
         "Remove a drained node from the cluster.",
         "",
         "The node must have no replicas; see `gamut node drain`. Its process exits"
-            + " automatically, and its node ID is never reused. In the local cluster, its"
+            + " automatically, or idles if it was started with --seeds. Its node ID is never"
+            + " reused. In the local cluster, its"
             + " directory is also deleted."
       },
       footer = {

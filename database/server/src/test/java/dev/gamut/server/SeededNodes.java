@@ -1,0 +1,186 @@
+package dev.gamut.server;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.gamut.real.network.SiteLinks;
+import dev.gamut.server.config.ConfigException;
+import dev.gamut.server.config.NodeConfig;
+import dev.gamut.server.config.NodeConfigFile;
+import dev.gamut.server.config.NodeOptions;
+import dev.gamut.server.config.Setting;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/// Nodes in this process that are started as by `gamut serve --seeds`, on loopback ports.
+final class SeededNodes implements AutoCloseable {
+  private static final int COUNT = 4;
+  private static final int PORTS_EACH = 3;
+
+  private final Path folder;
+  private final List<Integer> ports = new ArrayList<>();
+  private final Map<Integer, Running> running = new TreeMap<>();
+  private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+
+  private record Running(NodeRunner runner, Thread starter) {}
+
+  SeededNodes(Path folder) throws IOException {
+    this.folder = folder;
+    List<ServerSocket> taken = new ArrayList<>();
+    while (taken.size() < COUNT * PORTS_EACH) {
+      taken.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+    }
+    for (ServerSocket socket : taken) {
+      ports.add(socket.getLocalPort());
+      socket.close();
+    }
+  }
+
+  String address(int index) {
+    return "127.0.0.1:" + ports.get(index * PORTS_EACH);
+  }
+
+  int httpPort(int index) {
+    return ports.get(index * PORTS_EACH + 1);
+  }
+
+  int redisPort(int index) {
+    return ports.get(index * PORTS_EACH + 2);
+  }
+
+  Path data(int index) {
+    return folder.resolve("data" + index);
+  }
+
+  /// Starts a node in the background, with the first three as seeds unless it is a single node.
+  void start(int index, Map<Setting, String> more) throws ConfigException {
+    Map<Setting, String> flags = new EnumMap<>(Setting.class);
+    flags.put(Setting.HOST, "127.0.0.1");
+    flags.put(Setting.PORT, ports.get(index * PORTS_EACH).toString());
+    flags.put(Setting.HTTP_PORT, Integer.toString(httpPort(index)));
+    flags.put(Setting.REDIS_PORT, Integer.toString(redisPort(index)));
+    flags.put(Setting.DATA_DIRECTORY, data(index).toString());
+    flags.put(Setting.MEMORY, "400");
+    if (!more.containsKey(Setting.SINGLE_NODE)) {
+      flags.put(Setting.SEEDS, String.join(",", address(0), address(1), address(2)));
+    }
+    flags.putAll(more);
+    NodeRunner runner =
+        new NodeRunner(
+            NodeOptions.of(flags, Map.of()),
+            SiteLinks.NONE,
+            (_, cause) -> failures.add(cause),
+            failures::add);
+    running.put(index, new Running(runner, Thread.ofPlatform().start(() -> run(index, runner))));
+  }
+
+  private void run(int index, NodeRunner runner) {
+    try {
+      Files.createDirectories(data(index));
+      runner.start();
+    } catch (InterruptedIOException _) {
+      // The test has stopped the node during discovery.
+    } catch (IOException | RuntimeException e) {
+      failures.add(e);
+    }
+  }
+
+  /// Starts the first nodes and waits until they are ready.
+  void startAll(int count, Map<Setting, String> more) throws ConfigException {
+    for (int i = 0; i < count; i++) {
+      start(i, more);
+    }
+    for (int i = 0; i < count; i++) {
+      awaitMode(i, "serving");
+    }
+  }
+
+  void stop(int index) {
+    Running node = running.remove(index);
+    if (node == null) {
+      return;
+    }
+    if (!Files.exists(data(index).resolve(NodeOptions.IDENTITY_FILE))) {
+      node.starter().interrupt();
+    }
+    while (node.starter().isAlive()) {
+      LockSupport.parkNanos(1_000_000);
+    }
+    node.runner().stop();
+  }
+
+  /// Stops a node and gives it an empty data directory.
+  void wipe(int index) throws IOException {
+    stop(index);
+    Files.move(data(index), Files.createTempDirectory(folder, "lost").resolve("data"));
+  }
+
+  /// Returns the status and body of a GET without TLS, or an empty string if the port is closed.
+  String probe(int index, String path) {
+    return request(index, path, "");
+  }
+
+  /// Like [#probe], but sends a POST unless the body is empty.
+  String request(int index, String path, String body) {
+    try {
+      URI uri = URI.create("http://127.0.0.1:" + httpPort(index) + path);
+      HttpURLConnection http = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+      http.setReadTimeout(30_000);
+      if (!body.isEmpty()) {
+        http.setDoOutput(true);
+        http.setRequestProperty("content-type", "application/json");
+        http.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
+      }
+      int status = http.getResponseCode();
+      InputStream in = status < 400 ? http.getInputStream() : http.getErrorStream();
+      String response = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      http.disconnect();
+      return status + " " + response;
+    } catch (SocketTimeoutException e) {
+      throw new AssertionError("no response to " + path, e);
+    } catch (IOException _) {
+      return "";
+    }
+  }
+
+  void awaitMode(int index, String mode) {
+    await(() -> probe(index, "/readyz").contains("\"" + mode + "\""));
+  }
+
+  /// Fails as soon as a node does.
+  void await(BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
+      if (!failures.isEmpty()) {
+        throw new AssertionError(failures.getFirst().getMessage(), failures.getFirst());
+      }
+      assertFalse(Thread.currentThread().isInterrupted(), "the test has timed out");
+      LockSupport.parkNanos(20_000_000);
+    }
+  }
+
+  NodeConfig identity(int index) throws IOException {
+    return NodeConfigFile.read(data(index).resolve(NodeOptions.IDENTITY_FILE));
+  }
+
+  @Override
+  public void close() {
+    List.copyOf(running.keySet()).forEach(this::stop);
+  }
+}

@@ -1,0 +1,127 @@
+package dev.gamut.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.client.Gamut;
+import dev.gamut.client.Table;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Member;
+import dev.gamut.model.TableSpec;
+import dev.gamut.server.config.NodeConfig;
+import dev.gamut.server.config.Setting;
+import dev.gamut.wire.CatalogChange;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The life of nodes that are always started with the same options.
+@Timeout(value = 240, unit = TimeUnit.SECONDS)
+@Tag("slow")
+final class SeedsTest {
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final Map<Setting, String> SINGLE = Map.of(Setting.SINGLE_NODE, "true");
+
+  @TempDir private Path folder = Path.of("replaced");
+
+  @Test
+  void nodesCreateAClusterRecoverJoinAndRejoinAfterRemoval() throws IOException {
+    try (SeededNodes nodes = new SeededNodes(folder)) {
+      nodes.start(3, Map.of());
+      nodes.awaitMode(3, "discovering");
+      assertEquals("200 {\"live\":true}", nodes.probe(3, "/livez"));
+      nodes.startAll(3, Map.of());
+      nodes.awaitMode(3, "serving");
+      assertEquals(new NodeId(4), nodes.identity(3).nodeId());
+      try (Gamut gamut = Gamut.connect(nodes.address(0))) {
+        Table orders = gamut.createTable(TableSpec.consensus("orders"));
+        orders.put("k", "v");
+        for (int i = 0; i < 3; i++) {
+          assertRecovers(nodes, i);
+        }
+        assertRejoins(nodes, gamut);
+        assertEquals("v", orders.get("k").text().orElseThrow());
+        assertEquals(4, gamut.catalog().members().size());
+      }
+    }
+  }
+
+  private static void assertRecovers(SeededNodes nodes, int index) throws IOException {
+    NodeConfig before = nodes.identity(index);
+    nodes.wipe(index);
+    nodes.start(index, Map.of());
+    nodes.awaitMode(index, "serving");
+    assertEquals(before.clusterId(), nodes.identity(index).clusterId());
+    assertEquals(before.nodeId(), nodes.identity(index).nodeId());
+  }
+
+  private static void assertRejoins(SeededNodes nodes, Gamut gamut) throws IOException {
+    String archive = "removed-" + nodes.identity(3).clusterName();
+    drain(nodes, gamut, new NodeId(4));
+    change(gamut, new CatalogChange.RemoveMember(new NodeId(4)));
+    nodes.awaitMode(3, "removed");
+    assertEquals("200 {\"live\":true}", nodes.probe(3, "/livez"));
+    nodes.stop(3);
+    nodes.start(3, Map.of());
+    nodes.awaitMode(3, "serving");
+    assertEquals(new NodeId(5), nodes.identity(3).nodeId());
+    assertTrue(Files.exists(nodes.data(3).resolve(archive + "-n4/identity")));
+
+    drain(nodes, gamut, new NodeId(5));
+    nodes.stop(3);
+    change(gamut, new CatalogChange.RemoveMember(new NodeId(5)));
+    nodes.start(3, Map.of());
+    nodes.await(() -> Files.exists(nodes.data(3).resolve(archive + "-n5")));
+    nodes.awaitMode(3, "serving");
+    assertEquals(new NodeId(6), nodes.identity(3).nodeId());
+  }
+
+  private static void drain(SeededNodes nodes, Gamut gamut, NodeId node) {
+    change(gamut, new CatalogChange.SetMemberState(node, Member.State.DRAINING));
+    nodes.await(
+        () ->
+            gamut.catalog().partitions().values().stream()
+                .noneMatch(partition -> partition.participants().contains(node)));
+  }
+
+  private static void change(Gamut gamut, CatalogChange change) {
+    Reply reply = gamut.call(new Call.Change(change, TIMEOUT_NANOS));
+    assertTrue(reply instanceof Reply.Changed, reply.toString());
+  }
+
+  @Test
+  void aSingleNodeKeepsItsClusterUntilItHasGrown() throws IOException {
+    try (SeededNodes nodes = new SeededNodes(folder)) {
+      nodes.startAll(1, SINGLE);
+      long cluster = nodes.identity(0).clusterId();
+      nodes.stop(0);
+      nodes.startAll(1, SINGLE);
+      assertEquals(cluster, nodes.identity(0).clusterId());
+
+      nodes.start(1, Map.of(Setting.SEEDS, nodes.address(0)));
+      nodes.awaitMode(1, "serving");
+      assertEquals(cluster, nodes.identity(1).clusterId());
+
+      // The catalog has no quorum without this node.
+      nodes.wipe(1);
+      nodes.start(1, Map.of(Setting.SEEDS, nodes.address(0)));
+      nodes.await(() -> Files.exists(nodes.data(1).resolve("identity")));
+      assertEquals(new NodeId(2), nodes.identity(1).nodeId());
+
+      nodes.stop(0);
+      AssertionError refused = assertThrows(AssertionError.class, () -> nodes.startAll(1, SINGLE));
+      assertTrue(
+          String.valueOf(refused.getMessage()).contains("replace --single-node"),
+          refused.getMessage());
+    }
+  }
+}

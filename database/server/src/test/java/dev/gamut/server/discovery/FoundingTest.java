@@ -1,0 +1,117 @@
+package dev.gamut.server.discovery;
+
+import static dev.gamut.testing.InjectedBug.assertDetected;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.gamut.base.Defect;
+import dev.gamut.base.NodeId;
+import dev.gamut.real.network.UninitializedPort.Probe;
+import dev.gamut.real.network.UninitializedPort.State;
+import dev.gamut.wire.frame.ClusterMembership;
+import dev.gamut.wire.frame.ClusterMembership.Standing;
+import dev.gamut.wire.frame.Hello;
+import dev.gamut.wire.frame.Versions;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class FoundingTest {
+  private static final List<String> SEEDS = List.of("a:1", "b:1", "c:1");
+  private static final UUID CLUSTER = new UUID(1, 42);
+  private static final Hello PROBE =
+      new Hello(Versions.OURS, Hello.ConnectionRole.CLIENT, Hello.ANY_CLUSTER, 0, 0, 0, 1024, "");
+
+  private final Map<String, Founding> nodes = new TreeMap<>();
+
+  private Founding start(String self, List<String> seeds, boolean isNewCluster) {
+    Founding node = new Founding(self, seeds, isNewCluster);
+    nodes.put(self, node);
+    return node;
+  }
+
+  private void startAll() {
+    SEEDS.forEach(seed -> start(seed, SEEDS, false));
+  }
+
+  private Founding node(String name) {
+    return Objects.requireNonNull(nodes.get(name));
+  }
+
+  private Map<String, Probe> probes() {
+    Map<String, Probe> probes = new TreeMap<>();
+    nodes.forEach(
+        (name, node) -> probes.put(name, new Probe(State.UNINITIALIZED, node.called(PROBE))));
+    return probes;
+  }
+
+  private @Nullable Identity afterQuietPeriod(String name) {
+    assertNull(node(name).decide(probes(), 0));
+    assertNull(node(name).decide(probes(), Founding.QUIET_NANOS - 1));
+    return node(name).decide(probes(), Founding.QUIET_NANOS);
+  }
+
+  private static Hello peer(int from, int to, Standing standing) {
+    List<NodeId> ids = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
+    ClusterMembership members = new ClusterMembership(ids, List.of(), standing);
+    return new Hello(
+        Versions.OURS, Hello.ConnectionRole.PEER, CLUSTER, from, 7, to, 1024, "", members, "");
+  }
+
+  @Test
+  void onlyTheFirstSeedChoosesAClusterId() {
+    startAll();
+    assertNull(afterQuietPeriod("b:1"));
+    assertEquals(new NodeId(1), Objects.requireNonNull(afterQuietPeriod("a:1")).node());
+  }
+
+  @Test
+  void theOthersAdoptOnlyAnInvitationForTheirOwnPosition() {
+    startAll();
+    var _ = node("b:1").called(peer(1, 3, Standing.CONFIGURED));
+    assertNull(node("b:1").decide(probes(), 0));
+    var _ = node("b:1").called(peer(1, 2, Standing.CONFIGURED));
+    assertEquals(Identity.ofNewCluster(42, SEEDS, "b:1"), node("b:1").decide(probes(), 1));
+  }
+
+  @Test
+  void aSurvivingMemberPreventsASecondCluster() {
+    assertDetected(
+        Defect.CREATE_SECOND_CLUSTER,
+        "identity in a second cluster",
+        () -> {
+          startAll();
+          var _ = node("c:1").called(peer(4, 3, Standing.CHANGED));
+          assertNull(afterQuietPeriod("a:1"), "identity in a second cluster");
+        });
+  }
+
+  @Test
+  void aSeedThatWasAMemberPreventsAClusterEvenAfterItIsWiped() {
+    startAll();
+    assertNull(node("a:1").decide(Map.of("b:1", new Probe(State.MEMBER, "")), 0));
+    assertNull(afterQuietPeriod("a:1"));
+  }
+
+  @Test
+  void aMissingSeedOrADifferentListPreventsACluster() {
+    startAll();
+    nodes.remove("c:1");
+    assertNull(afterQuietPeriod("a:1"));
+    var _ = start("c:1", List.of("b:1", "c:1", "d:1"), false);
+    assertNull(afterQuietPeriod("a:1"));
+  }
+
+  @Test
+  void fewerThanThreeSeedsNeedTheOperator() {
+    var _ = start("a:1", List.of("a:1"), false);
+    assertNull(afterQuietPeriod("a:1"));
+    var _ = start("a:1", List.of("a:1"), true);
+    assertNotNull(afterQuietPeriod("a:1"));
+  }
+}
