@@ -3,6 +3,7 @@ package dev.gamut.world;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One end of a stream of whole frames between a client and a node. In order and without doubles
@@ -44,9 +45,9 @@ public interface Connection {
 
   /// The node that a client wants to reach at an address.
   ///
-  /// @param relay the address of any node of the cluster, through which to connect if the direct
-  ///   attempt fails or is slow; null for none
-  record Destination(UUID cluster, NodeId node, @Nullable String relay) {}
+  /// @param relay returns the address of any node of the cluster, through which to connect if the
+  ///   direct attempt fails or is slow, or null for none. It is queried before each such attempt
+  record Destination(UUID cluster, NodeId node, Supplier<@Nullable String> relay) {}
 
   /// Whoever owns an end; called on its loop.
   interface Handler {

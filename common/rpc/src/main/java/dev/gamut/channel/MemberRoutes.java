@@ -43,7 +43,7 @@ final class MemberRoutes {
     NodeId node = members.get(address);
     return node == null || cluster == null
         ? null
-        : new Connection.Destination(cluster, node, relay);
+        : new Connection.Destination(cluster, node, () -> relay);
   }
 
   /// Returns the relay for an attempt to reach a member, or null if there is none.

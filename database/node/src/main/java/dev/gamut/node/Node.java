@@ -56,6 +56,7 @@ public final class Node {
   private final Journal journal;
   private final NodeMode mode;
   private final Shards shards;
+  private boolean isStopping;
   private final AppliedCatalog catalog;
   private final CatalogProposals proposals;
   private final ReplicaRegistry registry;
@@ -155,7 +156,11 @@ public final class Node {
       for (Member member : catalog.get().members()) {
         if (!member.id().equals(self)) {
           shards.first().send(member.id(), FailureDetector.CHANNEL, 0, PeerReleases::write);
-          if (pressure > 0 || reportedPressure > 0) {
+          if (isStopping) {
+            shards
+                .first()
+                .send(member.id(), StorePressure.CHANNEL, 0, out -> out.u8(pressure).u8(1));
+          } else if (pressure > 0 || reportedPressure > 0) {
             shards.first().send(member.id(), StorePressure.CHANNEL, 0, out -> out.u8(pressure));
           }
         }
@@ -185,6 +190,11 @@ public final class Node {
     housekeeping.start();
     shards.forEach(shard -> shard.load().start());
     detector.start();
+  }
+
+  /// Asks the other nodes to give this one no leadership; on the first loop.
+  public void announceShutdown() {
+    isStopping = true;
   }
 
   /// Refuses new work from now on; the world may end a little later.

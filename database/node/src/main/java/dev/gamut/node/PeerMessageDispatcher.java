@@ -64,8 +64,7 @@ final class PeerMessageDispatcher implements Network.Receiver {
           continue;
         }
         if (partition.equals(StorePressure.CHANNEL)) {
-          int percent = new ByteReader(body).u8();
-          shards.forEach(shard -> shard.load().backpressure().pressure().reported(from, percent));
+          receivePressure(from, new ByteReader(body));
           continue;
         }
         if (partition.equals(ClockMonitor.CHANNEL)) {
@@ -89,6 +88,19 @@ final class PeerMessageDispatcher implements Network.Receiver {
     } catch (MalformedException e) {
       shards.first().event(LogLine.of("frame-dropped", "from", from, "reason", e.getMessage()));
     }
+  }
+
+  private void receivePressure(NodeId from, ByteReader report) throws MalformedException {
+    int percent = report.u8();
+    boolean isStopping = report.remaining() > 0;
+    shards.forEach(
+        shard -> {
+          StorePressure pressure = shard.load().backpressure().pressure();
+          pressure.reported(from, percent);
+          if (isStopping) {
+            pressure.reportedStopping(from);
+          }
+        });
   }
 
   @Override

@@ -188,6 +188,7 @@ final class NodeProcess {
       return;
     }
     forHttp.beginShutdown();
+    running.announceShutdown();
     resign();
     long delayEnd = System.nanoTime() + config.process().shutdownDelay().toNanos();
     while (System.nanoTime() - delayEnd < 0) {

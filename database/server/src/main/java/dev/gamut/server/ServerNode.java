@@ -19,7 +19,7 @@ import dev.gamut.real.RealWorld;
 import dev.gamut.real.loop.NettyLoop;
 import dev.gamut.real.loop.ThreadWorker;
 import dev.gamut.real.loop.TrafficCounters;
-import dev.gamut.real.network.DirectDialer;
+import dev.gamut.real.network.InternalDialer;
 import dev.gamut.real.network.PeerNetwork;
 import dev.gamut.real.network.PeerNetwork.PeerMetrics;
 import dev.gamut.real.network.SiteLinks;
@@ -38,6 +38,7 @@ import dev.gamut.storage.journal.RecoveredJournal;
 import dev.gamut.storage.journal.segment.JournalConfig;
 import dev.gamut.wire.frame.NodeIdentity;
 import dev.gamut.wire.frame.Versions;
+import dev.gamut.world.Connection;
 import dev.gamut.world.Loop;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -146,7 +147,10 @@ public final class ServerNode implements AutoCloseable {
             List.copyOf(world.loops()),
             world.clock(),
             network,
-            new DirectDialer(world.dialer(cluster(config), SOFTWARE), config.localAliases()),
+            new InternalDialer(
+                world.dialer(cluster(config), SOFTWARE),
+                config.localAliases(),
+                network::observedAddress),
             world.newEntropy(),
             stores,
             recovered,
@@ -440,6 +444,15 @@ public final class ServerNode implements AutoCloseable {
 
   boolean hasReachedPeer() {
     return members.hasReachedPeer();
+  }
+
+  void announceShutdown() {
+    world.loops().getFirst().post(node::announceShutdown);
+  }
+
+  /// Adapts the dialer of a client that runs inside this node.
+  public Connection.Dialer internalDialer(Connection.Dialer dialer) {
+    return new InternalDialer(dialer, config.localAliases(), network::observedAddress);
   }
 
   /// Rejects new requests from now on, with an error that clients retry on other nodes.

@@ -98,6 +98,30 @@ final class SeedsTest {
     assertTrue(reply instanceof Reply.Changed, reply.toString());
   }
 
+  /// The advertised address refuses connections, like a stale DNS answer.
+  @Test
+  void aNodeIsReachedAtTheAddressOfItsOwnConnections() throws IOException {
+    try (SeededNodes nodes = new SeededNodes(folder)) {
+      nodes.startAll(1, SINGLE);
+      nodes.start(
+          1,
+          Map.of(
+              Setting.SEEDS,
+              nodes.address(0),
+              Setting.HOST,
+              "127.0.0.2",
+              Setting.LISTEN,
+              "127.0.0.1"));
+      nodes.awaitMode(1, "serving");
+      nodes.await(() -> nodes.probe(0, "/v1/cluster").contains("2 nodes are serving"));
+      nodes.await(() -> nodes.probe(1, "/v1/cluster").contains("2 nodes are serving"));
+      try (Gamut gamut = Gamut.connect(nodes.address(0))) {
+        Reply.Statuses statuses = (Reply.Statuses) gamut.call(new Call.GetStatus(TIMEOUT_NANOS));
+        assertEquals(2, statuses.members().stream().filter(each -> each.status() != null).count());
+      }
+    }
+  }
+
   @Test
   void aSingleNodeKeepsItsClusterUntilItHasGrown() throws IOException {
     try (SeededNodes nodes = new SeededNodes(folder)) {

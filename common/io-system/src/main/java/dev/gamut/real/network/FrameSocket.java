@@ -27,6 +27,7 @@ import io.netty.channel.DefaultChannelPromise;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.ssl.SslHandler;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
@@ -46,6 +47,8 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
 
   private static final String EARLY = "data was sent before the handshake response";
   private static final long GOODBYE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
+  private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final FrameDecoder decoder = new FrameDecoder(Hello.HANDSHAKE_SIZE_MAX);
   private final Runnable flush = this::flush;
@@ -155,6 +158,10 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
     if (channel instanceof EpollSocketChannel socket) {
       socket.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, millis);
     }
+  }
+
+  @Nullable InetSocketAddress remoteAddress() {
+    return channel != null && channel.remoteAddress() instanceof InetSocketAddress ip ? ip : null;
   }
 
   int sendPayloadSizeMax() {
@@ -382,11 +389,18 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
         case PING -> send(FrameKind.PONG, Bytes.EMPTY);
         case PONG -> {}
         case GOODBYE ->
-            close("closed by the remote end: " + Goodbye.decode(decoder.payload()).text());
+            awaitEnd("closed by the remote end: " + Goodbye.decode(decoder.payload()).text());
         case HELLO -> greeted(in);
         case WELCOME, REFUSED, DATA -> owner.receive(this, decoder.kind(), decoder.payload());
       }
     }
+  }
+
+  /// The remote end closes next, and with TLS sends one more record. Closing before that has been
+  /// read would reset the connection, which ends a whole `kubectl port-forward`.
+  private void awaitEnd(String reason) {
+    closeReason = reason;
+    loop.schedule(loop.clock().monotonicNanos() + LINGER_NANOS, () -> close(reason));
   }
 
   /// The answer to a greeting may hand this socket to another loop, so nothing may follow it yet.
@@ -416,7 +430,7 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
     if (cause instanceof Error) {
       loop.die(cause);
     }
-    close(String.valueOf(cause.getMessage()));
+    close(SocketOpener.reason(cause));
   }
 
   private void end(String reason) {

@@ -13,6 +13,7 @@ import dev.gamut.world.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Connects a client to nodes, on one loop. There is no retry here: who asked hears `closed` with a
@@ -22,6 +23,9 @@ public final class NettyDialer implements Connection.Dialer {
 
   /// The head start of the direct attempt, as between the address families of RFC 8305.
   private static final long RELAY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /// A direct attempt to a stale address hangs for seconds, during which the node may come up.
+  private static final long RELAY_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final NettyLoop loop;
   private final ClientIdentity self;
@@ -49,65 +53,72 @@ public final class NettyDialer implements Connection.Dialer {
   /// From any thread; the handler is called on this dialer's loop.
   @Override
   public void dial(String address, Connection.Handler handler) {
-    start(address, new Race(self.hello(), null, handler));
+    start(new Race(address, self.hello(), () -> null, handler));
   }
 
   @Override
   public void dial(String address, Connection.Destination to, Connection.Handler handler) {
-    start(address, new Race(self.hello(to), usesRelays ? to.relay() : null, handler));
+    start(new Race(address, self.hello(to), usesRelays ? to.relay() : () -> null, handler));
   }
 
-  private void start(String address, Race race) {
+  private void start(Race race) {
     if (loop.isCurrent()) {
-      race.start(address);
+      race.start();
     } else {
-      loop.post(() -> race.start(address));
+      loop.post(race::start);
     }
   }
 
   /// The direct attempt and the one through a relay. The first to complete its handshake wins.
   private final class Race {
+    private final String address;
     private final Hello hello;
+    private final Supplier<@Nullable String> relays;
     private final Connection.Handler handler;
     private final List<FrameSocket> attempts = new ArrayList<>();
-    private @Nullable String unusedRelay;
     private Loop.Timer relayTimer = () -> {};
     private @Nullable Failure directFailure;
     private @Nullable Failure relayFailure;
     private boolean isWon;
 
-    Race(Hello hello, @Nullable String relay, Connection.Handler handler) {
+    Race(
+        String address,
+        Hello hello,
+        Supplier<@Nullable String> relays,
+        Connection.Handler handler) {
+      this.address = address;
       this.hello = hello;
-      this.unusedRelay = relay;
+      this.relays = relays;
       this.handler = handler;
     }
 
-    void start(String address) {
-      if (unusedRelay != null) {
-        long due = loop.clock().monotonicNanos() + RELAY_DELAY_NANOS;
-        relayTimer = loop.schedule(due, this::startRelay);
-      }
+    void start() {
+      startRelayAfter(RELAY_DELAY_NANOS);
       open(address, false);
     }
 
+    private void startRelayAfter(long nanos) {
+      relayTimer = loop.schedule(loop.clock().monotonicNanos() + nanos, this::startRelay);
+    }
+
     private void startRelay() {
-      String relay = unusedRelay;
-      unusedRelay = null;
-      relayTimer.cancel();
-      if (relay != null) {
+      String relay = relays.get();
+      if (relay != null && !relay.equals(address)) {
         open(relay, true);
+      } else if (directFailure == null) {
+        startRelayAfter(RELAY_DELAY_NANOS);
       }
     }
 
-    private void open(String address, boolean isRelay) {
+    private void open(String route, boolean isRelay) {
       ClientHandshake handshake =
           new ClientHandshake(
               () -> hello.withToken(tls == null ? "" : tls.token()),
               self.handshakeNanosMax(),
               new Attempt(isRelay));
-      FrameSocket socket = new FrameSocket(loop, handshake, address);
+      FrameSocket socket = new FrameSocket(loop, handshake, route);
       attempts.add(socket);
-      opener.open(address, null, socket);
+      opener.open(route, null, socket);
     }
 
     private final class Attempt implements ClientHandshake.Listener {
@@ -142,9 +153,15 @@ public final class NettyDialer implements Connection.Dialer {
         }
         if (isRelay) {
           relayFailure = failure;
+          if (directFailure == null) {
+            startRelayAfter(RELAY_RETRY_NANOS);
+          }
         } else {
           directFailure = failure;
-          startRelay();
+          relayTimer.cancel();
+          if (attempts.isEmpty() && relayFailure == null) {
+            startRelay();
+          }
         }
         if (attempts.isEmpty() && directFailure != null) {
           report(socket, directFailure);

@@ -15,6 +15,7 @@ import dev.gamut.wire.frame.HandshakeResponse.Refused;
 import dev.gamut.wire.frame.HandshakeResponse.Welcome;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.world.Loop;
+import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,7 @@ final class PeerLink {
   private @Nullable FrameSocket dialled;
   private @Nullable FrameSocket accepted;
   private volatile @Nullable FrameSocket sender;
+  private volatile @Nullable String observedAddress;
   private long incarnation;
   private boolean closed;
 
@@ -78,8 +80,8 @@ final class PeerLink {
     dial();
   }
 
-  @Nullable String address() {
-    return address;
+  @Nullable String observedAddress() {
+    return observedAddress;
   }
 
   boolean hasAddress() {
@@ -332,9 +334,21 @@ final class PeerLink {
     FrameSocket first = weDial ? dialled : accepted;
     FrameSocket spare = weDial ? accepted : dialled;
     sender = first != null ? first : spare;
+    observedAddress = observe();
     if (before != isReachable()) {
       context.events().reachable(peer, !before);
     }
+  }
+
+  /// An accepted connection shows only the peer's source address, so its port is assumed.
+  private @Nullable String observe() {
+    FrameSocket socket = dialled != null ? dialled : accepted;
+    InetSocketAddress remote = socket == null ? null : socket.remoteAddress();
+    if (remote == null || address == null) {
+      return null;
+    }
+    String port = dialled != null ? ":" + remote.getPort() : address.replaceFirst(".*:", ":");
+    return remote.getAddress().getHostAddress() + port;
   }
 
   /// A connection that is open, in either direction.

@@ -128,12 +128,17 @@ public final class PeerNetwork implements Network {
     return link != null && link.isReachable();
   }
 
+  /// Returns the `ip:port` of a connected peer without using DNS, or null; from any thread.
+  public @Nullable String observedAddress(NodeId peer) {
+    PeerLink link = links.get(peer);
+    return link == null ? null : link.observedAddress();
+  }
+
   /// Starts to connect a socket to a peer's port, for a relay; on the first loop.
   ///
   /// @return null if the peer is not connected, in which case an attempt would only take time
   @Nullable FrameSocket dial(NodeId peer, FrameSocket.Owner owner) {
-    PeerLink link = links.get(peer);
-    String address = link == null || !link.isReachable() ? null : link.address();
+    String address = observedAddress(peer);
     if (address == null) {
       return null;
     }

@@ -240,9 +240,9 @@ public final class SocketOpener {
     return cause instanceof ConnectException && reason(cause).endsWith("Connection refused");
   }
 
-  private static String reason(Throwable cause) {
+  static String reason(Throwable cause) {
     // Netty repeats the address in the message, and the address is known to whoever logs it.
-    return cause instanceof IOException
+    return cause instanceof IOException && cause.getMessage() != null
         ? String.valueOf(cause.getMessage()).replaceAll(": ([^ /]*/)?[\\[\\]0-9a-fA-F.:]+$", "")
         : String.valueOf(cause);
   }

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 /// [dev.gamut.storage.Store#pressure] for the scale.
 ///
 /// A node with pressure reports it to all peers, as one byte with each liveness message. Releases
-/// before 0.5.0 ignore these reports and send none, so they count as having no pressure.
+/// before 0.5.0 ignore these reports and send none, so they count as having no pressure. A node
+/// that is shutting down appends a byte to its reports, so that it is given no leadership.
 public final class StorePressure {
   /// The partition id under which reports are sent.
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 8);
@@ -34,6 +35,7 @@ public final class StorePressure {
   private final NodeId self;
   private final Clock clock;
   private final Map<NodeId, Report> reports = new TreeMap<>();
+  private final Map<NodeId, Long> stoppingReportedNanos = new TreeMap<>();
   private double local;
 
   private record Report(double pressure, long receivedNanos) {}
@@ -67,6 +69,17 @@ public final class StorePressure {
     }
   }
 
+  /// Records that a peer is shutting down.
+  public void reportedStopping(NodeId peer) {
+    stoppingReportedNanos.put(peer, clock.monotonicNanos());
+  }
+
+  /// Returns whether a peer has recently reported that it is shutting down.
+  public boolean isStopping(NodeId peer) {
+    Long reported = stoppingReportedNanos.get(peer);
+    return reported != null && clock.monotonicNanos() - reported <= REPORT_LIFETIME_NANOS;
+  }
+
   /// Whether no node is known to have pressure.
   boolean isAbsent() {
     return local == 0 && reports.isEmpty();
@@ -88,9 +101,9 @@ public final class StorePressure {
     return local >= LAGGING;
   }
 
-  /// Returns whether a node's stores are fit to serve a leader.
+  /// Returns whether a node is fit to lead: its stores keep up, and it is not shutting down.
   public boolean isKeepingUp(NodeId node) {
-    return of(node) < KEEPING_UP;
+    return of(node) < KEEPING_UP && !isStopping(node);
   }
 
   private double of(NodeId node) {

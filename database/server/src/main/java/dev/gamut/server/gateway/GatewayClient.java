@@ -20,13 +20,12 @@ import dev.gamut.model.Priority;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.request.Access;
 import dev.gamut.real.RealClientWorld;
-import dev.gamut.real.network.DirectDialer;
-import dev.gamut.real.network.SiteLinks;
 import dev.gamut.real.tls.TlsEndpoint;
 import dev.gamut.server.ServerNode;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.world.ClientWorld;
+import dev.gamut.world.Connection;
 import io.netty.channel.EventLoop;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.EventExecutor;
@@ -70,40 +69,24 @@ public final class GatewayClient implements AutoCloseable {
     for (EventExecutor worker : workers) {
       ClientWorld world =
           RealClientWorld.openOn((EventLoop) worker, cluster, node.links(), node.tls());
-      Gamut client = connect(config, world, node.tls(), Priority.INTERACTIVE, api);
+      Gamut client = connect(node, world, Priority.INTERACTIVE, api);
       clients.add(new PriorityClients.Worker(client, worker::inEventLoop));
     }
     return new GatewayClient(
-        new PriorityClients(
-            clients, priority -> connect(config, node.links(), node.tls(), priority, api)),
+        new PriorityClients(clients, priority -> connect(node, openWorld(node), priority, api)),
         node::catalog);
   }
 
-  /// A client of this node, for work of its own.
-  ///
-  /// @param links what the ways to other sites are made to be like
-  /// @param tls the node's own; null for connections that are not encrypted
-  static Gamut connect(
-      NodeConfig config,
-      SiteLinks links,
-      @Nullable TlsEndpoint tls,
-      Priority priority,
-      ClientApi api) {
-    return connect(config, openWorld(config, links, tls), tls, priority, api);
-  }
-
   /// Opens the event loop and network of a client that runs inside a node.
-  static ClientWorld openWorld(NodeConfig config, SiteLinks links, @Nullable TlsEndpoint tls) {
-    return RealClientWorld.openWith(NodeConfig.clusterUuid(config.clusterId()), links, tls);
+  static ClientWorld openWorld(ServerNode node) {
+    UUID cluster = NodeConfig.clusterUuid(node.config().clusterId());
+    return RealClientWorld.openWith(cluster, node.links(), node.tls());
   }
 
   /// Connects through `world`, which is closed with the client.
-  static Gamut connect(
-      NodeConfig config,
-      ClientWorld world,
-      @Nullable TlsEndpoint tls,
-      Priority priority,
-      ClientApi api) {
+  static Gamut connect(ServerNode node, ClientWorld world, Priority priority, ClientApi api) {
+    NodeConfig config = node.config();
+    TlsEndpoint tls = node.tls();
     List<String> seeds = new ArrayList<>();
     seeds.add(config.self().frameAddress());
     config.members().stream()
@@ -114,7 +97,7 @@ public final class GatewayClient implements AutoCloseable {
             .withSite(config.self().frameAddress())
             .withPrincipal(tls == null || tls.acceptsPlain() ? Principal.NODE : Access.NOBODY)
             .withLimits(new ClientConfig.LimitConfig(IN_FLIGHT_BYTES_MAX, PENDING_BYTES_MAX));
-    DirectDialer dialer = new DirectDialer(world.dialer(), config.localAliases());
+    Connection.Dialer dialer = node.internalDialer(world.dialer());
     return Gamut.connect(
         ClientOptions.of(client.withPriority(priority), api),
         new ClientWorld(

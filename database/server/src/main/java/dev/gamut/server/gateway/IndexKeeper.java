@@ -33,10 +33,8 @@ public final class IndexKeeper implements AutoCloseable {
         Thread.sleep(LOOK_MILLIS);
       }
       String owner = "node " + node.config().nodeId();
-      ClientWorld world = GatewayClient.openWorld(node.config(), node.links(), node.tls());
-      try (Gamut gamut =
-              GatewayClient.connect(
-                  node.config(), world, node.tls(), Priority.BACKGROUND, ClientApi.NODE);
+      ClientWorld world = GatewayClient.openWorld(node);
+      try (Gamut gamut = GatewayClient.connect(node, world, Priority.BACKGROUND, ClientApi.NODE);
           JobRunner _ = JobRunner.start(gamut, world, Principal.NODE, owner)) {
         Thread.sleep(Long.MAX_VALUE);
       }

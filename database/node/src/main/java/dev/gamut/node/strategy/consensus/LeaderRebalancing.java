@@ -117,7 +117,7 @@ final class LeaderRebalancing {
   ///
   /// @return whether this one leads still, and another could
   boolean resign(Raft raft, long nowNanos, Consumer<RaftEvent> step) {
-    return resign(raft, nowNanos, _ -> true, step);
+    return resign(raft, nowNanos, node -> !pressure.isStopping(node), step);
   }
 
   @CanIgnoreReturnValue

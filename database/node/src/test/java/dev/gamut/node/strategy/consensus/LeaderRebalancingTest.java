@@ -63,13 +63,24 @@ final class LeaderRebalancingTest {
     assertEquals(List.of(new RaftEvent.TransferLeadership(PREFERRED)), rebalance());
   }
 
-  private List<RaftEvent> rebalance() {
+  @Test
+  void leadershipDoesNotReturnToANodeThatIsShuttingDown() {
+    step(new RaftEvent.Campaign());
+    receive(PREFERRED, new RaftMessage.PreVoteResponse(1, true));
+    receive(PREFERRED, new RaftMessage.RequestVoteResponse(1, true));
+    receive(PREFERRED, new RaftMessage.AppendEntriesAccepted(1, 1, 0));
+    assertEquals(List.of(), rebalance(PREFERRED));
+    assertEquals(List.of(new RaftEvent.TransferLeadership(PREFERRED)), rebalance(REBUILT));
+  }
+
+  private List<RaftEvent> rebalance(NodeId... stopping) {
     StepLoop loop = new StepLoop();
     MemoryStore store = new MemoryStore(loop, MemoryStore.Options.of(MemoryStore.Flushing.AT_ONCE));
     LoneReplicaHost host = new LoneReplicaHost(SELF, loop, store);
     PartitionDescriptor descriptor =
         new PartitionDescriptor(
             new PartitionId(1), new TableId(1), 1, 1, Bytes.EMPTY, null, REPLICAS);
+    List.of(stopping).forEach(host.backpressure().pressure()::reportedStopping);
     List<RaftEvent> events = new ArrayList<>();
     new LeaderRebalancing(SELF, descriptor, host.backpressure().pressure())
         .runMaintenance(raft, 0, events::add);

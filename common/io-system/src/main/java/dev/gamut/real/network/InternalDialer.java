@@ -1,0 +1,36 @@
+package dev.gamut.real.network;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.world.Connection;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The dialer of the clients inside a node. Their second route to a peer is not a relay, but the IP
+/// address of the peer's own connection: DNS servers can return the previous address of a restarted
+/// node for half a minute.
+///
+/// @param aliases the address to dial instead of another, such as loopback for the node's own name
+/// @param observed see [PeerNetwork#observedAddress]
+public record InternalDialer(
+    Connection.Dialer dialer,
+    Map<String, String> aliases,
+    Function<NodeId, @Nullable String> observed)
+    implements Connection.Dialer {
+  public InternalDialer {
+    aliases = Map.copyOf(aliases);
+  }
+
+  @Override
+  public void dial(String address, Connection.Handler handler) {
+    dialer.dial(aliases.getOrDefault(address, address), handler);
+  }
+
+  @Override
+  public void dial(String address, Connection.Destination to, Connection.Handler handler) {
+    dialer.dial(
+        aliases.getOrDefault(address, address),
+        new Connection.Destination(to.cluster(), to.node(), () -> observed.apply(to.node())),
+        handler);
+  }
+}
