@@ -2,13 +2,12 @@ package dev.gamut.channel;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.world.Connection;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Decides how a channel connects to its node: directly, or also through a relay.
 final class ChannelRoute {
   /// The JVM caches DNS answers for this long by default, which is the usual reason for a detour.
-  private static final long DETOUR_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+  private static final long DETOUR_NANOS_MAX = 30_000_000_000L;
 
   private final String address;
   private final MemberRoutes routes;

@@ -75,7 +75,8 @@ final class GracefulShutdownTest {
   @Test
   void aRequestThatHasBegunIsAnsweredAfterThePortHasClosed() {
     String head =
-        "PUT /v1/tables/t/items/k HTTP/1.1\r\nhost: localhost\r\ncontent-length: 4\r\nexpect: 100-continue\r\n\r\n";
+        "PUT /v1/tables/t/items/k HTTP/1.1\r\nhost: localhost\r\ncontent-length: 4\r\n"
+            + "expect: 100-continue\r\n\r\n";
     assertDetected(
         Defect.SKIP_GATEWAY_DRAIN,
         "response to the request in flight",

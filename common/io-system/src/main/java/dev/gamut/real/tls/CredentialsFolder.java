@@ -33,8 +33,8 @@ final class CredentialsFolder {
 
   private static final String OF_NODES =
       "A node certificate must be issued by a CA in the node's ca.crt, contain the name"
-          + " gamut:node/NUMBER or gamut:node, and have either both extended key usages serverAuth and"
-          + " clientAuth or none";
+          + " gamut:node/NUMBER or gamut:node, and have either both extended key usages"
+          + " serverAuth and clientAuth or none";
 
   private final Path folder;
   private final LongSupplier nanoTime;

@@ -39,8 +39,9 @@ import tools.jackson.databind.node.ObjectNode;
 /// Only these may be left out: `site`, when the cluster has none; `log`, when the node logs to its
 /// standard output; `allowedOrigins`, when no web page uses it; and `tls`, when connections are not
 /// encrypted, or its `acceptPlain`, when no others are taken; `redis`, when no Redis client uses
-/// it, or its `databases`; and the last three, see [ProcessConfig]. Without `memoryMebibytes` and `loops`, the node is sized for its [Host],
-/// except that an existing data directory keeps its loops. Relative paths are relative to the file.
+/// it, or its `databases`; and the last three, see [ProcessConfig]. Without `memoryMebibytes` and
+/// `loops`, the node is sized for its [Host], except that an existing data directory keeps its
+/// loops. Relative paths are relative to the file.
 public final class NodeConfigFile {
   private static final String LOOPS = "loops";
   private static final String MEMORY = "memoryMebibytes";

@@ -119,7 +119,8 @@ final class NodeConfigFileTest {
                 "\"lops\"",
                 "unknown field lops; valid fields are clusterId, nodeId, nodes,"
                     + " dataDirectory, loops,"
-                    + " memoryMebibytes, log, allowedOrigins, tls, redis"),
+                    + " memoryMebibytes, log, allowedOrigins, tls, redis, listen, logFormat,"
+                    + " shutdownDelay"),
             new Mistake(
                 "\"loops\"",
                 "\"allowedOrigins\": \"https://a.example\", \"loops\"",

@@ -35,7 +35,8 @@ import picocli.CommandLine.Option;
           + " --config names a file that lists the nodes; see docs/how-to/operate/deploy.md.",
       "",
       "Every option except --new-cluster can also be set in the environment: --data-directory as"
-          + " GAMUT_DATA_DIRECTORY, and so on. Options override variables, which override the file.",
+          + " GAMUT_DATA_DIRECTORY, and so on. Options override variables, which override"
+          + " the file.",
       "",
       "On SIGTERM and SIGINT, the node finishes the requests in flight and exits. With --output,"
           + " the command line is printed instead of run."
