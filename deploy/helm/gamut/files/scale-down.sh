@@ -1,0 +1,89 @@
+#!/bin/bash
+# Drains and removes the members whose pods an upgrade or rollback is about to delete. Helm changes
+# nothing unless this script succeeds. templates/scale-down-job.yaml sets its variables.
+#
+# It acts on the cluster's current membership, so it can be interrupted and repeated at any point.
+set -euo pipefail
+
+fail() {
+  printf '%s\n' "$@" >&2
+  exit 1
+}
+
+node() { gamut node "$@" --server "$SEEDS"; }
+
+if [ -z "${INSTALLED_REPLICAS:-}" ]; then
+  echo "The release is not installed yet."
+  exit
+fi
+if [ "$FIXED_SETTINGS" != "$INSTALLED_FIXED_SETTINGS" ]; then
+  fail "The release was installed with $INSTALLED_FIXED_SETTINGS, which cannot be changed."
+fi
+if [ "$REPLICAS" = 1 ] && [ "$INSTALLED_REPLICAS" != 1 ]; then
+  fail "A cluster of $INSTALLED_REPLICAS nodes cannot become a single node."
+fi
+
+# Prints a line "ORDINAL ID MEMBERSHIP" for each member that is a pod of this StatefulSet. Fails if
+# any node's entry cannot be read, so that none is overlooked. The image has no JSON parser.
+members() {
+  local entries entry id address membership
+  local form='^\{"name":"(n[0-9]+)".*"address":"([^"]+)".*"membership":"([a-z]+)"'
+  entries=$(gamut status --server "$SEEDS" --output json \
+    | sed -E 's/,"tables":.*//; s/\{"name":"n[0-9]+",/\n&/g' | grep '^{"name":') || return
+  while read -r entry; do
+    [[ $entry =~ $form ]] || return
+    id=${BASH_REMATCH[1]} address=${BASH_REMATCH[2]} membership=${BASH_REMATCH[3]}
+    if [[ $address =~ ^"$STATEFUL_SET"-([0-9]+)".$DOMAIN:" ]]; then
+      echo "${BASH_REMATCH[1]} $id $membership"
+    fi
+  done <<<"$entries"
+}
+
+if ! members=$(members) || [ -z "$members" ]; then
+  if [ "$REPLICAS" -lt "$INSTALLED_REPLICAS" ]; then
+    fail "Cannot list the cluster's members, so no pod can be removed safely."
+  fi
+  # The upgrade may be the one that repairs the cluster.
+  echo "Cannot list the cluster's members. Continuing, because no pod is removed."
+  exit
+fi
+
+leaving=()
+while read -r ordinal id membership; do
+  if [ "$ordinal" -ge "$REPLICAS" ]; then
+    leaving+=("$id:$membership")
+  elif [ "$membership" = draining ]; then
+    echo "$STATEFUL_SET-$ordinal stays, so its unfinished drain is canceled."
+    node drain "$id" --cancel || echo "Continuing, because this pod is not removed."
+  fi
+done <<<"$members"
+
+# A member that was declared lost must remain so.
+drain() { # ID:MEMBERSHIP SECONDS
+  if [ "${1#*:}" = lost ]; then
+    node drain "${1%:*}" --lost --wait "$2"
+  else
+    node drain "${1%:*}" --wait "$2"
+  fi
+}
+
+# All drains start first, so that no replica moves to a node that is leaving too. Exit code 3 means
+# that the drain is still running.
+started=()
+for member in "${leaving[@]}"; do
+  if drain "$member" 0 || [ $? = 3 ]; then
+    if [ "${member#*:}" != lost ]; then started+=("${member%:*}"); fi
+  else
+    for id in "${started[@]}"; do node drain "$id" --cancel || :; done
+    fail "Cannot drain ${member%:*}. No node was removed."
+  fi
+done
+for member in "${leaving[@]}"; do
+  drain "$member" "$STALL_SECONDS" \
+    || fail "The drain of ${member%:*} has not finished. No node was removed." \
+      "Repeat the upgrade to wait again, or upgrade with replicas=$INSTALLED_REPLICAS to cancel it."
+done
+for member in "${leaving[@]}"; do
+  node remove "${member%:*}"
+done
+echo "No member has an ordinal of $REPLICAS or more."

@@ -1,0 +1,75 @@
+# Runs before every upgrade and rollback, because a rollback uses the hooks that were rendered for
+# the earlier revision, when it was not known from how many replicas it would start.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- include "gamut.metadata" (list . "-scale-down") | nindent 2 }}
+  annotations:
+    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  ttlSecondsAfterFinished: 86400
+  template:
+    metadata:
+      labels:
+        {{- include "gamut.releaseLabels" . | nindent 8 }}
+        app.kubernetes.io/component: scale-down
+        {{- with .Values.podLabels }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+    spec:
+      {{- include "gamut.podSettings" . | nindent 6 }}
+      restartPolicy: Never
+      terminationGracePeriodSeconds: 1
+      containers:
+        - name: scale-down
+          {{- include "gamut.containerSettings" . | nindent 10 }}
+          command:
+            - bash
+            - -c
+            # Kubernetes reduces $$ to $, and would otherwise expand $(NAME).
+            - |
+              {{- .Files.Get "files/scale-down.sh" | replace "$" "$$" | nindent 14 }}
+          env:
+            - name: STATEFUL_SET
+              value: {{ include "gamut.name" . }}
+            - name: DOMAIN
+              value: {{ include "gamut.domain" . }}
+            - name: SEEDS
+              value: {{ include "gamut.seeds" . }}
+            - name: STALL_SECONDS
+              value: {{ .Values.scaleDown.stallSeconds | quote }}
+            - name: REPLICAS
+              value: {{ .Values.replicas | quote }}
+            - name: FIXED_SETTINGS
+              value: {{ include "gamut.fixedSettings" . | quote }}
+            - name: INSTALLED_REPLICAS
+              valueFrom:
+                configMapKeyRef: {name: {{ include "gamut.name" . }}-installed, key: replicas, optional: true}
+            - name: INSTALLED_FIXED_SETTINGS
+              valueFrom:
+                configMapKeyRef: {name: {{ include "gamut.name" . }}-installed, key: fixedSettings, optional: true}
+            {{- if .Values.tls.enabled }}
+            - name: GAMUT_CREDENTIALS
+              value: /etc/gamut/admin
+            {{- end }}
+          resources:
+            requests: {cpu: 100m, memory: 256Mi}
+            limits: {memory: 512Mi}
+          volumeMounts:
+            - {name: tmp, mountPath: /tmp}
+            {{- if .Values.tls.enabled }}
+            - {name: admin, mountPath: /etc/gamut/admin, readOnly: true}
+            {{- end }}
+      volumes:
+        - name: tmp
+          emptyDir: {}
+        {{- if .Values.tls.enabled }}
+        - name: admin
+          secret:
+            secretName: {{ include "gamut.adminSecret" . }}
+            defaultMode: 288 # 0440
+            optional: true
+        {{- end }}

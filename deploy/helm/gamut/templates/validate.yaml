@@ -1,0 +1,45 @@
+{{- /* Rejects values that cannot work, and changes that the installed release cannot follow. */}}
+{{- $name := include "gamut.name" . }}
+{{- $tls := .Values.tls }}
+{{- if eq (int .Values.replicas) 2 }}
+{{- fail "replicas is 2, but two nodes tolerate no failure. Specify 1, or at least 3." }}
+{{- end }}
+{{- if or (gt (len $name) 52) (not (regexMatch "^[a-z][-a-z0-9]*$" $name)) }}
+{{- fail (printf "%s cannot name a StatefulSet and a Service. Choose a release name of at most 46 characters that starts with a letter and has no dot." $name) }}
+{{- end }}
+{{- if and (not $tls.enabled) (or $tls.existingSecret $tls.existingAdminSecret $tls.certManager.enabled) }}
+{{- fail "certificates are configured, but TLS is off. Set tls.enabled=true." }}
+{{- end }}
+{{- if ne (empty $tls.existingSecret) (empty $tls.existingAdminSecret) }}
+{{- fail "tls.existingSecret and tls.existingAdminSecret must be set together." }}
+{{- end }}
+{{- if and $tls.existingSecret $tls.certManager.enabled }}
+{{- fail "tls.existingSecret and tls.certManager.enabled are mutually exclusive." }}
+{{- end }}
+{{- if and $tls.extraCas (or $tls.existingSecret $tls.certManager.enabled) }}
+{{- fail "tls.extraCas applies only to the chart's own CA. Add the certificates to ca.crt in your Secrets instead." }}
+{{- end }}
+{{- if and $tls.certManager.enabled (not $tls.certManager.issuerRef.name) }}
+{{- fail "tls.certManager.issuerRef.name is required with cert-manager." }}
+{{- end }}
+{{- if and .Values.serviceMonitor.enabled $tls.enabled (not .Values.serviceMonitor.tokenSecret) }}
+{{- fail "with TLS, metrics require authentication. Set serviceMonitor.tokenSecret." }}
+{{- end }}
+
+{{- /* A rollback renders nothing, so files/scale-down.sh repeats the next two checks. */}}
+{{- with (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-installed" $name)).data }}
+{{- if ne .fixedSettings (include "gamut.fixedSettings" $) }}
+{{- fail (printf "the release was installed with %s, which cannot be changed. Specify the same values, or restore a backup into a new release." .fixedSettings) }}
+{{- end }}
+{{- if and (eq (int $.Values.replicas) 1) (ne .replicas "1") }}
+{{- fail (printf "a cluster of %s nodes cannot become a single node. Specify at least 3 replicas, or restore a backup into a new release." .replicas) }}
+{{- end }}
+{{- end }}
+
+{{- /* Kubernetes would reject this change too, but only after the hook has removed nodes. */}}
+{{- with (lookup "apps/v1" "StatefulSet" .Release.Namespace $name).metadata }}
+{{- $installed := dig "annotations" "gamut/persistence" "" . }}
+{{- if ne $installed (toJson $.Values.persistence) }}
+{{- fail (printf "persistence is %s, which an upgrade cannot change. Specify the same values, or see \"Enlarge the volumes\" in docs/how-to/operate/kubernetes.md." $installed) }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,120 @@
+# Settings of the Gamut chart. See docs/how-to/operate/kubernetes.md.
+
+# Number of nodes: 1 for development, or 3 to 62. Lowering it drains the nodes first.
+replicas: 3
+
+# No image is published. Build one from a release, and push it to your registry.
+image:
+  repository: gamut
+  tag: latest
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+resources:
+  requests:
+    cpu: 250m
+    memory: 2Gi
+  limits:
+    memory: 2Gi
+
+# Memory of a node in MiB. Default: derived from resources.limits.memory.
+memory: null
+# Event loops of a node. Default: derived at the first start. Can only be raised to a multiple.
+loops: null
+# text or json.
+logFormat: json
+# Web origins that may use the HTTP API (CORS).
+allowedOrigins: []
+# Further environment variables, as in a container's `env`.
+extraEnv: []
+
+redis:
+  # Serves the Redis protocol on port 7410.
+  enabled: false
+
+# Each node's volume. These settings cannot be changed by an upgrade.
+persistence:
+  size: 20Gi
+  # Default: the cluster's default storage class.
+  storageClass: ""
+
+# The Service for clients.
+service:
+  type: ClusterIP
+  annotations: {}
+
+tls:
+  # Enables encryption and authentication. Cannot be changed by an upgrade. Without existingSecret
+  # or certManager, the chart creates a CA, and reissues the certificates at every upgrade.
+  enabled: false
+  # Validity of the certificates that the chart or cert-manager issues.
+  validityDays: 365
+  # Further host names for those certificates, such as that of a load balancer.
+  extraHosts: []
+  # Further CA certificates (PEM) to trust alongside the chart's CA, for a CA rotation.
+  extraCas: ""
+  # Your own Secrets with ca.crt, tls.crt and tls.key: one for all nodes, one for the administrator.
+  existingSecret: ""
+  existingAdminSecret: ""
+  certManager:
+    enabled: false
+    # The issuer must provide ca.crt, as a CA issuer does. Example: {name: my-ca, kind: Issuer}
+    issuerRef: {}
+
+zones:
+  # Uses the zone of a pod as the node's site. Needs Kubernetes 1.35; otherwise nodes have no site.
+  asSites: true
+  # Leaves a pod pending rather than spreading the pods unevenly over the zones.
+  required: false
+
+hosts:
+  # Leaves a pod pending rather than running two nodes on one host. Recommended for production.
+  required: false
+
+# How long a stopping node keeps serving after it reports that it is not ready, so that Services and
+# load balancers can stop sending it requests.
+shutdownDelaySeconds: 5
+# How long a rolling restart waits after a pod is ready. Must exceed the time for which the
+# cluster's DNS caches names: two pods whose addresses changed within it cannot find each other.
+minReadySeconds: 35
+
+scaleDown:
+  # A drain fails if no replica has moved for this long.
+  stallSeconds: 600
+
+podDisruptionBudget:
+  # Allows one voluntary eviction at a time. Not created for a single node.
+  enabled: true
+
+# Requires the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  interval: 30s
+  labels: {}
+  # With TLS: a Secret whose key `token` has the token of a Gamut user.
+  tokenSecret: ""
+
+# The Kubernetes cluster's DNS domain. Cannot be changed by an upgrade.
+clusterDomain: cluster.local
+
+podAnnotations: {}
+podLabels: {}
+nodeSelector: {}
+nodeAffinity: {}
+tolerations: []
+priorityClassName: ""
+
+# On OpenShift, which assigns the IDs, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
