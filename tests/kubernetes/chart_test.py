@@ -1,0 +1,172 @@
+"""Tests of the rendered chart and the Compose file. See .ci/chart."""
+
+import base64
+import json
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+DEPLOY = Path(__file__).resolve().parents[2] / "deploy"
+CHART = DEPLOY / "helm/gamut"
+DOMAIN = "db-gamut-nodes.shop.svc.cluster.local"
+TLS = "tls.enabled=true"
+EXISTING = f"{TLS},tls.existingSecret=nodes,tls.existingAdminSecret=admin"
+CERT_MANAGER = f"{TLS},tls.certManager.enabled=true,tls.certManager.issuerRef.name=ca"
+MONITOR = "serviceMonitor.enabled=true,serviceMonitor.tokenSecret=prometheus"
+OPTIONAL = (
+    "memory=1000000,loops=2,redis.enabled=true,allowedOrigins={https://a.example,https://b.example},"
+    "extraEnv[0].name=A,extraEnv[0].value=b,image.pullSecrets={registry},podLabels.a=b,"
+    "podAnnotations.a=b,nodeSelector.a=b,tolerations[0].operator=Exists,priorityClassName=high,"
+    "zones.required=true,hosts.required=true,persistence.storageClass=ssd,service.annotations.a=b"
+)
+
+Json = dict[str, Any]
+
+
+def run(*command: object) -> str:
+    words = [str(word) for word in command]
+    done = subprocess.run(words, capture_output=True, text=True, timeout=60)
+    if done.returncode != 0:
+        raise ValueError(done.stdout + done.stderr)
+    return done.stdout
+
+
+def render(values: str = "replicas=3", release: str = "db") -> dict[str, Json]:
+    """Returns the objects by `KIND/NAME`."""
+    text = run("helm", "template", release, CHART, "--namespace", "shop", "--set", values)
+    objects = filter(None, yaml.safe_load_all(text))
+    return {f"{each['kind']}/{each['metadata']['name']}": each for each in objects}
+
+
+def pod(objects: dict[str, Json], owner: str = "StatefulSet/db-gamut") -> Json:
+    return objects[owner]["spec"]["template"]
+
+
+def variables(template: Json) -> dict[str, str | None]:
+    return {each["name"]: each.get("value") for each in template["spec"]["containers"][0]["env"]}
+
+
+class ChartTest(unittest.TestCase):
+    def test_lint_accepts_every_kind_of_installation(self) -> None:
+        for values in ("replicas=1", TLS, EXISTING, f"{CERT_MANAGER},{MONITOR}", OPTIONAL):
+            with self.subTest(values):
+                run("helm", "lint", "--strict", CHART, "--set", values)
+                render(values)
+
+    def test_values_that_cannot_work_are_rejected(self) -> None:
+        cases = {
+            "replicas=0": "replicas",
+            "replicas=2": "two nodes tolerate no failure",
+            "replicas=63": "replicas",
+            "replica=3": "not allowed",
+            "memory=100": "memory",
+            "tls.existingSecret=nodes": "TLS is off",
+            f"{TLS},tls.existingSecret=nodes": "must be set together",
+            f"{EXISTING},tls.extraCas=x": "only to the chart's own CA",
+            f"{EXISTING},{CERT_MANAGER}": "mutually exclusive",
+            f"{TLS},tls.certManager.enabled=true": "issuerRef.name is required",
+            f"{TLS},serviceMonitor.enabled=true": "require authentication",
+        }
+        for values, reason in cases.items():
+            with self.subTest(values), self.assertRaisesRegex(ValueError, reason):
+                render(values)
+        for release in ("1st", "a.b", "a" * 47):
+            with self.subTest(release), self.assertRaisesRegex(ValueError, "cannot name"):
+                render(release=release)
+
+    def test_the_schema_lists_every_value(self) -> None:
+        schema = json.loads((CHART / "values.schema.json").read_text())
+        values = yaml.safe_load((CHART / "values.yaml").read_text())
+        # Helm adds these two when the chart is a dependency.
+        self.assertEqual(set(schema["properties"]) - set(values), {"enabled", "global"})
+
+    def test_scaling_does_not_change_the_pods(self) -> None:
+        three = pod(render(f"{TLS},replicas=3"))
+        self.assertEqual(three, pod(render(f"{TLS},replicas=7")))
+        seeds = ",".join(f"db-gamut-{i}.{DOMAIN}:7400" for i in range(3))
+        self.assertEqual(variables(three)["GAMUT_SEEDS"], seeds)
+        self.assertNotIn("GAMUT_SINGLE_NODE", variables(three))
+
+    def test_a_single_node_has_no_seeds_and_no_disruption_budget(self) -> None:
+        objects = render("replicas=1")
+        self.assertEqual(variables(pod(objects))["GAMUT_SINGLE_NODE"], "true")
+        self.assertNotIn("GAMUT_SEEDS", variables(pod(objects)))
+        self.assertNotIn("PodDisruptionBudget/db-gamut", objects)
+
+    def test_optional_values_reach_the_node(self) -> None:
+        template = pod(render(OPTIONAL))
+        expected = {
+            "GAMUT_MEMORY": "1000000",
+            "GAMUT_LOOPS": "2",
+            "GAMUT_REDIS_PORT": "7410",
+            "GAMUT_ALLOWED_ORIGINS": "https://a.example,https://b.example",
+            "A": "b",
+        }
+        self.assertLessEqual(expected.items(), variables(template).items())
+        spec = template["spec"]
+        self.assertEqual(spec["topologySpreadConstraints"][0]["whenUnsatisfiable"], "DoNotSchedule")
+        apart = spec["affinity"]["podAntiAffinity"]
+        terms = apart["requiredDuringSchedulingIgnoredDuringExecution"]
+        self.assertEqual(terms[0]["topologyKey"], "kubernetes.io/hostname")
+
+    def test_selectors_match_the_nodes_and_not_the_job(self) -> None:
+        objects = render()
+        selectors = [
+            objects["Service/db-gamut"]["spec"]["selector"],
+            objects["Service/db-gamut-nodes"]["spec"]["selector"],
+            objects["PodDisruptionBudget/db-gamut"]["spec"]["selector"]["matchLabels"],
+        ]
+        job = pod(objects, "Job/db-gamut-scale-down")
+        for selector in selectors:
+            self.assertTrue(selector.items() <= pod(objects)["metadata"]["labels"].items())
+            self.assertFalse(selector.items() <= job["metadata"]["labels"].items())
+
+    def test_each_pod_is_scraped_once(self) -> None:
+        objects = render(f"{TLS},{MONITOR}")
+        monitor = objects["ServiceMonitor/db-gamut"]["spec"]
+        selector = monitor["selector"]["matchLabels"].items()
+        selected = [
+            name
+            for name, each in objects.items()
+            if each["kind"] == "Service" and selector <= each["metadata"]["labels"].items()
+        ]
+        self.assertEqual(selected, ["Service/db-gamut-nodes"])
+        self.assertEqual(monitor["endpoints"][0]["scheme"], "https")
+
+    def test_generated_certificates_cover_pods_services_and_forwarded_ports(self) -> None:
+        data = render(f"{TLS},tls.extraHosts={{db.example}}")["Secret/db-gamut-tls"]["data"]
+        with tempfile.TemporaryDirectory() as directory:
+            for name, value in data.items():
+                Path(directory, name).write_bytes(base64.b64decode(value))
+            verify = ["openssl", "verify", "-CAfile", f"{directory}/ca.crt", "-verify_hostname"]
+            for host in (f"db-gamut-9.{DOMAIN}", "db-gamut.shop.svc", "localhost", "db.example"):
+                run(*verify, host, f"{directory}/tls.crt")
+            with self.assertRaisesRegex(ValueError, "mismatch"):
+                run(*verify, "other.shop.svc", f"{directory}/tls.crt")
+
+    def test_cert_manager_issues_the_secrets_that_the_pods_mount(self) -> None:
+        objects = render(CERT_MANAGER)
+        self.assertFalse([name for name in objects if name.startswith("Secret/")])
+        for role, owner in (("node", "StatefulSet/db-gamut"), ("admin", "Job/db-gamut-scale-down")):
+            certificate = objects[f"Certificate/db-gamut-{role}"]["spec"]
+            self.assertEqual(certificate["uris"], [f"gamut:{role}"])
+            secret = pod(objects, owner)["spec"]["volumes"][-1]["secret"]["secretName"]
+            self.assertEqual(secret, certificate["secretName"])
+
+    def test_compose_seeds_are_its_nodes(self) -> None:
+        file = DEPLOY / "compose/compose.yaml"
+        services = json.loads(run("docker-compose", "-f", file, "config", "--format", "json"))
+        services = services["services"]
+        for name, service in services.items():
+            self.assertEqual(service["command"], ["serve", "--host", name])
+            self.assertEqual(service["environment"]["GAMUT_SEEDS"].split(","), list(services))
+            self.assertEqual({port["host_ip"] for port in service["ports"]}, {"127.0.0.1"})
+        self.assertEqual(len({each["volumes"][0]["source"] for each in services.values()}), 3)
+
+
+if __name__ == "__main__":
+    unittest.main()
