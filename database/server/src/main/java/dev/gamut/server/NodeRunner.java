@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Runs a [NodeProcess] for a set of options, after [Discovery] if the node has no identity yet.
 ///
@@ -93,19 +94,40 @@ final class NodeRunner {
     NodeConfig settings = options.read();
     ListenAddress.await(settings);
     boolean isNewCluster = BootstrapFile.read(data) == Bootstrap.NEW_CLUSTER;
+    boolean wasRemoved = RemovedMarker.hasArchive(data);
+    if (options.isSingleNode() && wasRemoved && !isNewCluster) {
+      throw new ConfigException(
+          "this node was removed from a cluster: replace --single-node with --host and --seeds to"
+              + " join it again, or add --new-cluster to create another one");
+    }
     Identity identity =
         options.isSingleNode()
             ? Discovery.ofSingleNode(settings)
-            : new Discovery(settings, options.seeds(), isNewCluster).run(halt);
+            : new Discovery(settings, options.seeds(), isNewCluster, wasRemoved).run(halt);
     if (options.isSingleNode()) {
       BootstrapFile.allow(data);
     } else if (identity.kind() != Identity.Kind.CREATED) {
       BootstrapFile.delete(data);
     }
     identity.write(settings);
-    LOG.info(
-        LogLine.of(
-            "identity-assigned", "node", identity.node(), "how", Text.label(identity.kind())));
+    logIdentity(identity);
+  }
+
+  private static void logIdentity(Identity identity) {
+    boolean isRecovered = identity.kind() == Identity.Kind.RECOVERED;
+    String help =
+        "the node rebuilds its data from the other nodes; if its previous data directory still"
+            + " exists, delete it, because starting from it again can lose acknowledged writes";
+    LOG.atLevel(isRecovered ? Level.WARN : Level.INFO)
+        .log(
+            LogLine.of(
+                "identity-assigned",
+                "node",
+                identity.node(),
+                "how",
+                Text.label(identity.kind()),
+                "help",
+                isRecovered ? help : null));
   }
 
   /// With the next empty volume, the flag would create a second cluster.

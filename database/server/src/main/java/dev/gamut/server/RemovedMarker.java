@@ -68,6 +68,13 @@ final class RemovedMarker {
     return archive;
   }
 
+  /// Returns whether a data directory contains the archived files of a removed node.
+  static boolean hasArchive(Path data) throws IOException {
+    try (Stream<Path> entries = Files.list(data)) {
+      return entries.anyMatch(each -> ARCHIVE.matcher(nameOf(each)).matches());
+    }
+  }
+
   private static String nameOf(Path file) {
     return String.valueOf(file.getFileName());
   }

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,8 +77,13 @@ final class GracefulShutdownTest {
   @Test
   void aRequestThatHasBegunIsAnsweredAfterThePortHasClosed() {
     String head =
-        "PUT /v1/tables/t/items/k HTTP/1.1\r\nhost: localhost\r\ncontent-length: 4\r\n"
-            + "expect: 100-continue\r\n\r\n";
+        """
+        PUT /v1/tables/t/items/k HTTP/1.1\r
+        host: localhost\r
+        content-length: 4\r
+        expect: 100-continue\r
+        \r
+        """;
     assertDetected(
         Defect.SKIP_GATEWAY_DRAIN,
         "response to the request in flight",
@@ -99,6 +106,25 @@ final class GracefulShutdownTest {
                 "response to the request in flight: " + response);
           }
         });
+  }
+
+  @Test
+  void aResponseThatIsStillBeingSentIsCompleted() throws Exception {
+    String value = "x".repeat(900_000);
+    String get = "GET /v1/tables/t/items/k HTTP/1.1\r\nhost: localhost\r\n\r\n";
+    try (SeededNodes nodes = start(SINGLE);
+        Gamut gamut = Gamut.connect(nodes.address(0));
+        Socket slow = new Socket()) {
+      gamut.table("t").put("k", value);
+      slow.setReceiveBufferSize(4096);
+      slow.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), nodes.httpPort(0)));
+      slow.getOutputStream().write(get.getBytes(StandardCharsets.UTF_8));
+      assertEquals('H', slow.getInputStream().read());
+      Future<?> stopped = threads.submit(() -> nodes.stop(0));
+      LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(3));
+      assertEquals(value.length(), readAll(slow).split("\r\n\r\n", 2)[1].length());
+      stopped.get();
+    }
   }
 
   @Test

@@ -93,7 +93,11 @@ public final class ClientListener {
   /// Takes over a connection for which [#enter] gave a place.
   void accept(FrameSocket socket, Hello hello, String address) {
     int index = next++ % loops.size();
-    accept(socket, hello.payloadSizeMax(), new Line(address, handlers.apply(index), true), index);
+    accept(
+        socket,
+        hello.payloadSizeMax(),
+        new Line(address, handlers.apply(index), List.of(socket)),
+        index);
   }
 
   /// Takes the two places of a relayed connection, or says why it cannot.
@@ -108,8 +112,9 @@ public final class ClientListener {
     return refused;
   }
 
-  /// Takes over both sockets of a relay, which stay on the first loop. The target's socket is
-  /// always read: the target stops reading while its responses wait, so pausing would deadlock.
+  /// Takes over both sockets of a relay, which stay on the first loop. Neither is read while the
+  /// client does not read, so the target paces its responses as on a direct connection. Pausing for
+  /// the target's own backlog would deadlock, because the target pauses in the same way.
   void acceptRelay(
       Relay.Client client,
       Connection.Handler ofClient,
@@ -117,8 +122,12 @@ public final class ClientListener {
       Welcome welcome,
       Connection.Handler ofTarget) {
     String address = client.address();
-    accept(client.socket(), client.hello().payloadSizeMax(), new Line(address, ofClient, true), 0);
-    accept(target, welcome.payloadSizeMax(), new Line(UPSTREAM + address, ofTarget, false), 0);
+    accept(
+        client.socket(),
+        client.hello().payloadSizeMax(),
+        new Line(address, ofClient, List.of(client.socket(), target)),
+        0);
+    accept(target, welcome.payloadSizeMax(), new Line(UPSTREAM + address, ofTarget, List.of()), 0);
   }
 
   private void accept(FrameSocket socket, int sendPayloadSizeMax, Line line, int index) {
@@ -160,7 +169,10 @@ public final class ClientListener {
   private final class Line implements FrameSocket.Owner {
     private final String address;
     private final Connection.Handler handler;
-    private final boolean pausesReading;
+
+    /// The sockets that are not read while this one is not writable.
+    private final List<FrameSocket> sources;
+
     private Loop.@Nullable Timer idle;
 
     /// Of what waits for this client, the part that is in [#unread].
@@ -168,8 +180,8 @@ public final class ClientListener {
 
     private boolean slow;
 
-    Line(String address, Connection.Handler handler, boolean pausesReading) {
-      this.pausesReading = pausesReading;
+    Line(String address, Connection.Handler handler, List<FrameSocket> sources) {
+      this.sources = sources;
       this.address = address;
       this.handler = handler;
     }
@@ -219,7 +231,7 @@ public final class ClientListener {
       if (channel.isWritable()) {
         count(0);
       }
-      channel.config().setAutoRead(channel.isWritable() || !pausesReading);
+      sources.forEach(source -> source.setReading(channel.isWritable()));
     }
 
     @Override

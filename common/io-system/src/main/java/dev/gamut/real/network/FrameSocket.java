@@ -164,6 +164,12 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
     return channel != null && channel.remoteAddress() instanceof InetSocketAddress ip ? ip : null;
   }
 
+  void setReading(boolean isReading) {
+    if (channel != null) {
+      channel.config().setAutoRead(isReading);
+    }
+  }
+
   int sendPayloadSizeMax() {
     return sendPayloadSizeMax;
   }

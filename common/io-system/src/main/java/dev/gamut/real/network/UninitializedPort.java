@@ -14,6 +14,7 @@ import dev.gamut.wire.frame.Versions;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// The native port of a node that does not know its cluster or id yet. It refuses every handshake
 /// as [Refused.Reason#UNINITIALIZED], and can ask other addresses for their state. Thread-safe.
 public final class UninitializedPort implements AutoCloseable {
-  private static final ClientIdentity SELF =
-      ClientIdentity.of(Hello.ANY_CLUSTER, "gamut discovery");
+  /// The random name lets this process recognize its own probes.
+  private final ClientIdentity self =
+      ClientIdentity.of(Hello.ANY_CLUSTER, "gamut discovery " + UUID.randomUUID());
 
   private final NettyLoop loop;
   private final SocketOpener opener;
@@ -34,8 +36,10 @@ public final class UninitializedPort implements AutoCloseable {
   public enum State {
     /// A node of a cluster.
     MEMBER,
-    /// Another node that has no cluster yet, or this one.
+    /// Another node that has no cluster yet.
     UNINITIALIZED,
+    /// This port.
+    SELF,
     /// Nothing that completes a handshake.
     UNKNOWN
   }
@@ -43,7 +47,12 @@ public final class UninitializedPort implements AutoCloseable {
   /// The result of [#probe].
   ///
   /// @param text the status of an uninitialized node, or the error
-  public record Probe(State state, String text) {}
+  /// @param cluster that of a member, otherwise null
+  public record Probe(State state, String text, @Nullable UUID cluster) {
+    public Probe(State state, String text) {
+      this(state, text, null);
+    }
+  }
 
   /// Opens the port.
   ///
@@ -73,23 +82,29 @@ public final class UninitializedPort implements AutoCloseable {
         new ClientHandshake.Listener() {
           @Override
           public void welcomed(FrameSocket socket, Welcome welcome) {
-            result.complete(new Probe(State.MEMBER, "it is n" + welcome.node()));
+            result.complete(new Probe(State.MEMBER, "it is n" + welcome.node(), welcome.cluster()));
             socket.close();
           }
 
           @Override
           public void failed(FrameSocket socket, ClientHandshake.Failure failure) {
-            Refused refusal = failure.refusal();
-            result.complete(
-                refusal != null && refusal.reason() == Refused.Reason.UNINITIALIZED
-                    ? new Probe(State.UNINITIALIZED, refusal.text())
-                    : new Probe(State.UNKNOWN, failure.reason()));
+            result.complete(toProbe(failure));
           }
         };
     ClientHandshake handshake =
-        new ClientHandshake(SELF::hello, SELF.handshakeNanosMax(), listener);
+        new ClientHandshake(self::hello, self.handshakeNanosMax(), listener);
     loop.post(() -> opener.open(address, null, new FrameSocket(loop, handshake, address)));
     return result;
+  }
+
+  private static Probe toProbe(ClientHandshake.Failure failure) {
+    Refused refusal = failure.refusal();
+    if (refusal != null && refusal.reason() == Refused.Reason.UNINITIALIZED) {
+      return new Probe(State.UNINITIALIZED, refusal.text());
+    }
+    return refusal != null && refusal.reason() == Refused.Reason.IDENTITY_IN_USE
+        ? new Probe(State.SELF, refusal.text())
+        : new Probe(State.UNKNOWN, failure.reason());
   }
 
   /// Returns when the port is free.
@@ -102,7 +117,7 @@ public final class UninitializedPort implements AutoCloseable {
   private final class Refuser implements FrameSocket.Owner {
     @Override
     public void connected(FrameSocket socket) {
-      long deadline = loop.clock().monotonicNanos() + SELF.handshakeNanosMax();
+      long deadline = loop.clock().monotonicNanos() + self.handshakeNanosMax();
       loop.schedule(deadline, () -> socket.close("handshake timed out"));
     }
 
@@ -113,11 +128,13 @@ public final class UninitializedPort implements AutoCloseable {
         throw new MalformedException("expected a handshake, received a " + kind + " frame");
       }
       Hello hello = Hello.decode(payload);
+      boolean isOwn = hello.software().equals(self.software());
+      Refused.Reason state = isOwn ? Refused.Reason.IDENTITY_IN_USE : Refused.Reason.UNINITIALIZED;
       Refused refused =
           callers.judge(socket.session(), hello, socket.remote())
                   instanceof CallerCheck.Finding.Refused(String reason)
               ? new Refused(Refused.Reason.OTHER, Versions.OURS, reason)
-              : new Refused(Refused.Reason.UNINITIALIZED, Versions.OURS, status.apply(hello));
+              : new Refused(state, Versions.OURS, status.apply(hello));
       socket.closeAfter(FrameKind.REFUSED, refused.encode(), refused.text());
     }
 

@@ -66,7 +66,8 @@ public final class NodeOptions {
     return value.startsWith("tcp://");
   }
 
-  private static void applyDefaults(Map<Setting, String> values, boolean isInContainer) {
+  private static void applyDefaults(Map<Setting, String> values, boolean isInContainer)
+      throws ConfigException {
     boolean isSingle = values.containsKey(Setting.SINGLE_NODE);
     boolean discovers = isSingle || values.containsKey(Setting.SEEDS);
     if (isInContainer && !discovers && Files.exists(Path.of(CONTAINER_CONFIG))) {
@@ -74,6 +75,10 @@ public final class NodeOptions {
     }
     if (values.containsKey(Setting.CONFIG)) {
       return;
+    }
+    if (!isInContainer && !isSingle && discovers && !values.containsKey(Setting.DATA_DIRECTORY)) {
+      // Another working directory would look like a lost disk.
+      throw new ConfigException("--seeds requires --data-directory");
     }
     Path data = Path.of(isInContainer ? "/data" : "data");
     values.putIfAbsent(Setting.DATA_DIRECTORY, data.toAbsolutePath().toString());

@@ -47,7 +47,9 @@ public final class Discovery {
   /// @param settings the configuration with placeholders for the identity
   /// @param seeds sorted
   /// @param isNewCluster whether the operator has stated that the cluster is new
-  public Discovery(NodeConfig settings, List<String> seeds, boolean isNewCluster)
+  /// @param wasRemoved whether the data directory has belonged to a node that was removed
+  public Discovery(
+      NodeConfig settings, List<String> seeds, boolean isNewCluster, boolean wasRemoved)
       throws IOException {
     this.settings = settings;
     this.seeds = List.copyOf(seeds);
@@ -55,7 +57,7 @@ public final class Discovery {
     TlsConfig files = settings.tls();
     tls =
         files == null ? null : TlsEndpoint.ofUnidentifiedNode(files.folder(), files.acceptPlain());
-    founding = new Founding(self, seeds, isNewCluster);
+    founding = new Founding(self, seeds, isNewCluster, wasRemoved);
   }
 
   /// Returns the identity of the only node of a new cluster.
@@ -91,10 +93,11 @@ public final class Discovery {
     CompletableFuture<Probe> ownAddress = pending.computeIfAbsent(self, port::probe);
     Map<String, Probe> probes = new TreeMap<>();
     pending.forEach((address, probe) -> probes.put(address, probe.join()));
-    if (ownAddress.join().state() == State.MEMBER) {
+    State atOwnAddress = ownAddress.join().state();
+    if (atOwnAddress == State.MEMBER || atOwnAddress == State.UNINITIALIZED) {
       logWaiting(
           "another node is running at " + self + ": " + ownAddress.join().text(),
-          "give each node its own --host or --port");
+          "give each node its own --host or --port, or wait for a stale DNS record to expire");
       return null;
     }
     Identity created = founding.decide(probes, System.nanoTime());

@@ -31,6 +31,7 @@ final class Founding {
 
   private final String self;
   private final List<String> seeds;
+  private final boolean wasRemoved;
   private final boolean isAllowed;
 
   private boolean hasSeenNode;
@@ -40,10 +41,13 @@ final class Founding {
 
   /// @param seeds sorted
   /// @param isNewCluster whether the operator has stated that the cluster is new
-  Founding(String self, List<String> seeds, boolean isNewCluster) {
+  /// @param wasRemoved whether this data directory shows that a cluster exists
+  Founding(String self, List<String> seeds, boolean isNewCluster, boolean wasRemoved) {
     this.self = self;
     this.seeds = List.copyOf(seeds);
-    isAllowed = seeds.contains(self) && (seeds.size() >= SEEDS_MIN || isNewCluster);
+    this.wasRemoved = wasRemoved;
+    isAllowed =
+        seeds.contains(self) && (isNewCluster || (seeds.size() >= SEEDS_MIN && !wasRemoved));
   }
 
   /// Observes an authenticated handshake, and returns this node's status for the caller.
@@ -82,8 +86,12 @@ final class Founding {
   /// @param probes the state of every seed
   synchronized @Nullable Identity decide(Map<String, Probe> probes, long nowNanos) {
     hasSeenNode |= probes.values().stream().anyMatch(probe -> probe.state() == State.MEMBER);
-    if (invitation != null && callOfMember == null) {
-      return Identity.ofNewCluster(invitation.getLeastSignificantBits(), seeds, self);
+    // An invitation from a reused IP address may be meant for a node of another cluster.
+    UUID invited = invitation;
+    if (invited != null
+        && callOfMember == null
+        && probes.values().stream().anyMatch(probe -> invited.equals(probe.cluster()))) {
+      return Identity.ofNewCluster(invited.getLeastSignificantBits(), seeds, self);
     }
     if (!isAllowed || hasSeenNode || !seeds.stream().allMatch(seed -> isReady(seed, probes))) {
       quietSinceNanos = null;
@@ -99,13 +107,17 @@ final class Founding {
 
   /// Returns whether a seed has agreed to create a cluster with this node's seeds.
   boolean isReady(String seed, Map<String, Probe> probes) {
-    return new Probe(State.UNINITIALIZED, readyStatus(seed)).equals(probes.get(seed));
+    State empty = seed.equals(self) ? State.SELF : State.UNINITIALIZED;
+    return new Probe(empty, readyStatus(seed)).equals(probes.get(seed));
   }
 
   /// Explains the conditions under which this node creates a cluster.
   synchronized String help() {
     if (hasSeenNode) {
       return "a cluster exists, so this node does not create one; start a majority of its nodes";
+    }
+    if (wasRemoved && !isAllowed) {
+      return "this node was removed from a cluster, so it only joins one: correct --seeds";
     }
     if (!seeds.contains(self)) {
       return self + " is not one of the seeds, so it can only join a running cluster";

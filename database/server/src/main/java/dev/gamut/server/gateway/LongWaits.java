@@ -6,7 +6,6 @@ import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /// The requests of one connection that wait for an event: change feeds, waits for a lock and health
@@ -16,7 +15,8 @@ public final class LongWaits {
   private static final AttributeKey<LongWaits> KEY = AttributeKey.valueOf(LongWaits.class, "KEY");
 
   /// The latest wait of each request.
-  private final Map<ServiceRequestContext, CompletableFuture<?>> waits = new IdentityHashMap<>();
+  private final IdentityHashMap<ServiceRequestContext, CompletableFuture<?>> waits =
+      new IdentityHashMap<>();
 
   private boolean isEnded;
 

@@ -69,6 +69,9 @@ final class Http1FastPath extends ChannelDuplexHandler {
   /// Whether the response that is being written is the last one before a shutdown.
   private boolean isLastResponse;
 
+  /// The write of the latest response, which completes when the socket has taken all of it.
+  private @Nullable ChannelFuture lastWrite;
+
   private long respondedNanos = System.nanoTime();
 
   private Http1FastPath(FastPath fastPath, Channel channel) {
@@ -99,6 +102,7 @@ final class Http1FastPath extends ChannelDuplexHandler {
         && unansweredByArmeria == 0
         && pipelined.isEmpty()
         && !isLastResponse
+        && (lastWrite == null || lastWrite.isDone())
         && System.nanoTime() - respondedNanos >= nanos;
   }
 
@@ -110,6 +114,7 @@ final class Http1FastPath extends ChannelDuplexHandler {
   }
 
   private ChannelFuture closeIfLast(ChannelFuture written) {
+    lastWrite = written;
     return isLastResponse ? written.addListener(ChannelFutureListener.CLOSE) : written;
   }
 

@@ -30,7 +30,7 @@ final class FoundingTest {
   private final Map<String, Founding> nodes = new TreeMap<>();
 
   private Founding start(String self, List<String> seeds, boolean isNewCluster) {
-    Founding node = new Founding(self, seeds, isNewCluster);
+    Founding node = new Founding(self, seeds, isNewCluster, false);
     nodes.put(self, node);
     return node;
   }
@@ -43,17 +43,21 @@ final class FoundingTest {
     return Objects.requireNonNull(nodes.get(name));
   }
 
-  private Map<String, Probe> probes() {
+  private Map<String, Probe> probes(String from) {
     Map<String, Probe> probes = new TreeMap<>();
     nodes.forEach(
-        (name, node) -> probes.put(name, new Probe(State.UNINITIALIZED, node.called(PROBE))));
+        (name, node) ->
+            probes.put(
+                name,
+                new Probe(
+                    name.equals(from) ? State.SELF : State.UNINITIALIZED, node.called(PROBE))));
     return probes;
   }
 
   private @Nullable Identity afterQuietPeriod(String name) {
-    assertNull(node(name).decide(probes(), 0));
-    assertNull(node(name).decide(probes(), Founding.QUIET_NANOS - 1));
-    return node(name).decide(probes(), Founding.QUIET_NANOS);
+    assertNull(node(name).decide(probes(name), 0));
+    assertNull(node(name).decide(probes(name), Founding.QUIET_NANOS - 1));
+    return node(name).decide(probes(name), Founding.QUIET_NANOS);
   }
 
   private static Hello peer(int from, int to, Standing standing) {
@@ -71,12 +75,14 @@ final class FoundingTest {
   }
 
   @Test
-  void theOthersAdoptOnlyAnInvitationForTheirOwnPosition() {
+  void theOthersAdoptOnlyAnInvitationFromASeedForTheirOwnPosition() {
     startAll();
     var _ = node("b:1").called(peer(1, 3, Standing.CONFIGURED));
-    assertNull(node("b:1").decide(probes(), 0));
+    Map<String, Probe> founder = Map.of("a:1", new Probe(State.MEMBER, "", CLUSTER));
+    assertNull(node("b:1").decide(founder, 0));
     var _ = node("b:1").called(peer(1, 2, Standing.CONFIGURED));
-    assertEquals(Identity.ofNewCluster(42, SEEDS, "b:1"), node("b:1").decide(probes(), 1));
+    assertNull(node("b:1").decide(Map.of("a:1", new Probe(State.MEMBER, "", new UUID(1, 43))), 1));
+    assertEquals(Identity.ofNewCluster(42, SEEDS, "b:1"), node("b:1").decide(founder, 2));
   }
 
   @Test
@@ -104,6 +110,13 @@ final class FoundingTest {
     nodes.remove("c:1");
     assertNull(afterQuietPeriod("a:1"));
     var _ = start("c:1", List.of("b:1", "c:1", "d:1"), false);
+    assertNull(afterQuietPeriod("a:1"));
+  }
+
+  @Test
+  void aRemovedSeedPreventsACluster() {
+    startAll();
+    nodes.put("c:1", new Founding("c:1", SEEDS, false, true));
     assertNull(afterQuietPeriod("a:1"));
   }
 

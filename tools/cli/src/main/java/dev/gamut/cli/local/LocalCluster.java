@@ -22,6 +22,7 @@ import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.MemoryPlan;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeConfigFile;
+import dev.gamut.server.config.ProcessConfig;
 import dev.gamut.server.config.RedisConfig;
 import dev.gamut.server.config.TlsConfig;
 import dev.gamut.world.Credentials;
@@ -268,7 +269,7 @@ public final class LocalCluster {
   }
 
   /// Writes what a node is told at its next start. What an operator has changed there stays: the
-  /// bounds of the log, and the web pages that are allowed.
+  /// bounds of the log, the web pages that are allowed, and the [ProcessConfig].
   ///
   /// @param tls null for connections that are not encrypted
   void configure(LocalNode node, @Nullable TlsConfig tls) throws IOException {
@@ -286,7 +287,8 @@ public final class LocalCluster {
             logOf(node, known),
             known == null ? AllowedOrigins.NONE : known.allowedOrigins(),
             tls,
-            redis.getOrDefault(node.member().id(), known == null ? null : known.redis())));
+            redis.getOrDefault(node.member().id(), known == null ? null : known.redis()),
+            known == null ? ProcessConfig.DEFAULT : known.process()));
   }
 
   /// In which an operator may have changed the bounds. Earlier releases wrote the whole path, which

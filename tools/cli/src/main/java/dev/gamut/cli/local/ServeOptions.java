@@ -98,7 +98,9 @@ final class ServeOptions {
   @Option(
       names = "--data-directory",
       paramLabel = "DIR",
-      description = "The node's data directory. Default: data, or /data in the container image.")
+      description =
+          "The node's data directory. Required with --seeds. Default with --single-node: data."
+              + " Default in the container image: /data.")
   void dataDirectory(String value) {
     set(Setting.DATA_DIRECTORY, value);
   }

@@ -386,7 +386,8 @@ final class AddCommand implements Callable<Integer> {
               runs ? " that is running" : ", but " + file + " does not exist"),
           Text.format(
               "If this is a different host, correct --host. If %s has lost its disk, rebuild it"
-                  + " with: gamut serve --host %s --port %d --seeds %s",
+                  + " with: gamut serve --host %s --port %d --seeds %s --data-directory DIR"
+                  + " and its other options",
               id, host, port, String.join(",", seeds)));
     }
   }
