@@ -247,6 +247,14 @@ public final class RealWorld implements AutoCloseable {
     asked.post(() -> answer.accept(asked.traffic().copy()));
   }
 
+  /// See [ClientListener#drain]; from any thread.
+  public void drainClients() {
+    ClientListener current = clients;
+    if (current != null) {
+      loops.getFirst().post(current::drain);
+    }
+  }
+
   /// How many clients are connected; from any thread.
   public int clientConnections() {
     ClientListener current = clients;

@@ -60,6 +60,9 @@ public interface Connection {
     /// Comes before `closed` when there can be nobody at the address, because it names no host.
     default void nobodyThere() {}
 
+    /// The node, or the relay to it, is shutting down and asks its client to close the connection.
+    default void draining() {}
+
     /// Comes before `closed` if the attempt through a relay failed too.
     default void relayFailed(String reason) {}
   }

@@ -55,6 +55,9 @@ public final class RequestChannel {
 
     String relayError = "";
 
+    /// Whether the other end is shutting down. Nothing more is sent then.
+    boolean isDraining;
+
     @Override
     public void opened(Connection connection) {
       if (link != this) {
@@ -84,6 +87,12 @@ public final class RequestChannel {
     @Override
     public void nobodyThere() {
       isUnknownHost = true;
+    }
+
+    @Override
+    public void draining() {
+      isDraining = true;
+      channels.markDirty(RequestChannel.this);
     }
 
     @Override
@@ -211,6 +220,13 @@ public final class RequestChannel {
     if (current == null || current.connection == null) {
       return;
     }
+    if (current.isDraining) {
+      // A lost write can have an unknown outcome. Other requests are repeated, and may take long.
+      if (slots.all().stream().noneMatch(ChannelRequest::isQuick)) {
+        close("it is shutting down");
+      }
+      return;
+    }
     Connection connection = current.connection;
     waiting.send(
         request ->
@@ -298,7 +314,7 @@ public final class RequestChannel {
   private void ended(ChannelRequest request) {
     request.becomeEnded();
     inFlight.release(request.table(), request.size());
-    if (!waiting.isEmpty()) {
+    if (!waiting.isEmpty() || (link != null && link.isDraining)) {
       channels.markDirty(this);
     }
   }

@@ -85,21 +85,31 @@ final class CatalogProposals {
   ///
   /// @param answer hears whether it is; false also when nobody said so
   void checkNewest(Consumer<Boolean> answer) {
+    long version = catalog.get().version();
+    askLeader(
+        version,
+        result ->
+            answer.accept(
+                result instanceof Result.CatalogResult(Bytes newest)
+                    && (newest.isEmpty() || isOfVersion(newest, version))));
+  }
+
+  /// Finds out whether a linearizable read of the catalog succeeds from this node.
+  void checkQuorum(Consumer<Boolean> answer) {
+    askLeader(
+        catalog.get().version(), result -> answer.accept(result instanceof Result.CatalogResult));
+  }
+
+  private void askLeader(long version, Consumer<Result> answer) {
     OperationId none = OperationId.NONE;
     Envelope envelope =
         Envelope.own(Priority.CONTROL, PATIENCE_NANOS, PartitionId.CATALOG, 0, none, true);
-    long version = catalog.get().version();
     Operation question = new Operation.NewestCatalog(version);
     first.route(
         new OwnCall(
             new Request(envelope, question),
             first.monotonicNanos() + PATIENCE_NANOS,
-            (result, _) ->
-                first.run(
-                    () ->
-                        answer.accept(
-                            result instanceof Result.CatalogResult(Bytes newest)
-                                && (newest.isEmpty() || isOfVersion(newest, version))))));
+            (result, _) -> first.run(() -> answer.accept(result))));
   }
 
   /// The first catalog of a cluster, of version 0, is always sent.

@@ -192,6 +192,11 @@ public final class Node {
     detector.start();
   }
 
+  /// Finds out whether this node can reach a catalog leader that has a quorum; on the first loop.
+  public void checkQuorum(Consumer<Boolean> answer) {
+    proposals.checkQuorum(answer);
+  }
+
   /// Asks the other nodes to give this one no leadership; on the first loop.
   public void announceShutdown() {
     isStopping = true;

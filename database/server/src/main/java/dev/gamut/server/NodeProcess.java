@@ -15,6 +15,7 @@ import dev.gamut.server.redis.RedisGateway;
 import dev.gamut.storage.StoreFailedException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -45,12 +46,16 @@ final class NodeProcess {
   private static final Duration GATEWAY_DRAIN_MAX = Duration.ofSeconds(20);
   private static final Duration NODE_DRAIN_MAX = Duration.ofSeconds(5);
 
+  /// Clients of earlier releases do not close their connections when asked to.
+  private static final Duration CLIENT_DRAIN_MAX = Duration.ofSeconds(2);
+
   /// A start that takes longer, such as a long journal replay, answers health checks meanwhile.
   private static final Duration SLOW_START = Duration.ofSeconds(5);
 
   private final NodeConfig config;
   private final NodeStorage storage;
   private final SiteLinks links;
+  private final List<String> seeds;
   private final FatalHandler halt;
   private final AtomicBoolean restarting = new AtomicBoolean();
 
@@ -65,7 +70,18 @@ final class NodeProcess {
 
   /// @param halt ends the process, and does not return
   NodeProcess(NodeConfig config, NodeStorage storage, SiteLinks links, FatalHandler halt) {
+    this(config, storage, links, List.of(), halt);
+  }
+
+  /// @param seeds where to look for members that are not at their known addresses
+  NodeProcess(
+      NodeConfig config,
+      NodeStorage storage,
+      SiteLinks links,
+      List<String> seeds,
+      FatalHandler halt) {
     this.config = config;
+    this.seeds = List.copyOf(seeds);
     this.storage = storage;
     this.links = links;
     this.halt = halt;
@@ -76,6 +92,7 @@ final class NodeProcess {
     try {
       ServerNode started = startNode();
       node = started;
+      started.searchSeeds(seeds);
       RedisConfig ofRedis = config.redis();
       // Before the port that says whether the node serves.
       redis = ofRedis == null ? null : RedisGateway.open(started, ofRedis);
@@ -202,12 +219,20 @@ final class NodeProcess {
     // Leadership may have returned. The gateways use the native port, so it drains last.
     resign();
     running.drain();
-    deadline = System.nanoTime() + NODE_DRAIN_MAX.toNanos();
-    while (running.hasRequestsInFlight() && System.nanoTime() - deadline < 0) {
-      LockSupport.parkNanos(POLL_NANOS);
-    }
+    awaitNativeClients(running);
     if (open > 0) {
       LOG.warn(LogLine.of("drain-timeout", "connections", open));
+    }
+  }
+
+  private static void awaitNativeClients(ServerNode running) throws IOException {
+    long begun = System.nanoTime();
+    for (long waited = 0; waited < NODE_DRAIN_MAX.toNanos(); waited = System.nanoTime() - begun) {
+      boolean awaitsClients = running.hasClients() && waited < CLIENT_DRAIN_MAX.toNanos();
+      if (!awaitsClients && !running.hasRequestsInFlight()) {
+        return;
+      }
+      LockSupport.parkNanos(POLL_NANOS);
     }
   }
 

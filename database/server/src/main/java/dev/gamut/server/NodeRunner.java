@@ -70,7 +70,7 @@ final class NodeRunner {
             halt.fatal(where, cause);
           }
         };
-    NodeProcess created = new NodeProcess(config, storage, links, fatal);
+    NodeProcess created = new NodeProcess(config, storage, links, options.seeds(), fatal);
     process = created;
     created.start();
   }

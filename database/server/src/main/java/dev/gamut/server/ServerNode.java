@@ -6,26 +6,19 @@ import dev.gamut.base.WallTime;
 import dev.gamut.channel.ChannelStatus;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.GlobalIndex;
-import dev.gamut.model.Member;
 import dev.gamut.model.TableCopy;
 import dev.gamut.node.Node;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.environment.NodeWorld;
-import dev.gamut.node.metrics.NodeMetrics;
 import dev.gamut.node.request.Access;
 import dev.gamut.node.strategy.ReplicaStarter;
 import dev.gamut.real.RealConfiguration;
 import dev.gamut.real.RealWorld;
 import dev.gamut.real.loop.NettyLoop;
-import dev.gamut.real.loop.ThreadWorker;
-import dev.gamut.real.loop.TrafficCounters;
 import dev.gamut.real.network.InternalDialer;
 import dev.gamut.real.network.PeerNetwork;
-import dev.gamut.real.network.PeerNetwork.PeerMetrics;
 import dev.gamut.real.network.SiteLinks;
 import dev.gamut.real.tls.TlsEndpoint;
-import dev.gamut.rocksdb.RocksStore;
-import dev.gamut.rocksdb.StoreMetrics;
 import dev.gamut.server.config.FileDescriptorPlan;
 import dev.gamut.server.config.MemoryPlan;
 import dev.gamut.server.config.NodeConfig;
@@ -44,16 +37,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +62,7 @@ public final class ServerNode implements AutoCloseable {
   private final Node node;
   private final PeerNetwork network;
   private final MembershipCheck members;
+  private final AddressBook addresses;
   private final JournalConfig journal;
   private final SiteLinks links;
   private final RequestMemoryLimiter gatewayMemory;
@@ -97,6 +88,13 @@ public final class ServerNode implements AutoCloseable {
     this.node = node;
     this.network = network;
     this.members = members;
+    this.addresses =
+        new AddressBook(
+            config,
+            settings.firstCatalog(),
+            network,
+            world.loops().getFirst(),
+            world.dialer(cluster(config), SOFTWARE));
     this.journal = setup.storage().journal();
     this.links = setup.links();
     this.gatewayMemory =
@@ -176,12 +174,11 @@ public final class ServerNode implements AutoCloseable {
 
   /// Nodes come, go and move, and indexes are made.
   private void followCatalog() {
-    Map<NodeId, String> configured = addresses(config);
     node.tellCatalog(
         catalog -> {
           this.catalog = catalog;
           members.follow(catalog);
-          network.addressBook(addresses(catalog, configured), configured);
+          addresses.follow(catalog);
           hasTableWork =
               catalog.tables().values().stream()
                   .anyMatch(
@@ -251,25 +248,6 @@ public final class ServerNode implements AutoCloseable {
             SOFTWARE,
             members::ours);
     return world.network(identity, members);
-  }
-
-  private static Map<NodeId, String> addresses(NodeConfig config) {
-    Map<NodeId, String> addresses = new HashMap<>();
-    config.members().forEach(member -> addresses.put(member.id(), member.frameAddress()));
-    return addresses;
-  }
-
-  /// Nodes of which the catalog does not know yet where they are stay where the configuration has
-  /// them, and so do those that only that one names: they may have news of the cluster.
-  private static Map<NodeId, String> addresses(Catalog catalog, Map<NodeId, String> configured) {
-    Map<NodeId, String> addresses =
-        catalog.hasOtherMembers() ? new HashMap<>() : new HashMap<>(configured);
-    for (Member member : catalog.members()) {
-      String known = configured.getOrDefault(member.id(), "");
-      addresses.put(member.id(), member.address().isEmpty() ? known : member.address());
-    }
-    addresses.values().removeIf(String::isEmpty);
-    return addresses;
   }
 
   private static UUID cluster(NodeConfig config) {
@@ -350,61 +328,10 @@ public final class ServerNode implements AutoCloseable {
     node.breakerChanged(status);
   }
 
-  /// The metrics of one loop.
-  private record Part(TrafficCounters clients, List<StoreMetrics> store) {}
-
   /// How the node is, gathered from all its loops; from any thread. Completes on a loop, which must
   /// not be kept.
   public CompletableFuture<ServerMetrics> metrics() {
-    NettyLoop first = world.loops().getFirst();
-    CompletableFuture<NodeMetrics> ofNode = new CompletableFuture<>();
-    CompletableFuture<List<PeerMetrics>> ofPeers = new CompletableFuture<>();
-    first.post(
-        () -> {
-          ofPeers.complete(network.metrics());
-          node.metrics(ofNode::complete);
-        });
-    List<CompletableFuture<Part>> parts =
-        IntStream.range(0, stores.size()).mapToObj(this::ask).toList();
-    return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
-        .thenCombine(ofPeers, (_, peers) -> peers)
-        .thenCombine(ofNode, (peers, metrics) -> together(metrics, peers, parts));
-  }
-
-  private CompletableFuture<Part> ask(int loop) {
-    CompletableFuture<Part> part = new CompletableFuture<>();
-    world.clientTraffic(loop, traffic -> part.complete(new Part(traffic, metrics(loop))));
-    return part;
-  }
-
-  /// Nothing of a store in memory, and of one that has ended.
-  private List<StoreMetrics> metrics(int loop) {
-    StoreMetrics metrics = stores.get(loop) instanceof RocksStore onDisk ? onDisk.metrics() : null;
-    return metrics == null ? List.of() : List.of(metrics);
-  }
-
-  private ServerMetrics together(
-      NodeMetrics metrics, List<PeerMetrics> peers, List<CompletableFuture<Part>> parts) {
-    TrafficCounters clients = new TrafficCounters();
-    List<StoreMetrics> all = new ArrayList<>();
-    for (CompletableFuture<Part> part : parts) {
-      clients.add(part.join().clients());
-      all.addAll(part.join().store());
-    }
-    List<ServerMetrics.Queue> workers = world.workers().stream().map(ServerNode::queue).toList();
-    return new ServerMetrics(
-        metrics,
-        journal,
-        all,
-        clients,
-        world.clientConnections(),
-        peers,
-        network.droppedFramesToStrangers(),
-        workers);
-  }
-
-  private static ServerMetrics.Queue queue(ThreadWorker worker) {
-    return new ServerMetrics.Queue(worker.name(), worker.queuedJobs(), worker.queuedJobsMax());
+    return new MetricsGatherer(world, node, network, stores, journal).gather();
   }
 
   private static <T> CompletableFuture<T> askSoon(Loop loop, Supplier<T> question) {
@@ -455,9 +382,28 @@ public final class ServerNode implements AutoCloseable {
     return new InternalDialer(dialer, config.localAliases(), network::observedAddress);
   }
 
-  /// Rejects new requests from now on, with an error that clients retry on other nodes.
+  /// See [AddressBook#search].
+  void searchSeeds(List<String> seeds) {
+    if (!seeds.isEmpty()) {
+      world.loops().getFirst().post(() -> addresses.search(seeds));
+    }
+  }
+
+  /// See [Node#checkQuorum]. Completes on a loop, which must not be kept.
+  public CompletableFuture<Boolean> checkQuorum() {
+    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+    world.loops().getFirst().post(() -> node.checkQuorum(answer::complete));
+    return answer;
+  }
+
+  /// Asks clients to leave, and rejects new requests with an error that they retry elsewhere.
   void drain() {
     world.loops().getFirst().post(node::drain);
+    world.drainClients();
+  }
+
+  boolean hasClients() {
+    return world.clientConnections() > 0;
   }
 
   /// See [Node#hasRequestsInFlight].
@@ -481,7 +427,7 @@ public final class ServerNode implements AutoCloseable {
   /// Stops in order: no new work, no more traffic, then the files. Bounded in time.
   @Override
   public void close() throws IOException {
-    drain();
+    world.loops().getFirst().post(node::drain);
     ask(world.loops().getFirst(), done(node::close));
     for (int i = 0; i < stores.size(); i++) {
       ask(world.loops().get(i), done(stores.get(i)::close));

@@ -117,7 +117,7 @@ final class SeededNodes implements AutoCloseable {
     if (node == null) {
       return;
     }
-    if (!Files.exists(data(index).resolve(NodeOptions.IDENTITY_FILE))) {
+    if (probe(index, "/health").contains("discovering")) {
       node.starter().interrupt();
     }
     while (node.starter().isAlive()) {

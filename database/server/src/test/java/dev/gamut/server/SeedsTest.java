@@ -42,6 +42,8 @@ final class SeedsTest {
       nodes.startAll(3, Map.of());
       nodes.awaitMode(3, "serving");
       assertEquals(new NodeId(4), nodes.identity(3).nodeId());
+      assertEquals(nodes.identity(0).members(), nodes.identity(1).members());
+      assertEquals(nodes.identity(0).members(), nodes.identity(2).members());
       try (Gamut gamut = Gamut.connect(nodes.address(0))) {
         Table orders = gamut.createTable(TableSpec.consensus("orders"));
         orders.put("k", "v");
@@ -96,6 +98,26 @@ final class SeedsTest {
   private static void change(Gamut gamut, CatalogChange change) {
     Reply reply = gamut.call(new Call.Change(change, TIMEOUT_NANOS));
     assertTrue(reply instanceof Reply.Changed, reply.toString());
+  }
+
+  @Test
+  void nodesThatHaveAllMovedFindEachOtherThroughTheSeeds() throws IOException {
+    try (SeededNodes nodes = new SeededNodes(folder)) {
+      nodes.startAll(1, SINGLE);
+      nodes.start(1, Map.of(Setting.SEEDS, nodes.address(0)));
+      nodes.awaitMode(1, "serving");
+      nodes.await(() -> nodes.probe(0, "/v1/cluster").contains("\"replicas\":1,\"leads\":0"));
+      nodes.stop(0);
+      nodes.stop(1);
+      String seeds = nodes.address(2) + "," + nodes.address(3);
+      nodes.start(
+          2, Map.of(Setting.SEEDS, seeds, Setting.DATA_DIRECTORY, nodes.data(0).toString()));
+      nodes.awaitMode(2, "waiting for a quorum");
+      nodes.start(
+          3, Map.of(Setting.SEEDS, seeds, Setting.DATA_DIRECTORY, nodes.data(1).toString()));
+      nodes.awaitMode(2, "serving");
+      nodes.awaitMode(3, "serving");
+    }
   }
 
   /// The advertised address refuses connections, like a stale DNS answer.

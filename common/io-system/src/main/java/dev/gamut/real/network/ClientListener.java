@@ -143,6 +143,12 @@ public final class ClientListener {
     }
   }
 
+  /// Refuses new clients from now on, and asks the connected ones to leave; on the first loop.
+  public void drain() {
+    stopping = true;
+    open.forEach(socket -> socket.loop().post(socket::announceDrain));
+  }
+
   /// Refuses new clients from now on and says goodbye to those that are connected; on the first
   /// loop.
   public void stop(String reason) {
@@ -209,6 +215,11 @@ public final class ClientListener {
         throw new MalformedException("unexpected " + kind + " frame after the handshake");
       }
       handler.receive(socket, payload);
+    }
+
+    @Override
+    public void draining() {
+      handler.draining();
     }
 
     @Override

@@ -291,6 +291,11 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
     }
   }
 
+  /// Asks a client to finish its requests and close. Earlier releases ignore a pong's payload.
+  void announceDrain() {
+    send(FrameKind.PONG, Bytes.wrap(new byte[] {1}));
+  }
+
   /// Tells the other end why before closing, if it still listens.
   void goodbye(String reason) {
     closeAfter(FrameKind.GOODBYE, new Goodbye(reason).encode(), reason);
@@ -393,7 +398,11 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
       traffic.receivedFrame();
       switch (decoder.kind()) {
         case PING -> send(FrameKind.PONG, Bytes.EMPTY);
-        case PONG -> {}
+        case PONG -> {
+          if (!decoder.payload().isEmpty()) {
+            owner.draining();
+          }
+        }
         case GOODBYE ->
             awaitEnd("closed by the remote end: " + Goodbye.decode(decoder.payload()).text());
         case HELLO -> greeted(in);
@@ -462,6 +471,9 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
 
     /// The machine is there, and nobody listens: told before the socket ends.
     default void nobodyListens() {}
+
+    /// See [FrameSocket#announceDrain].
+    default void draining() {}
 
     /// No host has this name: told before the socket ends.
     default void unknownHost() {}

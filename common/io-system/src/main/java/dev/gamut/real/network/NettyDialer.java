@@ -192,6 +192,11 @@ public final class NettyDialer implements Connection.Dialer {
     }
 
     @Override
+    public void draining() {
+      handler.draining();
+    }
+
+    @Override
     public void ended(FrameSocket socket, String reason) {
       handler.closed(socket, reason);
     }

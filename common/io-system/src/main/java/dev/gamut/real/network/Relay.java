@@ -124,6 +124,11 @@ final class Relay implements ClientHandshake.Listener {
     }
 
     @Override
+    public void draining() {
+      to.announceDrain();
+    }
+
+    @Override
     public void closed(Connection from, String reason) {
       if (!to.isClosing()) {
         to.goodbye(reason.substring(0, Math.min(reason.length(), Hello.HANDSHAKE_SIZE_MAX / 4)));

@@ -84,8 +84,13 @@ public record NodeIdentity(
       return refuse(
           Refused.Reason.WRONG_CLUSTER,
           Text.format(
-              "%s belongs to cluster %s, not to %s: check the addresses and the data directory",
-              node, cluster, hello.cluster()));
+              "%s belongs to cluster %s, not to %s: check the addresses and the data directory%s",
+              node,
+              cluster,
+              hello.cluster(),
+              hello.role() == ConnectionRole.CLIENT && hello.target() != 0
+                  ? ", or restart the client if the cluster was recreated"
+                  : ""));
     }
     if (hello.target() != 0 && hello.target() != node.value() && !asksForRemovedNode(hello)) {
       return refuse(

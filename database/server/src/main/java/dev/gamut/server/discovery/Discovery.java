@@ -7,6 +7,7 @@ import dev.gamut.real.network.UninitializedPort.Probe;
 import dev.gamut.real.network.UninitializedPort.State;
 import dev.gamut.real.tls.TlsEndpoint;
 import dev.gamut.server.config.ConfigException;
+import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.TlsConfig;
 import dev.gamut.server.http.ProbeServer;
@@ -57,13 +58,14 @@ public final class Discovery {
     TlsConfig files = settings.tls();
     tls =
         files == null ? null : TlsEndpoint.ofUnidentifiedNode(files.folder(), files.acceptPlain());
-    founding = new Founding(self, seeds, isNewCluster, wasRemoved);
+    founding = new Founding(self, settings.self().httpPort(), seeds, isNewCluster, wasRemoved);
   }
 
   /// Returns the identity of the only node of a new cluster.
   public static Identity ofSingleNode(NodeConfig settings) {
-    String self = settings.self().frameAddress();
-    return Identity.ofNewCluster(Identity.randomClusterId(), List.of(self), self);
+    MemberAddress self = settings.self();
+    return new Identity(
+        Identity.Kind.CREATED, Identity.randomClusterId(), self.id(), List.of(self));
   }
 
   /// Blocks until the identity is known. The node's ports are open until then.

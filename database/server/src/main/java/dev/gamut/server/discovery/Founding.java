@@ -5,8 +5,11 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.real.network.UninitializedPort.Probe;
 import dev.gamut.real.network.UninitializedPort.State;
+import dev.gamut.server.config.MemberAddress;
 import dev.gamut.wire.frame.ClusterMembership;
 import dev.gamut.wire.frame.Hello;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -30,10 +33,12 @@ final class Founding {
   private static final int SEEDS_TEXT_LENGTH_MAX = 400;
 
   private final String self;
+  private final int httpPort;
   private final List<String> seeds;
   private final boolean wasRemoved;
   private final boolean isAllowed;
 
+  private final Map<String, Integer> httpPorts = new HashMap<>();
   private boolean hasSeenNode;
   private @Nullable Hello callOfMember;
   private @Nullable UUID invitation;
@@ -42,8 +47,11 @@ final class Founding {
   /// @param seeds sorted
   /// @param isNewCluster whether the operator has stated that the cluster is new
   /// @param wasRemoved whether this data directory shows that a cluster exists
-  Founding(String self, List<String> seeds, boolean isNewCluster, boolean wasRemoved) {
+  Founding(
+      String self, int httpPort, List<String> seeds, boolean isNewCluster, boolean wasRemoved) {
     this.self = self;
+    this.httpPort = httpPort;
+    httpPorts.put(self, httpPort);
     this.seeds = List.copyOf(seeds);
     this.wasRemoved = wasRemoved;
     isAllowed =
@@ -60,7 +68,9 @@ final class Founding {
         invitation = hello.cluster();
       }
     }
-    return isAllowed && !hasSeenNode ? readyStatus(self) : self + " is waiting to join a cluster";
+    return isAllowed && !hasSeenNode
+        ? readyStatus(self) + httpPort
+        : self + " is waiting to join a cluster";
   }
 
   private boolean isInvitation(Hello hello) {
@@ -69,11 +79,13 @@ final class Founding {
     return isAllowed && hello.target() == seeds.indexOf(self) + 1 && members.all().equals(ids);
   }
 
+  /// Other releases parse this text, which is followed by the port, so it must not change.
   private String readyStatus(String seed) {
     String list = String.join(",", seeds);
     return seed
         + " is waiting to create a cluster with the seeds "
-        + (list.length() <= SEEDS_TEXT_LENGTH_MAX ? list : Text.format("#%08x", list.hashCode()));
+        + (list.length() <= SEEDS_TEXT_LENGTH_MAX ? list : Text.format("#%08x", list.hashCode()))
+        + ", and has HTTP port ";
   }
 
   /// Returns the latest handshake of a node that has served in a cluster, or null.
@@ -86,12 +98,15 @@ final class Founding {
   /// @param probes the state of every seed
   synchronized @Nullable Identity decide(Map<String, Probe> probes, long nowNanos) {
     hasSeenNode |= probes.values().stream().anyMatch(probe -> probe.state() == State.MEMBER);
+    seeds.stream()
+        .filter(seed -> isReady(seed, probes))
+        .forEach(seed -> httpPorts.put(seed, httpPortIfReady(seed, probes)));
     // An invitation from a reused IP address may be meant for a node of another cluster.
     UUID invited = invitation;
     if (invited != null
         && callOfMember == null
         && probes.values().stream().anyMatch(probe -> invited.equals(probe.cluster()))) {
-      return Identity.ofNewCluster(invited.getLeastSignificantBits(), seeds, self);
+      return identity(invited.getLeastSignificantBits());
     }
     if (!isAllowed || hasSeenNode || !seeds.stream().allMatch(seed -> isReady(seed, probes))) {
       quietSinceNanos = null;
@@ -101,20 +116,45 @@ final class Founding {
       quietSinceNanos = nowNanos;
     }
     return self.equals(seeds.getFirst()) && nowNanos - quietSinceNanos >= QUIET_NANOS
-        ? Identity.ofNewCluster(Identity.randomClusterId(), seeds, self)
+        ? identity(Identity.randomClusterId())
         : null;
+  }
+
+  /// A seed that has restarted since the others were ready must assume that their ports are laid
+  /// out like its own.
+  private Identity identity(long cluster) {
+    int offset = httpPort - Identity.port(self);
+    List<MemberAddress> members = new ArrayList<>();
+    for (String seed : seeds) {
+      int port =
+          httpPorts.getOrDefault(seed, Math.clamp((long) Identity.port(seed) + offset, 1, 0xffff));
+      members.add(Identity.member(new NodeId(members.size() + 1), seed, port));
+    }
+    return new Identity(
+        Identity.Kind.CREATED, cluster, new NodeId(seeds.indexOf(self) + 1), members);
   }
 
   /// Returns whether a seed has agreed to create a cluster with this node's seeds.
   boolean isReady(String seed, Map<String, Probe> probes) {
+    return httpPortIfReady(seed, probes) > 0;
+  }
+
+  private int httpPortIfReady(String seed, Map<String, Probe> probes) {
+    Probe probe = probes.get(seed);
     State empty = seed.equals(self) ? State.SELF : State.UNINITIALIZED;
-    return new Probe(empty, readyStatus(seed)).equals(probes.get(seed));
+    String prefix = readyStatus(seed);
+    if (probe == null || probe.state() != empty || !probe.text().startsWith(prefix)) {
+      return 0;
+    }
+    String port = probe.text().substring(prefix.length());
+    return port.matches("[0-9]{1,5}") ? Integer.parseInt(port) : 0;
   }
 
   /// Explains the conditions under which this node creates a cluster.
   synchronized String help() {
     if (hasSeenNode) {
-      return "a cluster exists, so this node does not create one; start a majority of its nodes";
+      return "a cluster exists, so this node does not create one; start a majority of its nodes,"
+          + " and make sure that --seeds includes one of them";
     }
     if (wasRemoved && !isAllowed) {
       return "this node was removed from a cluster, so it only joins one: correct --seeds";

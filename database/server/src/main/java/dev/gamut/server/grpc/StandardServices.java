@@ -58,7 +58,7 @@ public final class StandardServices {
         .build();
   }
 
-  /// The standard health service, for load balancers and orchestrators: SERVING when `/readyz`
+  /// The standard health service, for load balancers and orchestrators: SERVING when `/health`
   /// answers 200. It knows the whole node, named by the empty text, and `gamut.v1.Gamut`, which are
   /// one.
   private static final class HealthService extends HealthGrpc.HealthImplBase {

@@ -102,7 +102,7 @@ public final class HttpGateway implements AutoCloseable {
     install(builder, routes, node, consumerLag, PeerHistory.of(node, workers));
     probes = new Probes(node);
     probes.install(builder);
-    LateGrpcService grpc = routes.installGrpc(builder, probes::isReady);
+    LateGrpcService grpc = routes.installGrpc(builder, probes::isServing);
     fastPath = new FastPath(routes, gate, filters, grpc::isReady);
     server = builder.childChannelPipelineCustomizer(this::opened).build();
   }

@@ -15,6 +15,8 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -45,7 +47,9 @@ public final class ProbeServer implements AutoCloseable {
           1, new DefaultThreadFactory("probes", true), NioIoHandler.newFactory());
   private final @Nullable TlsEndpoint tls;
   private final String mode;
-  private @Nullable Channel listener;
+
+  /// An event loop that ends without a quiet period may leave its channels open.
+  private final ChannelGroup channels = new DefaultChannelGroup(loop.next(), true);
 
   private ProbeServer(@Nullable TlsEndpoint tls, String mode) {
     this.tls = tls;
@@ -76,23 +80,21 @@ public final class ProbeServer implements AutoCloseable {
           "cannot open HTTP port " + port + ": it may be in use. Choose another with --http-port",
           bound.cause());
     }
-    server.listener = bound.channel();
+    server.channels.add(bound.channel());
     return server;
   }
 
   /// Returns when the port is free.
   @Override
   public void close() {
-    if (listener != null) {
-      // First, because a connection that is accepted while the loop ends would never be closed.
-      listener.close().awaitUninterruptibly();
-    }
+    channels.close().awaitUninterruptibly();
     loop.shutdownGracefully(0, TIMEOUT_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
   private final class Initializer extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel channel) {
+      channels.add(channel);
       channel
           .pipeline()
           .addLast(

@@ -6,25 +6,30 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.ServerBuilder;
 import dev.gamut.node.request.Mode;
 import dev.gamut.server.ServerNode;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /// The health checks of a running node. Liveness means that all event loops respond, so it holds
-/// during a long recovery. Readiness means that the node serves and is not shutting down.
+/// during a long recovery. Health means that the node serves and is not shutting down. Readiness
+/// also requires that it has been in contact with a quorum since it started, so that a rolling
+/// restart stops at a node that cannot rejoin. A later loss of the quorum does not affect it.
 final class Probes {
   static final String LIVENESS = "/livez";
-  static final List<String> READINESS = List.of("/readyz", "/health");
+  private static final String READINESS = "/readyz";
+  private static final String HEALTH = "/health";
+  private static final long QUORUM_MILLIS_MAX = 800;
   static final String LIVE_BODY = "{\"live\":true}";
 
   private final ServerNode node;
   private volatile boolean isStopping;
+  private volatile boolean hasReachedQuorum;
 
   Probes(ServerNode node) {
     this.node = node;
   }
 
   static boolean isProbe(String path) {
-    return path.equals(LIVENESS) || READINESS.contains(path);
+    return path.equals(LIVENESS) || path.equals(READINESS) || path.equals(HEALTH);
   }
 
   void install(ServerBuilder server) {
@@ -34,16 +39,34 @@ final class Probes {
             HttpResponse.of(
                 node.pingLoops()
                     .thenApply(_ -> HttpResponse.of(HttpStatus.OK, MediaType.JSON, LIVE_BODY))));
-    for (String path : READINESS) {
-      server.service(path, (_, _) -> HttpResponse.of(mode().thenApply(Probes::readiness)));
+    server.service(HEALTH, (_, _) -> HttpResponse.of(mode().thenApply(Probes::readiness)));
+    server.service(
+        READINESS,
+        (_, _) ->
+            HttpResponse.of(mode().thenCompose(this::unlessIsolated).thenApply(Probes::readiness)));
+  }
+
+  private CompletableFuture<String> unlessIsolated(String mode) {
+    if (hasReachedQuorum || !serves(mode)) {
+      return CompletableFuture.completedFuture(mode);
     }
+    return node.checkQuorum()
+        .whenComplete(
+            (isReached, _) -> {
+              if (Boolean.TRUE.equals(isReached)) {
+                hasReachedQuorum = true;
+              }
+            })
+        .copy()
+        .completeOnTimeout(false, QUORUM_MILLIS_MAX, TimeUnit.MILLISECONDS)
+        .thenApply(_ -> hasReachedQuorum ? mode : "waiting for a quorum");
   }
 
   void beginShutdown() {
     isStopping = true;
   }
 
-  CompletableFuture<Boolean> isReady() {
+  CompletableFuture<Boolean> isServing() {
     return mode().thenApply(Probes::serves);
   }
 

@@ -9,6 +9,7 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.real.network.UninitializedPort.Probe;
 import dev.gamut.real.network.UninitializedPort.State;
+import dev.gamut.server.config.MemberAddress;
 import dev.gamut.wire.frame.ClusterMembership;
 import dev.gamut.wire.frame.ClusterMembership.Standing;
 import dev.gamut.wire.frame.Hello;
@@ -30,7 +31,7 @@ final class FoundingTest {
   private final Map<String, Founding> nodes = new TreeMap<>();
 
   private Founding start(String self, List<String> seeds, boolean isNewCluster) {
-    Founding node = new Founding(self, seeds, isNewCluster, false);
+    Founding node = new Founding(self, 8000 + self.charAt(0), seeds, isNewCluster, false);
     nodes.put(self, node);
     return node;
   }
@@ -77,12 +78,18 @@ final class FoundingTest {
   @Test
   void theOthersAdoptOnlyAnInvitationFromASeedForTheirOwnPosition() {
     startAll();
+    assertNull(afterQuietPeriod("b:1"));
     var _ = node("b:1").called(peer(1, 3, Standing.CONFIGURED));
     Map<String, Probe> founder = Map.of("a:1", new Probe(State.MEMBER, "", CLUSTER));
     assertNull(node("b:1").decide(founder, 0));
     var _ = node("b:1").called(peer(1, 2, Standing.CONFIGURED));
     assertNull(node("b:1").decide(Map.of("a:1", new Probe(State.MEMBER, "", new UUID(1, 43))), 1));
-    assertEquals(Identity.ofNewCluster(42, SEEDS, "b:1"), node("b:1").decide(founder, 2));
+    Identity adopted = Objects.requireNonNull(node("b:1").decide(founder, 2));
+    assertEquals(42, adopted.cluster());
+    assertEquals(new NodeId(2), adopted.node());
+    assertEquals(
+        List.of("a:8097", "b:8098", "c:8099"),
+        adopted.members().stream().map(MemberAddress::httpAddress).toList());
   }
 
   @Test
@@ -116,7 +123,7 @@ final class FoundingTest {
   @Test
   void aRemovedSeedPreventsACluster() {
     startAll();
-    nodes.put("c:1", new Founding("c:1", SEEDS, false, true));
+    nodes.put("c:1", new Founding("c:1", 2, SEEDS, false, true));
     assertNull(afterQuietPeriod("a:1"));
   }
 

@@ -123,7 +123,8 @@ public final class CertCommand implements Runnable {
               """
               Next steps:
                 1. Copy each node's files to its host, readable by the user that runs the node.
-                   Specify their directory in node.json: "tls": {"folder": "/etc/gamut/tls"}
+                   Specify their directory with gamut serve --tls, or in node.json:
+                   "tls": {"folder": "/etc/gamut/tls"}
                 2. Connect to the cluster: gamut status --server HOST:7400 --credentials %s
                 3. Store %s where only you can read it, and not on any of these hosts.\
               """,

@@ -270,6 +270,10 @@ public final class CatalogCache extends TimedTask {
       lastError = "a node sent a catalog without members";
       return false;
     }
+    if (view != null && !catalog.cluster().equals(view.catalog().cluster())) {
+      lastError = "a node belongs to another cluster; if the cluster was recreated, reconnect";
+      return false;
+    }
     if (view == null || catalog.version() > view.catalog().version()) {
       install(catalog);
     }
