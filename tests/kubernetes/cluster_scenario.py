@@ -41,7 +41,7 @@ class ClusterScenario:
     def __init__(self) -> None:
         step("install three nodes with TLS")
         use_namespace("cluster", "restricted")
-        create_volumes(5)
+        create_volumes(4)
         self.release = Release("cluster", "--set", "replicas=3", "--set", "tls.enabled=true")
         self.release.fetch_credentials("gamut-admin")
         self.ids = self.release.await_healthy(3)
@@ -164,6 +164,9 @@ class ClusterScenario:
         volume = get("pvc", "data-gamut-0")["spec"]["volumeName"]
         kubectl("delete", "pvc", "data-gamut-0", "--wait=false")
         kubectl("delete", "pod", "gamut-0")
+        # The new pod is pending until a volume is available.
+        self.release.upgrade_is_rejected("gamut-0 is not serving", "--set", "memory=700")
+        create_volumes(1)
         self.release.await_pods()
         check(get("pvc", "data-gamut-0")["spec"]["volumeName"] != volume, "the volume was reused")
         self.check_same_members()

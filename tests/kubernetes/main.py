@@ -39,6 +39,7 @@ def main(names: list[str]) -> int:
             print(attempt("kubectl", "get", "pods,pvc", "-o", "wide")[1])
             (LOGS / f"{name}-events.log").write_text(attempt("kubectl", "events")[1])
         kubectl("delete", "namespace", name, "--ignore-not-found")
+        kubectl("delete", "persistentvolumes", "--all")
     step("done")
     print(f"kubernetes: {len(names) - failed} passed, {failed} failed")
     return 1 if failed else 0

@@ -51,7 +51,8 @@ def run_single() -> None:
     create_volumes(5)
     create_secrets()
     secrets = "tls.enabled=true,tls.existingSecret=own-node,tls.existingAdminSecret=own-admin"
-    options = ["--set", secrets, "--set", "memory=500,minReadySeconds=0,redis.enabled=true"]
+    options = ["--set", secrets, "--set", "memory=500,readinessDelaySeconds=0"]
+    options += ["--set", "redis.enabled=true"]
     release = Release("single", *options, "--set", "replicas=1")
     release.fetch_credentials("own-admin")
     release.command("table", "create", "notes", "--replicas", 1)

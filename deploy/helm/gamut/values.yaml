@@ -74,9 +74,10 @@ hosts:
 # How long a stopping node keeps serving after it reports that it is not ready, so that Services and
 # load balancers can stop sending it requests.
 shutdownDelaySeconds: 5
-# How long a rolling restart waits after a pod is ready. Must exceed the time for which the
-# cluster's DNS caches names: two pods whose addresses changed within it cannot find each other.
-minReadySeconds: 35
+# How long a started pod is reported as not ready, which delays the next restart or eviction. Must
+# exceed the time for which the cluster's DNS caches names: two pods whose addresses changed within
+# that time cannot find each other.
+readinessDelaySeconds: 35
 
 scaleDown:
   # A drain fails if no replica has moved for this long.

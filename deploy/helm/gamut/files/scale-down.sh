@@ -1,6 +1,7 @@
 #!/bin/bash
-# Drains and removes the members whose pods an upgrade or rollback is about to delete. Helm changes
-# nothing unless this script succeeds. templates/scale-down-job.yaml sets its variables.
+# Drains and removes the members whose pods an upgrade or rollback is about to delete, and rejects
+# a rolling restart while a node is down. Helm changes nothing unless this script succeeds.
+# templates/scale-down-job.yaml sets its variables.
 #
 # It acts on the cluster's current membership, so it can be interrupted and repeated at any point.
 set -euo pipefail
@@ -23,18 +24,19 @@ if [ "$REPLICAS" = 1 ] && [ "$INSTALLED_REPLICAS" != 1 ]; then
   fail "A cluster of $INSTALLED_REPLICAS nodes cannot become a single node."
 fi
 
-# Prints a line "ORDINAL ID MEMBERSHIP" for each member that is a pod of this StatefulSet. Fails if
-# any node's entry cannot be read, so that none is overlooked. The image has no JSON parser.
+# Prints a line "ORDINAL ID MEMBERSHIP up|down" for each member that is a pod of this StatefulSet.
+# Fails if any node's entry cannot be read, so that none is overlooked. The image has no JSON parser.
 members() {
-  local entries entry id address membership
+  local entries entry id address membership state
   local form='^\{"name":"(n[0-9]+)".*"address":"([^"]+)".*"membership":"([a-z]+)"'
   entries=$(gamut status --server "$SEEDS" --output json \
     | sed -E 's/,"tables":.*//; s/\{"name":"n[0-9]+",/\n&/g' | grep '^{"name":') || return
   while read -r entry; do
     [[ $entry =~ $form ]] || return
     id=${BASH_REMATCH[1]} address=${BASH_REMATCH[2]} membership=${BASH_REMATCH[3]}
+    if [[ $entry =~ '"mode":"'(serving|read-only) ]]; then state=up; else state=down; fi
     if [[ $address =~ ^"$STATEFUL_SET"-([0-9]+)".$DOMAIN:" ]]; then
-      echo "${BASH_REMATCH[1]} $id $membership"
+      echo "${BASH_REMATCH[1]} $id $membership $state"
     fi
   done <<<"$entries"
 }
@@ -48,8 +50,19 @@ if ! members=$(members) || [ -z "$members" ]; then
   exit
 fi
 
+# A parallel StatefulSet restarts its pods from the highest ordinal down, without waiting for lower
+# ones (kubernetes/kubernetes#96218). Only the last pod may be down: it is replaced first.
+if [ "$POD_CHECKSUM" != "${INSTALLED_POD_CHECKSUM:-}" ]; then
+  while read -r ordinal _ _ state; do
+    if [ "$state" = down ] && [ "$ordinal" -lt $((REPLICAS - 1)) ]; then
+      fail "$STATEFUL_SET-$ordinal is not serving, so restarting another pod could cause an outage." \
+        "Wait for it or, if this change repairs it, repeat the command with --no-hooks."
+    fi
+  done <<<"$members"
+fi
+
 leaving=()
-while read -r ordinal id membership; do
+while read -r ordinal id membership _; do
   if [ "$ordinal" -ge "$REPLICAS" ]; then
     leaving+=("$id:$membership")
   elif [ "$membership" = draining ]; then

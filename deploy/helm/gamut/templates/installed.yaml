@@ -5,4 +5,5 @@ metadata:
   {{- include "gamut.metadata" (list . "-installed") | nindent 2 }}
 data:
   replicas: {{ .Values.replicas | quote }}
+  podChecksum: {{ include "gamut.pod" . | sha256sum | quote }}
   fixedSettings: {{ include "gamut.fixedSettings" . | quote }}

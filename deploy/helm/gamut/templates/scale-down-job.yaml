@@ -45,6 +45,11 @@ spec:
               value: {{ .Values.replicas | quote }}
             - name: FIXED_SETTINGS
               value: {{ include "gamut.fixedSettings" . | quote }}
+            - name: POD_CHECKSUM
+              value: {{ include "gamut.pod" . | sha256sum | quote }}
+            - name: INSTALLED_POD_CHECKSUM
+              valueFrom:
+                configMapKeyRef: {name: {{ include "gamut.name" . }}-installed, key: podChecksum, optional: true}
             - name: INSTALLED_REPLICAS
               valueFrom:
                 configMapKeyRef: {name: {{ include "gamut.name" . }}-installed, key: replicas, optional: true}
