@@ -3,6 +3,7 @@ package dev.gamut.server;
 import ch.qos.logback.classic.LoggerContext;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.TestMode;
+import dev.gamut.base.Text;
 import dev.gamut.node.NodeRemovedException;
 import dev.gamut.real.disk.DurableFile;
 import dev.gamut.real.network.NameCache;
@@ -12,6 +13,7 @@ import dev.gamut.server.config.NodeOptions;
 import dev.gamut.server.http.HttpGateway;
 import dev.gamut.server.log.NodeLog;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
@@ -71,12 +73,18 @@ public final class Main {
 
   @SuppressWarnings("SystemOut") // The log may be a file.
   private static void failStart(Exception cause) {
+    String reason =
+        cause instanceof AccessDeniedException
+            ? Text.format(
+                "permission denied: %s; make the node's user (%s) its owner",
+                cause.getMessage(), ProcessHandle.current().info().user().orElse("see `id -u`"))
+            : cause.getMessage();
     LOG.error(
-        LogLine.of("start-failed", "reason", cause.getMessage()),
+        LogLine.of("start-failed", "reason", reason),
         cause instanceof RuntimeException ? cause : null);
     closeLog();
-    System.err.println("the node cannot start: " + cause.getMessage());
-    Runtime.getRuntime().halt(UNUSABLE);
+    System.err.println("the node cannot start: " + reason);
+    ImmediateExit.with(UNUSABLE);
   }
 
   private static void run(NodeOptions options, @Nullable Path linksFolder) throws IOException {
@@ -131,6 +139,6 @@ public final class Main {
       LOG.error(LogLine.of("halt", "where", where, "reason", cause), cause);
     }
     closeLog();
-    Runtime.getRuntime().halt(isRemoved ? DONE : HALTED);
+    ImmediateExit.with(isRemoved ? DONE : HALTED);
   }
 }

@@ -71,6 +71,7 @@ final class SeedsTest {
     drain(nodes, gamut, new NodeId(4));
     change(gamut, new CatalogChange.RemoveMember(new NodeId(4)));
     nodes.awaitMode(3, "removed");
+    nodes.await(() -> nodes.probe(0, "/v1/status").matches("200 (?!.*\"n4\").*\\s*"));
     assertEquals("200 {\"live\":true}", nodes.probe(3, "/livez"));
     nodes.stop(3);
     nodes.start(3, Map.of());

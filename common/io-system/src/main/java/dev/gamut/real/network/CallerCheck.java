@@ -63,8 +63,10 @@ final class CallerCheck {
         "this node accepts only TLS connections: "
             + (hello.role() == ConnectionRole.PEER
                 ? "configure certificates for n" + hello.node() + " ('tls' in its node.json)"
-                : "configure the client's credentials"
-                    + " (--credentials, or ClientOptions.withCredentials in Java)"));
+                : hello.software().startsWith(UninitializedPort.SOFTWARE)
+                    ? "start the new node with --tls"
+                    : "configure the client's credentials"
+                        + " (--credentials, or ClientOptions.withCredentials in Java)"));
   }
 
   private static Finding judge(TlsEndpoint tls, SSLSession session, Hello hello) {

@@ -155,7 +155,7 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
 
   /// After how long without an acknowledgement the kernel gives this socket up (with epoll only).
   void unacknowledgedMillisMax(int millis) {
-    if (channel instanceof EpollSocketChannel socket) {
+    if (channel instanceof EpollSocketChannel socket && socket.isOpen()) {
       socket.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, millis);
     }
   }
@@ -423,7 +423,10 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
     if (in.hasRemaining()) {
       throw new MalformedException(EARLY);
     }
-    owner.receive(this, FrameKind.HELLO, decoder.payload());
+    // TLS can deliver a handshake that it has decrypted after the socket was closed.
+    if (channel != null && channel.isOpen()) {
+      owner.receive(this, FrameKind.HELLO, decoder.payload());
+    }
   }
 
   @Override

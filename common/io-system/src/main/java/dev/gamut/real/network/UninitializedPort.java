@@ -22,9 +22,11 @@ import org.jspecify.annotations.Nullable;
 /// The native port of a node that does not know its cluster or id yet. It refuses every handshake
 /// as [Refused.Reason#UNINITIALIZED], and can ask other addresses for their state. Thread-safe.
 public final class UninitializedPort implements AutoCloseable {
+  static final String SOFTWARE = "gamut discovery ";
+
   /// The random name lets this process recognize its own probes.
   private final ClientIdentity self =
-      ClientIdentity.of(Hello.ANY_CLUSTER, "gamut discovery " + UUID.randomUUID());
+      ClientIdentity.of(Hello.ANY_CLUSTER, SOFTWARE + UUID.randomUUID());
 
   private final NettyLoop loop;
   private final SocketOpener opener;

@@ -1,6 +1,5 @@
 package dev.gamut.server.config;
 
-import dev.gamut.base.Text;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -27,6 +28,8 @@ public final class NodeOptions {
   private static final int DEFAULT_PORT = 7400;
   private static final String IN_CONTAINER = "GAMUT_IN_CONTAINER";
   private static final String CONTAINER_CONFIG = "/etc/gamut/node.json";
+
+  private static final Pattern WITH_PORT = Pattern.compile("([^:]+|\\[.*]):([1-9][0-9]{0,4})");
 
   private final Map<Setting, String> values;
 
@@ -49,14 +52,14 @@ public final class NodeOptions {
     }
     values.remove(Setting.SINGLE_NODE, "false");
     applyDefaults(values, !environment.getOrDefault(IN_CONTAINER, "").isEmpty());
-    long sources =
+    List<String> sources =
         List.of(Setting.CONFIG, Setting.SEEDS, Setting.SINGLE_NODE).stream()
             .filter(values::containsKey)
-            .count();
-    if (sources > 1) {
+            .map(each -> flags.containsKey(each) ? each.flag() : each.variable())
+            .toList();
+    if (sources.size() > 1) {
       throw new ConfigException(
-          "--config, --seeds and --single-node are mutually exclusive: specify one of them, as a"
-              + " flag or as a GAMUT_ variable");
+          String.join(" and ", sources) + " are mutually exclusive: specify only one of them");
     }
     return new NodeOptions(values);
   }
@@ -143,13 +146,14 @@ public final class NodeOptions {
     String list = values.get(Setting.SEEDS);
     TreeSet<String> seeds = new TreeSet<>();
     for (String seed : list == null ? new String[0] : list.split(",", -1)) {
-      String address = seed.matches("[^:]*|\\[.*]") ? seed + ":" + port() : seed;
-      String port = address.substring(address.lastIndexOf(':') + 1);
-      if (!address.matches("([\\w.-]+|\\[[\\w:.]+]):[1-9][0-9]{0,4}")
-          || Integer.parseInt(port) > 0xffff) {
+      Matcher withPort = WITH_PORT.matcher(seed);
+      boolean hasPort = withPort.matches();
+      String host = Setting.canonicalHost(hasPort ? withPort.group(1) : seed);
+      int port = hasPort ? Integer.parseInt(withPort.group(2)) : port();
+      if (!host.matches("[\\w.-]+|\\[[0-9a-f:]+]") || (hasPort && port > 0xffff)) {
         throw new ConfigException("the seed '" + seed + "' is not of the form HOST or HOST:PORT");
       }
-      seeds.add(Text.asciiLowerCase(address));
+      seeds.add(host + ":" + port);
     }
     return List.copyOf(seeds);
   }
@@ -230,7 +234,8 @@ public final class NodeOptions {
     }
     String name = key.substring(dot + 1);
     switch (setting.type()) {
-      case TEXT, PATH -> parent.put(name, isAddress(setting) ? Text.asciiLowerCase(value) : value);
+      case TEXT, PATH ->
+          parent.put(name, isAddress(setting) ? Setting.canonicalHost(value) : value);
       case INTEGER -> parent.put(name, Integer.parseInt(value));
       case BOOLEAN -> parent.put(name, Boolean.parseBoolean(value));
       case LIST -> Arrays.stream(value.split(",", -1)).forEach(parent.putArray(name)::add);

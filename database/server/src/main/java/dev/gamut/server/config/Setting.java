@@ -1,6 +1,8 @@
 package dev.gamut.server.config;
 
 import dev.gamut.base.Text;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -89,6 +91,21 @@ public enum Setting {
       throw invalid(source, text, "a host without a port; use --port");
     }
     return text;
+  }
+
+  /// Returns a host in the form in which discovery compares it: in lowercase, and an IPv6 address
+  /// in brackets and without abbreviations.
+  static String canonicalHost(String host) {
+    if (host.contains(":")) {
+      try {
+        InetAddress literal = InetAddress.ofLiteral(host);
+        String address = literal.getHostAddress();
+        return literal instanceof Inet6Address ? "[" + address + "]" : address;
+      } catch (IllegalArgumentException _) {
+        return host;
+      }
+    }
+    return Text.asciiLowerCase(host);
   }
 
   private static String list(String source, String text) throws ConfigException {

@@ -139,6 +139,11 @@ public final class GatewayClient implements AutoCloseable {
     CallerSession session = CallerSession.of(request, call);
     String principal = request.principal();
     CompletionStage<?> gone = call instanceof Call.Get ? null : request.whenGone();
+    if (call instanceof Call.GetStatus) {
+      // Nothing else tells an idle client that nodes have joined or left.
+      return send(gamut, new Call.GetCatalog(CATALOG_NANOS_MAX), null, principal)
+          .thenCompose(_ -> send(gamut, call, gone, principal));
+    }
     CompletableFuture<Reply> reply =
         session == null
             ? send(gamut, call, gone, principal)

@@ -76,8 +76,13 @@ final class NodeOptionsTest {
   @Test
   void seedsHaveOneCanonicalForm() throws IOException {
     NodeOptions options =
-        options("HOST=DB1 PORT=7500", Map.of("GAMUT_SEEDS", " db2:7400, DB1,,[::1],db1:7500,"));
-    assertEquals(List.of("[::1]:7500", "db1:7500", "db2:7400"), options.seeds());
+        options(
+            "HOST=DB1 PORT=7500",
+            Map.of("GAMUT_SEEDS", " db2:7400, DB1,,[::1],::1,[0::1]:7500,db1:7500,"));
+    assertEquals(List.of("[0:0:0:0:0:0:0:1]:7500", "db1:7500", "db2:7400"), options.seeds());
+    assertEquals(
+        "[fd00:0:0:0:0:0:0:a]:7400",
+        options("HOST=FD00::A SEEDS=a", Map.of()).read().self().frameAddress());
     assertEquals("db1:7501", options.read().self().httpAddress());
   }
 

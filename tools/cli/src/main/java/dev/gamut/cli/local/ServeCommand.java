@@ -5,6 +5,7 @@ import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.LogSetup;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.server.BootstrapFile;
+import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.MemoryPlan;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeConfigFile;
@@ -68,8 +69,16 @@ public final class ServeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    NodeOptions options = NodeOptions.of(settings.flags(), System.getenv());
-    NodeConfig config = options.read();
+    NodeOptions options;
+    NodeConfig config;
+    try {
+      options = NodeOptions.of(settings.flags(), System.getenv());
+      config = options.read();
+    } catch (ConfigException invalid) {
+      throw CommandException.usage(
+          String.valueOf(invalid.getMessage()),
+          "Correct the option, variable or file; see `gamut serve --help`.");
+    }
     if (newCluster) {
       allowNewCluster(config.dataDirectory());
     }
