@@ -146,9 +146,7 @@ public final class ServerNode implements AutoCloseable {
             world.clock(),
             network,
             new InternalDialer(
-                world.dialer(cluster(config), SOFTWARE),
-                config.localAliases(),
-                network::observedAddress),
+                world.dialer(cluster(config), SOFTWARE), config.localAliases(), network),
             world.newEntropy(),
             stores,
             recovered,
@@ -379,7 +377,7 @@ public final class ServerNode implements AutoCloseable {
 
   /// Adapts the dialer of a client that runs inside this node.
   public Connection.Dialer internalDialer(Connection.Dialer dialer) {
-    return new InternalDialer(dialer, config.localAliases(), network::observedAddress);
+    return new InternalDialer(dialer, config.localAliases(), network);
   }
 
   /// See [AddressBook#search].

@@ -1,21 +1,15 @@
 package dev.gamut.real.network;
 
-import dev.gamut.base.NodeId;
 import dev.gamut.world.Connection;
 import java.util.Map;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// The dialer of the clients inside a node. Their second route to a peer is not a relay, but the IP
 /// address of the peer's own connection: DNS servers can return the previous address of a restarted
 /// node for half a minute.
 ///
 /// @param aliases the address to dial instead of another, such as loopback for the node's own name
-/// @param observed see [PeerNetwork#observedAddress]
 public record InternalDialer(
-    Connection.Dialer dialer,
-    Map<String, String> aliases,
-    Function<NodeId, @Nullable String> observed)
+    Connection.Dialer dialer, Map<String, String> aliases, PeerNetwork peers)
     implements Connection.Dialer {
   public InternalDialer {
     aliases = Map.copyOf(aliases);
@@ -30,7 +24,7 @@ public record InternalDialer(
   public void dial(String address, Connection.Destination to, Connection.Handler handler) {
     dialer.dial(
         aliases.getOrDefault(address, address),
-        new Connection.Destination(to.cluster(), to.node(), () -> observed.apply(to.node())),
+        new Connection.Destination(to.cluster(), to.node(), () -> peers.observedAddress(to.node())),
         handler);
   }
 }
