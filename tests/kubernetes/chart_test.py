@@ -57,6 +57,29 @@ class ChartTest(unittest.TestCase):
                 run("helm", "lint", "--strict", CHART, "--set", values)
                 render(values)
 
+    def test_an_ip_address_is_not_certified_as_a_host_name(self) -> None:
+        hosts = "tls.extraHosts={10.1.2.3,db.example}"
+        spec = render(f"{CERT_MANAGER},{hosts}")["Certificate/db-gamut-node"]["spec"]
+        self.assertEqual(["127.0.0.1", "10.1.2.3"], spec["ipAddresses"])
+        self.assertEqual(["localhost", "db.example"], spec["dnsNames"][-2:])
+        encoded = render(f"{TLS},{hosts}")["Secret/db-gamut-tls"]["data"]["tls.crt"]
+        with tempfile.NamedTemporaryFile() as file:
+            Path(file.name).write_bytes(base64.b64decode(encoded))
+            text = run("openssl", "x509", "-in", file.name, "-noout", "-text")
+        self.assertIn("IP Address:10.1.2.3", text)
+
+    def test_the_hook_can_opt_out_of_a_sidecar(self) -> None:
+        objects = render(
+            "podLabels.mesh=in,scaleDown.podLabels.mesh=out,scaleDown.podAnnotations.a=b,"
+            "serviceAccountName=db"
+        )
+        hook = pod(objects, next(name for name in objects if name.startswith("Job/")))
+        self.assertEqual("in", pod(objects)["metadata"]["labels"]["mesh"])
+        self.assertEqual("out", hook["metadata"]["labels"]["mesh"])
+        self.assertEqual({"a": "b"}, hook["metadata"]["annotations"])
+        for template in (hook, pod(objects)):
+            self.assertEqual("db", template["spec"]["serviceAccountName"])
+
     def test_values_that_cannot_work_are_rejected(self) -> None:
         cases = {
             "replicas=0": "replicas",
@@ -64,6 +87,7 @@ class ChartTest(unittest.TestCase):
             "replicas=63": "replicas",
             "replica=3": "not allowed",
             "memory=100": "memory",
+            r"podLabels.app\.kubernetes\.io/name=x": "is set by the chart",
             "tls.existingSecret=nodes": "TLS is off",
             f"{TLS},tls.existingSecret=nodes": "must be set together",
             f"{EXISTING},tls.extraCas=x": "only to the chart's own CA",

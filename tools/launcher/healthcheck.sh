@@ -19,7 +19,8 @@ setting() { # NAME
     esac
   done
   variable=${variable//-/_}
-  printf %s "${!variable:-}"
+  # Kubernetes sets such values for a Service named gamut.
+  if [[ ${!variable:-} != tcp://* ]]; then printf %s "${!variable:-}"; fi
 }
 
 # Prints the first string or number with this key in JSON that has no white space.
@@ -42,6 +43,8 @@ if [ -r "${config:=/etc/gamut/node.json}" ]; then
   : "${port:=$(field httpPort "$entry")}" "${tls:=$(field folder "$json")}"
 fi
 : "${port:=$((${native_port:-7400} + 1))}"
+host=${host#[}
+host=${host%]}
 case $host in
   '' | 0.0.0.0) host=127.0.0.1 ;;
   ::) host=::1 ;;

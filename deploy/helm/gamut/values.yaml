@@ -6,6 +6,7 @@ replicas: 3
 # No image is published. Build one from a release, and push it to your registry.
 image:
   repository: gamut
+  # On the command line, a numeric tag needs --set-string.
   tag: latest
   pullPolicy: IfNotPresent
   pullSecrets: []
@@ -49,7 +50,7 @@ tls:
   enabled: false
   # Validity of the certificates that the chart or cert-manager issues.
   validityDays: 365
-  # Further host names for those certificates, such as that of a load balancer.
+  # Further host names or IP addresses for those certificates, such as those of a load balancer.
   extraHosts: []
   # Further CA certificates (PEM) to trust alongside the chart's CA, for a CA rotation.
   extraCas: ""
@@ -82,6 +83,10 @@ readinessDelaySeconds: 35
 scaleDown:
   # A drain fails if no replica has moved for this long.
   stallSeconds: 600
+  # For the Job that runs before every upgrade and rollback, for example to disable the sidecar of
+  # a service mesh, which would keep it from finishing.
+  podAnnotations: {}
+  podLabels: {}
 
 podDisruptionBudget:
   # Allows one voluntary eviction at a time. Not created for a single node.
@@ -104,6 +109,8 @@ nodeSelector: {}
 nodeAffinity: {}
 tolerations: []
 priorityClassName: ""
+# An existing service account. Gamut does not use the Kubernetes API.
+serviceAccountName: ""
 
 # On OpenShift, which assigns the IDs, set runAsUser, runAsGroup and fsGroup to null.
 podSecurityContext:

@@ -61,7 +61,20 @@ labels:
 {{- $name := include "gamut.name" . }}
 {{- $service := printf "%s.%s" $name .Release.Namespace }}
 {{- $hosts := list (printf "*.%s" (include "gamut.domain" .)) $name $service (printf "%s.svc" $service) (printf "%s.svc.%s" $service .Values.clusterDomain) "localhost" }}
-{{- concat $hosts .Values.tls.extraHosts | toJson }}
+{{- $addresses := include "gamut.certificateAddresses" . | fromJsonArray }}
+{{- range .Values.tls.extraHosts }}
+{{- if not (has . $addresses) }}{{ $hosts = append $hosts . }}{{ end }}
+{{- end }}
+{{- toJson $hosts }}
+{{- end }}
+
+{{/* The IP addresses of the node certificate, as a JSON array. */}}
+{{- define "gamut.certificateAddresses" -}}
+{{- $addresses := list "127.0.0.1" }}
+{{- range .Values.tls.extraHosts }}
+{{- if regexMatch "^[0-9.]+$|:" . }}{{ $addresses = append $addresses . }}{{ end }}
+{{- end }}
+{{- toJson $addresses }}
 {{- end }}
 
 {{- define "gamut.servicePorts" -}}
@@ -74,6 +87,9 @@ labels:
 
 {{/* The parts of a pod that nodes and the scale-down Job share. */}}
 {{- define "gamut.podSettings" -}}
+{{- with .Values.serviceAccountName -}}
+serviceAccountName: {{ . | quote }}
+{{ end -}}
 automountServiceAccountToken: false
 # Service links would define variables such as GAMUT_PORT, which are settings of a node.
 enableServiceLinks: false

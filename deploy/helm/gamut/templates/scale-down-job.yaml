@@ -16,9 +16,13 @@ spec:
       labels:
         {{- include "gamut.releaseLabels" . | nindent 8 }}
         app.kubernetes.io/component: scale-down
-        {{- with .Values.podLabels }}
+        {{- with merge (dict) .Values.scaleDown.podLabels .Values.podLabels }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
+      {{- with .Values.scaleDown.podAnnotations }}
+      annotations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
     spec:
       {{- include "gamut.podSettings" . | nindent 6 }}
       restartPolicy: Never

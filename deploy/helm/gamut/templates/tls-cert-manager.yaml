@@ -7,7 +7,7 @@ spec:
   secretName: {{ include "gamut.nodeSecret" . }}
   commonName: {{ include "gamut.name" . }}
   dnsNames: {{ include "gamut.certificateHosts" . }}
-  ipAddresses: [127.0.0.1]
+  ipAddresses: {{ include "gamut.certificateAddresses" . }}
   uris: ["gamut:node"]
   # Nodes are clients of each other.
   usages: [digital signature, server auth, client auth]

@@ -11,7 +11,7 @@
 {{- $ca = genCA "gamut:ca" 3650 }}
 {{- end }}
 {{- $days := int .Values.tls.validityDays }}
-{{- $node := genSignedCert "gamut:node" (list "127.0.0.1") (include "gamut.certificateHosts" . | fromJsonArray) $days $ca }}
+{{- $node := genSignedCert "gamut:node" (include "gamut.certificateAddresses" . | fromJsonArray) (include "gamut.certificateHosts" . | fromJsonArray) $days $ca }}
 {{- $admin := genSignedCert "gamut:admin" nil nil $days $ca }}
 {{- $trusted := printf "%s\n%s\n" (trim $ca.Cert) (trim .Values.tls.extraCas) }}
 apiVersion: v1

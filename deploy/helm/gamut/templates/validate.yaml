@@ -7,6 +7,11 @@
 {{- if or (gt (len $name) 52) (not (regexMatch "^[a-z][-a-z0-9]*$" $name)) }}
 {{- fail (printf "%s cannot name a StatefulSet and a Service. Choose a release name of at most 46 characters that starts with a letter and has no dot." $name) }}
 {{- end }}
+{{- range keys .Values.podLabels .Values.scaleDown.podLabels }}
+{{- if hasKey (include "gamut.nodeLabels" $ | fromYaml) . }}
+{{- fail (printf "the pod label %s is set by the chart. Choose another key." .) }}
+{{- end }}
+{{- end }}
 {{- if and (not $tls.enabled) (or $tls.existingSecret $tls.existingAdminSecret $tls.certManager.enabled) }}
 {{- fail "certificates are configured, but TLS is off. Set tls.enabled=true." }}
 {{- end }}
