@@ -8,40 +8,24 @@ import picocli.CommandLine.Option;
 
 /// The flags of `gamut serve`, one for each [Setting], which validates the value.
 final class ServeOptions {
-  private final Map<Setting, String> flags = new EnumMap<>(Setting.class);
-
-  Map<Setting, String> flags() {
-    return flags;
-  }
-
-  private void set(Setting setting, @Nullable String value) {
-    flags.compute(setting, (_, _) -> value);
-  }
-
   @Option(
       names = "--seeds",
       paramLabel = "HOST[:PORT],...",
       description =
           "Nodes through which to find the cluster, usually the first three. Use the same"
               + " list on all nodes.")
-  void seeds(String value) {
-    set(Setting.SEEDS, value);
-  }
+  private @Nullable String seeds;
 
   @Option(
       names = "--single-node",
       description = "Run a cluster of one node, and create it if the data directory is empty.")
-  void singleNode(boolean isSet) {
-    set(Setting.SINGLE_NODE, isSet ? "true" : null);
-  }
+  private boolean singleNode;
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
       description = "The node's configuration file (JSON), instead of --seeds or --single-node.")
-  void config(String value) {
-    set(Setting.CONFIG, value);
-  }
+  private @Nullable String config;
 
   @Option(
       names = "--host",
@@ -49,9 +33,7 @@ final class ServeOptions {
       description =
           "The host name or IP address at which other nodes and clients reach this node."
               + " Required with --seeds. Default with --single-node: localhost.")
-  void host(String value) {
-    set(Setting.HOST, value);
-  }
+  private @Nullable String host;
 
   @Option(
       names = "--listen",
@@ -59,41 +41,31 @@ final class ServeOptions {
       description =
           "The address to bind all ports to, such as 0.0.0.0. Default: --host, or 0.0.0.0"
               + " in the container image.")
-  void listen(String value) {
-    set(Setting.LISTEN, value);
-  }
+  private @Nullable String listen;
 
   @Option(
       names = "--port",
       paramLabel = "PORT",
       description = "The port for clients and other nodes. Default: 7400.")
-  void port(String value) {
-    set(Setting.PORT, value);
-  }
+  private @Nullable String port;
 
   @Option(
       names = "--http-port",
       paramLabel = "PORT",
       description = "The port for HTTP and gRPC. Default: --port plus 1.")
-  void httpPort(String value) {
-    set(Setting.HTTP_PORT, value);
-  }
+  private @Nullable String httpPort;
 
   @Option(
       names = "--redis-port",
       paramLabel = "PORT",
       description = "The port for Redis clients. Default: none.")
-  void redisPort(String value) {
-    set(Setting.REDIS_PORT, value);
-  }
+  private @Nullable String redisPort;
 
   @Option(
       names = "--site",
       paramLabel = "SITE",
       description = "The node's zone, data center or region. Default: none.")
-  void site(String value) {
-    set(Setting.SITE, value);
-  }
+  private @Nullable String site;
 
   @Option(
       names = "--data-directory",
@@ -101,17 +73,13 @@ final class ServeOptions {
       description =
           "The node's data directory. Required with --seeds. Default with --single-node: data."
               + " Default in the container image: /data.")
-  void dataDirectory(String value) {
-    set(Setting.DATA_DIRECTORY, value);
-  }
+  private @Nullable String dataDirectory;
 
   @Option(
       names = "--memory",
       paramLabel = "MIB",
       description = "The memory limit in MiB. Default: derived from the host or container.")
-  void memory(String value) {
-    set(Setting.MEMORY, value);
-  }
+  private @Nullable String memory;
 
   @Option(
       names = "--loops",
@@ -119,9 +87,7 @@ final class ServeOptions {
       description =
           "Number of event loops. Default: derived from the host or container at the"
               + " first start.")
-  void loops(String value) {
-    set(Setting.LOOPS, value);
-  }
+  private @Nullable String loops;
 
   @Option(
       names = "--tls",
@@ -129,34 +95,26 @@ final class ServeOptions {
       description =
           "The directory with ca.crt, tls.crt and tls.key. Enables encryption and"
               + " authentication.")
-  void tls(String value) {
-    set(Setting.TLS, value);
-  }
+  private @Nullable String tls;
 
   @Option(
       names = "--tls-accept-plain",
       description =
           "Also accept unencrypted, unauthenticated connections, while enabling TLS on a"
               + " running cluster.")
-  void tlsAcceptPlain(boolean isSet) {
-    set(Setting.TLS_ACCEPT_PLAIN, isSet ? "true" : null);
-  }
+  private boolean tlsAcceptPlain;
 
   @Option(
       names = "--allowed-origins",
       paramLabel = "ORIGIN,...",
       description = "Web origins that may use the HTTP API (CORS). Default: none.")
-  void allowedOrigins(String value) {
-    set(Setting.ALLOWED_ORIGINS, value);
-  }
+  private @Nullable String allowedOrigins;
 
   @Option(
       names = "--log-format",
       paramLabel = "FORMAT",
       description = "The log format: text or json. Default: text.")
-  void logFormat(String value) {
-    set(Setting.LOG_FORMAT, value);
-  }
+  private @Nullable String logFormat;
 
   @Option(
       names = "--shutdown-delay",
@@ -164,7 +122,34 @@ final class ServeOptions {
       description =
           "How long to keep serving after SIGTERM has failed the readiness check, such as"
               + " 5s. Default: 0.")
-  void shutdownDelay(String value) {
-    set(Setting.SHUTDOWN_DELAY, value);
+  private @Nullable String shutdownDelay;
+
+  /// Returns the flags that were given.
+  Map<Setting, String> flags() {
+    Map<Setting, String> flags = new EnumMap<>(Setting.class);
+    put(flags, Setting.SEEDS, seeds);
+    put(flags, Setting.SINGLE_NODE, singleNode ? "true" : null);
+    put(flags, Setting.CONFIG, config);
+    put(flags, Setting.HOST, host);
+    put(flags, Setting.LISTEN, listen);
+    put(flags, Setting.PORT, port);
+    put(flags, Setting.HTTP_PORT, httpPort);
+    put(flags, Setting.REDIS_PORT, redisPort);
+    put(flags, Setting.SITE, site);
+    put(flags, Setting.DATA_DIRECTORY, dataDirectory);
+    put(flags, Setting.MEMORY, memory);
+    put(flags, Setting.LOOPS, loops);
+    put(flags, Setting.TLS, tls);
+    put(flags, Setting.TLS_ACCEPT_PLAIN, tlsAcceptPlain ? "true" : null);
+    put(flags, Setting.ALLOWED_ORIGINS, allowedOrigins);
+    put(flags, Setting.LOG_FORMAT, logFormat);
+    put(flags, Setting.SHUTDOWN_DELAY, shutdownDelay);
+    return flags;
+  }
+
+  private static void put(Map<Setting, String> flags, Setting setting, @Nullable String value) {
+    if (value != null) {
+      flags.put(setting, value);
+    }
   }
 }
