@@ -172,7 +172,7 @@ public final class ClientListener {
   }
 
   /// The connection of one client after the handshake.
-  private final class Line implements FrameSocket.Owner {
+  private final class Line implements SocketOwner {
     private final String address;
     private final Connection.Handler handler;
 
@@ -215,6 +215,12 @@ public final class ClientListener {
         throw new MalformedException("unexpected " + kind + " frame after the handshake");
       }
       handler.receive(socket, payload);
+    }
+
+    /// The target of a relay has no sources, and is not a client.
+    @Override
+    public boolean lingers() {
+      return !sources.isEmpty();
     }
 
     @Override

@@ -53,7 +53,7 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
   private final FrameDecoder decoder = new FrameDecoder(Hello.HANDSHAKE_SIZE_MAX);
   private final Runnable flush = this::flush;
   private NettyLoop loop;
-  private Owner owner;
+  private SocketOwner owner;
   private TrafficCounters traffic;
   private @Nullable Channel channel;
   private String remote;
@@ -70,7 +70,7 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
   private boolean isMoving;
   private boolean ended;
 
-  FrameSocket(NettyLoop loop, Owner owner, String remote) {
+  FrameSocket(NettyLoop loop, SocketOwner owner, String remote) {
     this.loop = loop;
     this.traffic = loop.traffic();
     this.owner = owner;
@@ -88,11 +88,11 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
     this.traffic = traffic;
   }
 
-  Owner owner() {
+  SocketOwner owner() {
     return owner;
   }
 
-  void owner(Owner owner) {
+  void owner(SocketOwner owner) {
     this.owner = owner;
   }
 
@@ -414,6 +414,10 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
   /// The remote end closes next, and with TLS sends one more record. Closing before that has been
   /// read would reset the connection, which ends a whole `kubectl port-forward`.
   private void awaitEnd(String reason) {
+    if (!owner.lingers()) {
+      close(reason);
+      return;
+    }
     closeReason = reason;
     loop.schedule(loop.clock().monotonicNanos() + LINGER_NANOS, () -> close(reason));
   }
@@ -465,34 +469,5 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
       }
       loop.run(() -> owner.ended(this, reason));
     }
-  }
-
-  /// The owner to which a [FrameSocket] answers at the moment; called on its loop.
-  interface Owner {
-    /// The socket is connected.
-    default void connected(FrameSocket socket) {}
-
-    /// The machine is there, and nobody listens: told before the socket ends.
-    default void nobodyListens() {}
-
-    /// See [FrameSocket#announceDrain].
-    default void draining() {}
-
-    /// No host has this name: told before the socket ends.
-    default void unknownHost() {}
-
-    /// A frame of a kind that the socket does not see to itself.
-    void receive(FrameSocket socket, FrameKind kind, Bytes payload) throws MalformedException;
-
-    /// Whether so many bytes, with those of the next frame, may wait for the other end to read.
-    default boolean mayWait(long bytes) {
-      return true;
-    }
-
-    /// The other end has begun, or ceased, to read more slowly than this one sends.
-    default void writabilityChanged(Channel channel) {}
-
-    /// The socket has ended, or never connected; once, and the last call.
-    void ended(FrameSocket socket, String reason);
   }
 }

@@ -181,7 +181,7 @@ public final class NettyDialer implements Connection.Dialer {
   }
 
   /// The owner of a connection after its handshake.
-  private record Line(Connection.Handler handler) implements FrameSocket.Owner {
+  private record Line(Connection.Handler handler) implements SocketOwner {
     @Override
     public void receive(FrameSocket socket, FrameKind kind, Bytes payload)
         throws MalformedException {

@@ -124,7 +124,7 @@ public final class NodeListener {
       InetSocketAddress address,
       PeerLimits peerLimits,
       @Nullable TlsEndpoint tls,
-      Supplier<FrameSocket.Owner> owners)
+      Supplier<SocketOwner> owners)
       throws IOException {
     Transport transport = loop.transport();
     ServerBootstrap bootstrap =
@@ -176,7 +176,7 @@ public final class NodeListener {
   }
 
   /// A connection before its handshake.
-  private final class Stranger implements FrameSocket.Owner {
+  private final class Stranger implements SocketOwner {
     private String address = "";
     private boolean hasPlace;
     private Loop.@Nullable Timer deadline;

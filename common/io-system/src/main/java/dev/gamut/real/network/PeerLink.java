@@ -182,7 +182,7 @@ final class PeerLink {
   }
 
   /// A connection of ours that is not open yet.
-  private final class Dialling implements FrameSocket.Owner {
+  private final class Dialling implements SocketOwner {
     private final Loop.Timer deadline =
         context
             .loop()
@@ -352,7 +352,7 @@ final class PeerLink {
   }
 
   /// A connection that is open, in either direction.
-  private final class Line implements FrameSocket.Owner {
+  private final class Line implements SocketOwner {
     @Override
     public void receive(FrameSocket socket, FrameKind kind, Bytes payload)
         throws MalformedException {

@@ -137,7 +137,7 @@ public final class PeerNetwork implements Network {
   /// Starts to connect a socket to a peer's port, for a relay; on the first loop.
   ///
   /// @return null if the peer is not connected, in which case an attempt would only take time
-  @Nullable FrameSocket dial(NodeId peer, FrameSocket.Owner owner) {
+  @Nullable FrameSocket dial(NodeId peer, SocketOwner owner) {
     String address = observedAddress(peer);
     if (address == null) {
       return null;

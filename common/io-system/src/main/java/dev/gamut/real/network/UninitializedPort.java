@@ -116,7 +116,7 @@ public final class UninitializedPort implements AutoCloseable {
     loop.close();
   }
 
-  private final class Refuser implements FrameSocket.Owner {
+  private final class Refuser implements SocketOwner {
     @Override
     public void connected(FrameSocket socket) {
       long deadline = loop.clock().monotonicNanos() + self.handshakeNanosMax();

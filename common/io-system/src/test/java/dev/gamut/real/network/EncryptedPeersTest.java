@@ -118,8 +118,8 @@ final class EncryptedPeersTest {
   private static String refusal(TestNode from, TestNode to, NodeId meant) throws Exception {
     NettyLoop loop = from.world.loops().getFirst();
     CompletableFuture<String> ended = new CompletableFuture<>();
-    FrameSocket.Owner owner =
-        new FrameSocket.Owner() {
+    SocketOwner owner =
+        new SocketOwner() {
           @Override
           public void connected(FrameSocket socket) {
             socket.close("connected");
