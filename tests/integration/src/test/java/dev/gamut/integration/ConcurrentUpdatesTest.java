@@ -14,6 +14,7 @@ import dev.gamut.client.ReadOptions;
 import dev.gamut.client.Row;
 import dev.gamut.client.Scan;
 import dev.gamut.client.Table;
+import dev.gamut.client.core.Call;
 import dev.gamut.model.Change;
 import dev.gamut.model.Level;
 import dev.gamut.model.StrategyKind;
@@ -155,13 +156,18 @@ final class ConcurrentUpdatesTest {
       for (int i = 0; i < 8; i++) {
         counting.add(threads.submit(() -> count(counter, isOver)));
       }
-      for (int node = 1; node <= 3; node++) {
-        cluster.stop(node);
-        views.within(PATIENT).counter("other").add(1);
-        cluster.start(node);
-        views.within(PATIENT).counter("other").add(1);
+      try {
+        for (int node = 1; node <= 3; node++) {
+          cluster.stop(node);
+          // An increment that is sent before the client notices the stop has an unknown outcome.
+          var _ = gamut.call(new Call.GetStatus(PATIENT.toNanos()));
+          views.within(PATIENT).counter("other").add(1);
+          cluster.start(node);
+          views.within(PATIENT).counter("other").add(1);
+        }
+      } finally {
+        isOver.set(true);
       }
-      isOver.set(true);
       int sure = 0;
       int unknown = 0;
       for (Future<int[]> one : counting) {
