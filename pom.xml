@@ -30,6 +30,7 @@
     <module>database/rocksdb</module>
     <module>database/node</module>
     <module>database/jobs</module>
+    <module>database/backup</module>
     <module>database/server</module>
     <module>integrations/openfeature</module>
     <module>integrations/opentelemetry</module>

@@ -38,6 +38,11 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
+      <artifactId>gamut-backup</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.gamut</groupId>
       <artifactId>gamut-rocksdb</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -66,10 +71,12 @@
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>url-connection-client</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <!-- The SDK loads these by name, for roles, web identities, single sign-on and `aws login`. -->
     <dependency>
@@ -106,6 +113,13 @@
       <groupId>dev.gamut</groupId>
       <artifactId>gamut-testing</artifactId>
       <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.gamut</groupId>
+      <artifactId>gamut-backup</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>

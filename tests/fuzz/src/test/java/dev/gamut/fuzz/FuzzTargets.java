@@ -3,10 +3,10 @@ package dev.gamut.fuzz;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import dev.gamut.backup.repository.ManifestTarget;
+import dev.gamut.backup.repository.PiecesTarget;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
-import dev.gamut.cli.backup.ManifestTarget;
-import dev.gamut.cli.backup.PiecesTarget;
 import dev.gamut.cli.records.CsvImportTarget;
 import dev.gamut.cli.records.JsonImportTarget;
 import dev.gamut.model.JsonTarget;

@@ -1,9 +1,9 @@
 package dev.gamut.fuzz;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.RandomSource;
-import dev.gamut.cli.Json;
 import dev.gamut.model.ModelSamples;
 import java.util.Base64;
 import java.util.LinkedHashMap;

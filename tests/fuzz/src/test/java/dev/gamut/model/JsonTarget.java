@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Json;
 import dev.gamut.base.RandomSource;
-import dev.gamut.cli.Json;
 import dev.gamut.fuzz.FuzzTarget;
 import dev.gamut.fuzz.JsonSamples;
 import dev.gamut.fuzz.ReferenceJson;

@@ -1,5 +1,7 @@
 package dev.gamut.cli;
 
+import dev.gamut.backup.BackupException;
+import dev.gamut.base.NameSuggestions;
 import dev.gamut.model.Refusal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,12 @@ public final class CommandException extends RuntimeException {
   /// What the cluster replied. Its cause may be looked for.
   public static CommandException of(Refusal refusal, String message, String remedy) {
     return new CommandException(ExitCode.values()[refusal.exitCode()], message, remedy, refusal);
+  }
+
+  /// Returns the command's form of a failure of the backup engine.
+  public static CommandException of(BackupException failure) {
+    ExitCode exit = ExitCode.valueOf(failure.kind().name());
+    return new CommandException(exit, failure.text(), failure.remedy(), failure.refusal());
   }
 
   /// Refuses what an option cannot be.

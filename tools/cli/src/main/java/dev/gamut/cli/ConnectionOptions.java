@@ -1,5 +1,6 @@
 package dev.gamut.cli;
 
+import dev.gamut.base.NameSuggestions;
 import dev.gamut.cli.local.LocalCluster;
 import dev.gamut.cli.local.LocalNode;
 import dev.gamut.client.core.ClientConfig;

@@ -1,6 +1,9 @@
 package dev.gamut.cli;
 
+import dev.gamut.backup.BackupException;
+import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
+import dev.gamut.base.NameSuggestions;
 import dev.gamut.real.tls.CredentialsException;
 import dev.gamut.server.config.ConfigException;
 import java.io.IOException;
@@ -93,14 +96,17 @@ final class Errors {
     if (failure instanceof CommandException expected) {
       return say(command, json, expected);
     }
+    if (failure instanceof BackupException expected) {
+      return say(command, json, CommandException.of(expected));
+    }
     if (failure instanceof OutputException lost) {
       return lost.isReaderGone()
           ? OutputException.READER_LEFT
           : say(command, json, lost.toCommandException());
     }
     if (failure instanceof IOException world) {
-      if (world.getCause() instanceof CommandException explained) {
-        return say(command, json, explained);
+      if (world.getCause() instanceof BackupException explained) {
+        return say(command, json, CommandException.of(explained));
       }
       if (world instanceof ConfigException || world instanceof CredentialsException) {
         String remedy = "Correct the file, or specify a different one.";

@@ -1,6 +1,8 @@
 package dev.gamut.cli;
 
+import dev.gamut.backup.ProgressListener;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Json;
 import java.io.PrintWriter;
 import java.util.Map;
 import picocli.CommandLine.Help.Ansi;
@@ -10,7 +12,7 @@ import picocli.CommandLine.Spec;
 
 /// `--output`: every command that says something says it as text for people or as one JSON value a
 /// line for programs. Progress and errors go to the error stream in both.
-public final class OutputOptions {
+public final class OutputOptions implements ProgressListener {
   /// How an answer is written.
   public enum Format {
     text,
@@ -75,6 +77,7 @@ public final class OutputOptions {
   }
 
   /// A line for whoever waits; never part of the answer.
+  @Override
   public void progress(String line) {
     endProgress();
     PrintWriter err = mixee.commandLine().getErr();
@@ -90,6 +93,7 @@ public final class OutputOptions {
   }
 
   /// Like [#progress], but the next one takes its place on a terminal.
+  @Override
   public void progressInPlace(String line) {
     if (!Terminal.Stream.ERROR.isTerminal()) {
       progress(line);
@@ -102,6 +106,7 @@ public final class OutputOptions {
   }
 
   /// Leaves the last line that was shown in place.
+  @Override
   public void endProgress() {
     if (open) {
       open = false;

@@ -2,6 +2,7 @@ package dev.gamut.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gamut.base.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

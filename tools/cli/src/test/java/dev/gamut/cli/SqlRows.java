@@ -1,6 +1,7 @@
 package dev.gamut.cli;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Json;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
 import java.math.BigDecimal;

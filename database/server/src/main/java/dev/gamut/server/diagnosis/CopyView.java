@@ -8,7 +8,6 @@ import dev.gamut.model.Cutover;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
-import dev.gamut.server.diagnosis.PartitionView.LossRanges;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.NodeStatus;
 import java.util.LinkedHashMap;
@@ -97,7 +96,7 @@ public record CopyView(
 
   private static String unreported(Table table, List<Reply.MemberStatus> members) {
     Cutover cutover = Cutover.of(table.spec());
-    List<NodeId> nodes = LossRanges.unreported(table, members);
+    List<NodeId> nodes = PartitionView.unreportedLeaders(table, members);
     return cutover == null || cutover.acceptsLoss() || nodes.isEmpty()
         ? ""
         : Text.format(

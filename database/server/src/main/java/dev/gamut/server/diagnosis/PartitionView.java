@@ -4,6 +4,7 @@ import dev.gamut.base.JsonFields;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
+import dev.gamut.client.core.LossRanges;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.LossReports;
 import dev.gamut.model.Move;
@@ -14,7 +15,6 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.wire.LossRange;
 import dev.gamut.wire.NodeStatus;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -47,18 +47,18 @@ public record PartitionView(
   public record Known(
       Map<NodeId, NodeStatus> nodes,
       Map<PartitionId, Map<NodeId, NodeStatus.ReplicaStatus>> replicas,
-      Map<NodeId, List<LossRange>> lossRanges) {}
+      LossRanges lossRanges) {}
 
   /// Sorts what the nodes said, once for all tables that are shown.
   public static Known known(List<Reply.MemberStatus> told) {
     Map<NodeId, NodeStatus> nodes = new TreeMap<>();
     Map<PartitionId, Map<NodeId, NodeStatus.ReplicaStatus>> known = new HashMap<>();
-    Map<NodeId, List<LossRange>> lossRanges = new TreeMap<>();
+
     for (Reply.MemberStatus member : told) {
       NodeStatus status = member.status();
       if (status != null) {
         nodes.put(status.node(), status);
-        lossRanges.put(status.node(), LossRange.of(status));
+
         for (NodeStatus.ReplicaStatus replica : status.replicas()) {
           known
               .computeIfAbsent(replica.partition(), _ -> new TreeMap<>())
@@ -66,7 +66,7 @@ public record PartitionView(
         }
       }
     }
-    return new Known(nodes, known, lossRanges);
+    return new Known(nodes, known, new LossRanges(told));
   }
 
   /// The partitions of a table, in their order.
@@ -91,7 +91,7 @@ public record PartitionView(
               ofLeader == null || table.spec().strategy() != StrategyKind.SINGLE_LEADER
                   ? null
                   : ofLeader.figures().get(NodeStatus.tooFewFigure(descriptor.id())),
-              LossRanges.of(descriptor, known)));
+              known.lossRanges().of(descriptor.id())));
     }
     return views;
   }
@@ -325,83 +325,16 @@ public record PartitionView(
     }
   }
 
-  /// What former leaders of a single-leader table may have acknowledged and nobody else has.
-  public static final class LossRanges {
-    private LossRanges() {}
-
-    /// Of one partition, as the node knows that has applied most of its log.
-    static List<LossRange> of(PartitionDescriptor partition, Known known) {
-      NodeId newest = null;
-      long most = -1;
-      for (Map.Entry<NodeId, NodeStatus.ReplicaStatus> each :
-          known.replicas().getOrDefault(partition.id(), Map.of()).entrySet()) {
-        if (each.getValue().applied() > most) {
-          most = each.getValue().applied();
-          newest = each.getKey();
-        }
-      }
-      return newest == null
-          ? List.of()
-          : known.lossRanges().getOrDefault(newest, List.of()).stream()
-              .filter(range -> range.partition().equals(partition.id()))
-              .toList();
-    }
-
-    /// Of a whole table, the widest of each node.
-    public static List<LossRange> byNode(Table table, List<Reply.MemberStatus> members) {
-      return byNode(List.of(table), members);
-    }
-
-    /// The same of several tables together.
-    public static List<LossRange> byNode(List<Table> tables, List<Reply.MemberStatus> members) {
-      Known known = PartitionView.known(members);
-      Map<String, LossRange> widest = new TreeMap<>();
-      for (PartitionDescriptor partition :
-          tables.stream().flatMap(table -> table.partitions().stream()).toList()) {
-        for (LossRange range : of(partition, known)) {
-          widest.merge(
-              range.node() + (range.isGone() ? " gone" : ""),
-              range,
-              (one, other) -> one.afterMillis() <= other.afterMillis() ? one : other);
-        }
-      }
-      return List.copyOf(widest.values());
-    }
-
-    /// Returns the former leaders of a table that have yet to report what they had acknowledged.
-    public static List<NodeId> unreported(Table table, List<Reply.MemberStatus> members) {
-      return table.spec().acknowledgement().canLose()
-          ? byNode(table, members).stream()
-              .filter(range -> !range.isGone())
-              .map(LossRange::node)
-              .filter(
-                  node ->
-                      members.stream().anyMatch(each -> LossReports.canReport(each.member(), node)))
-              .toList()
-          : List.of();
-    }
-
-    private static String time(long millis) {
-      return Instant.ofEpochMilli(millis).toString();
-    }
-
-    public static String text(LossRange range) {
-      String after = time(range.afterMillis());
-      return range.isGone()
-          ? Text.format(
-              "%s lost its disk: any writes that only it had acknowledged after %s are lost",
-              range.node(), after)
-          : Text.format(
-              "%s has not returned: writes that it acknowledged as leader after %s may be lost",
-              range.node(), after);
-    }
-
-    public static Map<String, Object> toMap(LossRange range) {
-      return JsonFields.of(
-          "node", range.node().toString(),
-          "after", time(range.afterMillis()),
-          "until", time(range.untilMillis()),
-          "gone", range.isGone());
-    }
+  /// Returns the former leaders of a table that have yet to report what they had acknowledged.
+  public static List<NodeId> unreportedLeaders(Table table, List<Reply.MemberStatus> members) {
+    return table.spec().acknowledgement().canLose()
+        ? LossRanges.byNode(table, members).stream()
+            .filter(range -> !range.isGone())
+            .map(LossRange::node)
+            .filter(
+                node ->
+                    members.stream().anyMatch(each -> LossReports.canReport(each.member(), node)))
+            .toList()
+        : List.of();
   }
 }

@@ -1,5 +1,6 @@
 package dev.gamut.server.ledger;
 
+import dev.gamut.backup.item.KeptValue;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;

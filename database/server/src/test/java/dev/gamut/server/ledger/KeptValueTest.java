@@ -2,6 +2,7 @@ package dev.gamut.server.ledger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gamut.backup.item.KeptValue;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;

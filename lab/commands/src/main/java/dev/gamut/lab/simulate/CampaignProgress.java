@@ -2,7 +2,7 @@ package dev.gamut.lab.simulate;
 
 import static dev.gamut.base.Text.format;
 
-import dev.gamut.cli.Json;
+import dev.gamut.base.Json;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.lab.simulate.CampaignCheckpoint.FailedSeed;
 import dev.gamut.simulation.cluster.Campaign;

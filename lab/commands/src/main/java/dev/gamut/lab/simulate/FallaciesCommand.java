@@ -3,8 +3,8 @@ package dev.gamut.lab.simulate;
 import static dev.gamut.base.Text.format;
 
 import dev.gamut.base.JsonFields;
+import dev.gamut.base.NameSuggestions;
 import dev.gamut.cli.CommandException;
-import dev.gamut.cli.NameSuggestions;
 import dev.gamut.lab.simulate.SimulateCommand.Experiment;
 import dev.gamut.simulation.fallacies.Fallacy;
 import dev.gamut.simulation.fallacies.Figure;

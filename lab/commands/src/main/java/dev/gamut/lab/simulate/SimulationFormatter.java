@@ -2,10 +2,10 @@ package dev.gamut.lab.simulate;
 
 import static dev.gamut.base.Text.format;
 
+import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
 import dev.gamut.checker.history.Operation;
 import dev.gamut.checker.linearizability.problem.KeyResult;
-import dev.gamut.cli.Json;
 import dev.gamut.lab.check.CheckCommand.KeyFields;
 import dev.gamut.lab.simulate.CampaignCheckpoint.FailedSeed;
 import dev.gamut.simulation.cluster.Campaign;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import de.siegmar.fastcsv.writer.CsvWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.RandomSource;
-import dev.gamut.cli.Json;
 import dev.gamut.fuzz.FuzzTarget;
 import dev.gamut.fuzz.Inputs;
 import dev.gamut.model.JsonSyntax;

@@ -3,10 +3,11 @@ package dev.gamut.cli.records;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.RandomSource;
-import dev.gamut.cli.Json;
 import dev.gamut.fuzz.FuzzTarget;
 import dev.gamut.fuzz.Inputs;
 import dev.gamut.fuzz.JsonSamples;

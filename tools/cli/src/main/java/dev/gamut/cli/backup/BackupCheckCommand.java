@@ -1,12 +1,17 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.Manifest;
+import dev.gamut.backup.repository.Manifest.Region;
+import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Terminal;
-import dev.gamut.cli.backup.Manifest.Region;
-import dev.gamut.cli.backup.Manifest.TableBackup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -81,7 +86,7 @@ final class BackupCheckCommand extends RepositoryCommand {
         if ((isTried || trialDirectory != null) && found.isEmpty()) {
           found.addAll(new TrialRestore(pieces, output, trialDirectory).run(manifest));
         }
-      } catch (CommandException failure) {
+      } catch (BackupException failure) {
         found.add(failure.text());
       }
       found.forEach(fault -> faults.add(prefix + fault));
@@ -100,7 +105,7 @@ final class BackupCheckCommand extends RepositoryCommand {
     }
     List<String> ids = id == null ? backups.ids() : List.of(backups.resolve(id));
     if (ids.isEmpty()) {
-      throw Backups.noBackups(location);
+      throw BackupStorage.noBackups(location);
     }
     return all ? ids : List.of(ids.getLast());
   }
@@ -112,7 +117,7 @@ final class BackupCheckCommand extends RepositoryCommand {
         try {
           items += pieces.lines(region).size();
           fault = "";
-        } catch (CommandException failure) {
+        } catch (BackupException failure) {
           fault = failure.text();
         }
         checked.put(region, fault);

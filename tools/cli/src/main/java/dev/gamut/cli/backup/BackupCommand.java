@@ -1,10 +1,17 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.read.BackupRun;
+import dev.gamut.backup.repository.BackupText;
+import dev.gamut.backup.repository.BackupWriter;
+import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.Lineage;
+import dev.gamut.backup.repository.Manifest;
+import dev.gamut.backup.repository.PieceWriter;
+import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.base.Json;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
-import dev.gamut.cli.Json;
-import dev.gamut.cli.NameSuggestions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.Terminal;
 import dev.gamut.cli.data.DataCommand;
@@ -18,14 +25,11 @@ import dev.gamut.wire.CatalogChange;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -99,7 +103,7 @@ public final class BackupCommand extends DataCommand {
     }
     long begun = System.nanoTime();
     Catalog catalog = client.catalog(connection.timeoutNanos());
-    try (Backups backups = Backups.open(location, Backups.Access.BACKUP, output::progress);
+    try (Backups backups = Backups.open(location, BackupStorage.Access.BACKUP, output::progress);
         BackupWriter writer =
             BackupWriter.open(
                 backups.storage(), history(backups, catalog), verify, InstantSource.system())) {
@@ -150,7 +154,7 @@ public final class BackupCommand extends DataCommand {
 
   private Manifest save(TcpClient client, PieceWriter pieces)
       throws IOException, InterruptedException {
-    BackupRun run = new BackupRun(client, connection, pieces);
+    BackupRun run = new BackupRun(new CommandClient(client, connection), pieces);
     try (ScheduledExecutorService progress = Executors.newSingleThreadScheduledExecutor()) {
       if (Terminal.Stream.ERROR.isTerminal()) {
         var _ =
@@ -166,26 +170,6 @@ public final class BackupCommand extends DataCommand {
         progress.shutdownNow();
       }
     }
-  }
-
-  /// What people named, each once.
-  ///
-  /// @param who has no such table, if there is none
-  /// @param remedy where the names are
-  static <T> List<T> chosen(
-      List<String> names, List<T> all, Function<T, String> nameOf, String who, String remedy) {
-    Map<String, T> known = new LinkedHashMap<>();
-    all.forEach(each -> known.put(nameOf.apply(each), each));
-    List<T> chosen = new ArrayList<>();
-    for (String name : new LinkedHashSet<>(names)) {
-      T found = known.get(name);
-      if (found == null) {
-        throw CommandException.refused(
-            who + " no table " + name + NameSuggestions.hint(name, known.keySet()), remedy);
-      }
-      chosen.add(found);
-    }
-    return chosen;
   }
 
   private void say(String id, Manifest saved, PieceWriter pieces, double seconds) {

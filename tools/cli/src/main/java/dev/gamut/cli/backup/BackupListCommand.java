@@ -1,10 +1,14 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.repository.BackupText;
+import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.Backups.Saved;
+import dev.gamut.backup.repository.Lineage;
+import dev.gamut.backup.repository.Manifest;
+import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.cli.ExitCode;
-import dev.gamut.cli.backup.Backups.Saved;
-import dev.gamut.cli.backup.Manifest.TableBackup;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,5 +1,10 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.repository.BackupText;
+import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.PruneRun;
+import dev.gamut.backup.repository.Retention;
+import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -57,8 +62,8 @@ final class BackupPruneCommand extends RepositoryCommand {
   private List<String> forgottenClusters = new ArrayList<>();
 
   @Override
-  Backups.Access access() {
-    return isDryRun ? Backups.Access.READ : Backups.Access.PRUNE;
+  BackupStorage.Access access() {
+    return isDryRun ? BackupStorage.Access.READ : BackupStorage.Access.PRUNE;
   }
 
   @Override

@@ -1,11 +1,13 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.read.Omissions;
+import dev.gamut.backup.read.TableReader;
+import dev.gamut.backup.read.TableReader.ViewLostException;
 import dev.gamut.base.NodeId;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.TcpClient;
-import dev.gamut.cli.backup.TableReader.ViewLostException;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.PartitionDescriptor;

@@ -1,5 +1,7 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
 import java.io.IOException;
@@ -17,8 +19,8 @@ abstract class RepositoryCommand implements Callable<Integer> {
       description = "A directory, or s3://BUCKET/PREFIX.")
   String location = "";
 
-  Backups.Access access() {
-    return Backups.Access.READ;
+  BackupStorage.Access access() {
+    return BackupStorage.Access.READ;
   }
 
   abstract ExitCode run(Backups backups) throws IOException, InterruptedException;

@@ -1,14 +1,26 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.read.TableReader;
+import dev.gamut.backup.repository.BackupSelector;
+import dev.gamut.backup.repository.BackupSelector.Incomplete;
+import dev.gamut.backup.repository.BackupSelector.Selection;
+import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.Lineage;
+import dev.gamut.backup.repository.Manifest;
+import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.restore.ClusterRestore;
+import dev.gamut.backup.restore.RestoreCalls;
+import dev.gamut.backup.restore.RestoreRun;
+import dev.gamut.backup.restore.RestoredFences;
+import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.NodeReleases;
 import dev.gamut.cli.TcpClient;
-import dev.gamut.cli.backup.BackupSelector.Incomplete;
-import dev.gamut.cli.backup.BackupSelector.Selection;
-import dev.gamut.cli.backup.Manifest.TableBackup;
 import dev.gamut.cli.data.DataCommand;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.CopyRules;
@@ -123,7 +135,7 @@ public final class RestoreCommand extends DataCommand {
   @Override
   public ExitCode run(TcpClient client) throws IOException, InterruptedException {
     checkUsage();
-    RestoreCalls calls = new RestoreCalls(client, connection.timeoutNanos());
+    RestoreCalls calls = new RestoreCalls(new CommandClient(client, connection));
     if (abandoned != null) {
       UnfinishedRestores.abandon(calls, abandoned, output);
       return ExitCode.DONE;
@@ -132,7 +144,7 @@ public final class RestoreCommand extends DataCommand {
       UnfinishedRestores.list(calls.catalog(), output);
       return ExitCode.DONE;
     }
-    try (Backups backups = Backups.open(location, Backups.Access.READ, output::progress)) {
+    try (Backups backups = Backups.open(location, BackupStorage.Access.READ, output::progress)) {
       return restore(calls, backups);
     } finally {
       output.endProgress();
@@ -188,7 +200,7 @@ public final class RestoreCommand extends DataCommand {
       requireAvailable(catalog, run, targets);
     }
     NodeReleases.requireOperation(
-        calls.client().members(calls.timeoutNanos()),
+        calls.client().members(),
         new CatalogChange.OfRestore(new RestoreStep.End(List.of())).number(),
         "cannot restore atomically");
     // Before anything is staged: building a global index creates the lock table.
@@ -200,7 +212,7 @@ public final class RestoreCommand extends DataCommand {
       } else {
         kept = restoreTables(calls, run, targets, hasFences);
       }
-    } catch (CommandException failure) {
+    } catch (BackupException failure) {
       throw failure.refusal() == Refusal.FORBIDDEN ? failure : failure.adding(RESUME);
     } catch (IOException failure) {
       output.progress("The restore is unfinished. " + RESUME);
@@ -355,10 +367,10 @@ public final class RestoreCommand extends DataCommand {
   private FencingTokens currentFences(RestoreCalls calls, RestoreRun run, String name)
       throws InterruptedException {
     try {
-      return TableReader.fences(calls.client(), connection, name);
-    } catch (CommandException failure) {
+      return TableReader.fences(calls.client(), name);
+    } catch (BackupException failure) {
       if (!skipsFences) {
-        throw CommandException.unavailable(
+        throw BackupException.unavailable(
             failure.text(),
             "Start the nodes that are down. If a partition is lost, add --skip-fences.");
       }

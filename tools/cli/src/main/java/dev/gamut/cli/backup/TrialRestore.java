@@ -1,14 +1,20 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.item.ExportedItem;
+import dev.gamut.backup.item.KeptValue;
+import dev.gamut.backup.repository.Manifest;
+import dev.gamut.backup.repository.Manifest.Region;
+import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.restore.RestoreCalls;
+import dev.gamut.backup.restore.RestoreRun;
 import dev.gamut.base.Bytes;
+import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.TcpClient;
-import dev.gamut.cli.backup.Manifest.Region;
-import dev.gamut.cli.backup.Manifest.TableBackup;
 import dev.gamut.cli.data.Replies;
 import dev.gamut.cli.data.ScanPages;
 import dev.gamut.cli.local.ScratchCluster;
-import dev.gamut.cli.records.ExportedItem;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -16,7 +22,6 @@ import dev.gamut.client.core.ScanRange;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limit;
-import dev.gamut.server.ledger.KeptValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +64,14 @@ final class TrialRestore {
       Map<String, TableBackup> tables = new LinkedHashMap<>();
       manifest.tables().forEach(table -> tables.put(table.name(), table));
       RestoreRun restore =
-          new RestoreRun(new RestoreCalls(client, TIMEOUT_NANOS), pieces, "trial", tables, output);
+          new RestoreRun(
+              new RestoreCalls(
+                  new CommandClient(
+                      client, new ConnectionOptions("", List.of(), null, TIMEOUT_NANOS / 1e9))),
+              pieces,
+              "trial",
+              tables,
+              output);
       restore.prepare();
       restore.restoreFences();
       restore.publish(false);

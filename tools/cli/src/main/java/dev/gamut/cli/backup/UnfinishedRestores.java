@@ -1,5 +1,7 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.restore.RestoreCalls;
+import dev.gamut.backup.restore.RestoreRun;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;

@@ -1,11 +1,11 @@
 package dev.gamut.cli.certificate;
 
 import dev.gamut.base.JsonFields;
+import dev.gamut.base.NameSuggestions;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.DataOptions;
 import dev.gamut.cli.ExitCode;
-import dev.gamut.cli.NameSuggestions;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.certificate.CertificateFolder.Held;
 import java.io.IOException;

@@ -2,6 +2,8 @@ package dev.gamut.cli.data;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.backup.item.ItemFields;
+import dev.gamut.backup.item.KeptValue;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
@@ -14,7 +16,6 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
-import dev.gamut.server.ledger.KeptValue;
 import dev.gamut.server.ledger.LostWrite.Ledger;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -157,8 +158,8 @@ public final class ConflictsCommand extends DataCommand {
   private void say(Reply.Conflict conflict) {
     Map<String, Object> fields = new LinkedHashMap<>();
     String overwritten = LedgerNotes.time(conflict.winner().time().millis());
-    Replies.put(fields, conflict.key());
-    Replies.put(fields, conflict.lost().value());
+    ItemFields.put(fields, conflict.key());
+    ItemFields.put(fields, conflict.lost().value());
     fields.put("version", conflict.lost().version().token());
     fields.put("writtenAt", LedgerNotes.time(conflict.lost().version().time().millis()));
     fields.put("winner", conflict.winner().token());

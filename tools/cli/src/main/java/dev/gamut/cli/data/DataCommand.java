@@ -1,5 +1,6 @@
 package dev.gamut.cli.data;
 
+import dev.gamut.backup.BackupException;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.ExitCode;
@@ -35,6 +36,8 @@ public abstract class DataCommand implements Callable<Integer> {
       return run(client);
     } catch (CommandException failure) {
       throw Diagnosis.explain(failure, command, client, connection);
+    } catch (BackupException failure) {
+      throw Diagnosis.explain(CommandException.of(failure), command, client, connection);
     }
   }
 

@@ -3,6 +3,8 @@ package dev.gamut.cli.data;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import dev.gamut.backup.item.ItemLines;
+import dev.gamut.backup.read.TableReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -11,7 +13,7 @@ import dev.gamut.cli.OutputException;
 import dev.gamut.cli.OutputWriter;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.Terminal;
-import dev.gamut.cli.backup.TableReader;
+import dev.gamut.cli.backup.CommandClient;
 import dev.gamut.cli.data.ScanPages.MissingPartitions;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -149,7 +151,7 @@ public final class ExportCommand extends DataCommand.OfTable {
   private void readMerged(TcpClient client, Table table, ScanPages scan, Consumer<Reply.Row> each)
       throws IOException, InterruptedException {
     AtomicReference<Bytes> last = new AtomicReference<>(Bytes.EMPTY);
-    try (TableReader reader = new TableReader(client, connection)) {
+    try (TableReader reader = new TableReader(new CommandClient(client, connection))) {
       reader.open(List.of(table));
       PartitionBy order = requireNonNullElse(reader.table(tableName), table).spec().partitionBy();
       try {

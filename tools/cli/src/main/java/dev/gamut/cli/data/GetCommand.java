@@ -1,5 +1,6 @@
 package dev.gamut.cli.data;
 
+import dev.gamut.backup.item.ItemFields;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -192,8 +193,8 @@ public final class GetCommand extends DataCommand.OfTable {
     if (item != null) {
       if (output.isJson()) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        Replies.put(fields, key);
-        Replies.put(fields, item, false);
+        ItemFields.put(fields, key);
+        ItemFields.put(fields, item, false);
         if (receipt != null && show) {
           fields.put("receipt", Replies.map(receipt));
         }

@@ -2,6 +2,7 @@ package dev.gamut.cli.data;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.backup.item.ItemFields;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
@@ -11,6 +12,7 @@ import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.LedgerOptions.LedgerNotes;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.LossRanges;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
@@ -21,7 +23,6 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.server.diagnosis.PartitionView.LossRanges;
 import dev.gamut.server.ledger.LostWrite;
 import dev.gamut.server.ledger.LostWrite.Ledger;
 import dev.gamut.server.ledger.LostWrite.Restoration;
@@ -201,11 +202,11 @@ public final class LossesCommand extends DataCommand {
     Value value = loss.lost().value();
     Version version = loss.lost().version();
     String written = LedgerNotes.time(version.time().millis());
-    Replies.put(fields, loss.key());
+    ItemFields.put(fields, loss.key());
     if (value.isTombstone()) {
       fields.put("deleted", true);
     } else {
-      Replies.put(fields, value);
+      ItemFields.put(fields, value);
     }
     fields.put("version", version.token());
     fields.put("writtenAt", written);

@@ -1,15 +1,14 @@
 package dev.gamut.cli.data;
 
+import dev.gamut.backup.item.ItemFields;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Json;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
-import dev.gamut.cli.Json;
 import dev.gamut.cli.OutputOptions;
-import dev.gamut.cli.records.ExportedItem;
-import dev.gamut.cli.records.JsonDocuments;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
@@ -22,13 +21,6 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.TimeToLive;
 import dev.gamut.model.Value;
-import dev.gamut.server.diagnosis.TableText;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -139,7 +131,7 @@ public final class Replies {
 
   /// Text where it is text, Base64 where it is not.
   static String text(Bytes bytes) {
-    return TableText.text(bytes);
+    return ItemFields.text(bytes);
   }
 
   /// On a line beside others. A text that looks like Base64, as `base64:AAAA`, has `text:` before
@@ -147,7 +139,9 @@ public final class Replies {
   static String marked(Bytes bytes) {
     String text = text(bytes);
     boolean isAmbiguous = text.startsWith("text:") || text.startsWith("base64:");
-    return isAmbiguous && MARKED.matcher(text).lookingAt() && utf8(bytes.toByteArray()) != null
+    return isAmbiguous
+            && MARKED.matcher(text).lookingAt()
+            && ItemFields.utf8(bytes.toByteArray()) != null
         ? "text:" + text
         : text;
   }
@@ -164,7 +158,7 @@ public final class Replies {
 
   /// Of a value, the same.
   public static String shown(Value value) {
-    return isDocument(value)
+    return ItemFields.isDocument(value)
         ? Json.oneLine(text(value.bytes()))
         : Text.visible(marked(value.bytes()));
   }
@@ -172,74 +166,7 @@ public final class Replies {
   /// Whether it is to be printed as lines: a file with zeros may be UTF-8 and still no text.
   static boolean isText(Value value) {
     byte[] bytes = value.bytes().toByteArray();
-    return utf8(bytes) != null && Bytes.wrap(bytes).toUtf8().indexOf('\0') < 0;
-  }
-
-  /// Keys that are no text stand in Base64 too, as they are: a text may begin with `base64:`.
-  static void put(Map<String, Object> fields, Key key) {
-    put(fields, "key", key.partitionKey());
-    if (!key.sortKey().isEmpty()) {
-      put(fields, "sort", key.sortKey());
-    }
-  }
-
-  private static void put(Map<String, Object> fields, String name, Bytes key) {
-    fields.put(name, text(key));
-    if (utf8(key.toByteArray()) == null) {
-      fields.put(name + "Base64", Base64.getEncoder().encodeToString(key.toByteArray()));
-    }
-  }
-
-  /// A document as itself on one line, text as text, and other bytes as Base64 under another name.
-  /// Text also stands under the name `value` that it had in earlier releases. What was stored as a
-  /// document and is none is shown as the text that it is.
-  static void put(Map<String, Object> fields, Value value) {
-    String text = utf8(value.bytes().toByteArray());
-    if (isDocument(value) && text != null) {
-      fields.put("document", new Json.Raw(Json.oneLine(text)));
-    } else if (text != null) {
-      fields.put("value", text);
-      fields.put("text", text);
-    } else {
-      fields.put("base64", Base64.getEncoder().encodeToString(value.bytes().toByteArray()));
-    }
-  }
-
-  private static boolean isDocument(Value value) {
-    return value.kind() == Value.Kind.DOCUMENT && JsonDocuments.error(value.bytes()) == null;
-  }
-
-  /// The value, its version and when it expires.
-  ///
-  /// @param expires whether those of the table do, and this is for a file: there one which does not
-  ///   says so. What programs read line by line has a time in this field or no such field
-  static void put(Map<String, Object> fields, Item.Sibling sibling, boolean expires) {
-    put(fields, sibling.value());
-    fields.put("version", sibling.version().token());
-    if (sibling.value().expires()) {
-      fields.put("expires", Instant.ofEpochMilli(sibling.deadlineMillis()).toString());
-    } else if (expires) {
-      fields.put("expires", ExportedItem.NEVER);
-    }
-  }
-
-  /// The value and its version; several values as siblings, each with its own. The context stands
-  /// with what may be concurrent.
-  static void put(Map<String, Object> fields, Item item, boolean expires) {
-    if (item.siblings().size() == 1) {
-      put(fields, item.single(), expires);
-    } else {
-      List<Map<String, Object>> siblings = new ArrayList<>();
-      for (Item.Sibling sibling : item.siblings()) {
-        Map<String, Object> one = new LinkedHashMap<>();
-        put(one, sibling, expires);
-        siblings.add(one);
-      }
-      fields.put("siblings", siblings);
-    }
-    if (!item.context().isEmpty()) {
-      fields.put("context", Context.of(item).token());
-    }
+    return ItemFields.utf8(bytes) != null && Bytes.wrap(bytes).toUtf8().indexOf('\0') < 0;
   }
 
   /// The value on one line; several values a line each, and how to replace them.
@@ -249,7 +176,9 @@ public final class Replies {
     if (item.siblings().size() == 1) {
       Value value = item.single().value();
       int size = value.bytes().length();
-      return isTerminal && size > SHOWN_BYTES_MAX && utf8(value.bytes().toByteArray()) == null
+      return isTerminal
+              && size > SHOWN_BYTES_MAX
+              && ItemFields.utf8(value.bytes().toByteArray()) == null
           ? Text.format("%s… (%,d bytes)", text(value.bytes().slice(0, SHOWN_BYTES_MAX)), size)
           : shown(value);
     }
@@ -306,13 +235,5 @@ public final class Replies {
 
   private static List<String> names(List<NodeId> nodes) {
     return nodes.stream().map(NodeId::toString).toList();
-  }
-
-  private static @Nullable String utf8(byte[] bytes) {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException _) {
-      return null;
-    }
   }
 }

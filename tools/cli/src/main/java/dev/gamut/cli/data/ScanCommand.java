@@ -1,11 +1,11 @@
 package dev.gamut.cli.data;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
-import dev.gamut.cli.Json;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.Terminal;
 import dev.gamut.cli.data.ScanPages.MissingPartitions;

@@ -1,5 +1,6 @@
 package dev.gamut.cli.data;
 
+import dev.gamut.backup.item.ItemFields;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -179,37 +180,10 @@ public final class ScanPages {
 
   static void say(OutputOptions output, Reply.Row row) {
     if (output.isJson()) {
-      output.say("", fields(row, false));
+      output.say("", ItemFields.of(row, false));
     } else {
       String value = Replies.text(row.item(), output.isShown());
       output.say(Replies.shown(row.key()) + "\t" + value, Map.of());
-    }
-  }
-
-  /// An item as programs get it, and as an import reads it back.
-  ///
-  /// @param expires see [Replies#put(Map, Item, boolean)]
-  static Map<String, Object> fields(Reply.Row row, boolean expires) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    Replies.put(fields, row.key());
-    Replies.put(fields, row.item(), expires);
-    return fields;
-  }
-
-  /// The same for a file: there a text stands once, under the name by which every release imports
-  /// it.
-  public static Map<String, Object> kept(Reply.Row row, boolean expires) {
-    Map<String, Object> fields = fields(row, expires);
-    keepOneName(fields);
-    return fields;
-  }
-
-  private static void keepOneName(Map<?, ?> fields) {
-    if (fields.containsKey("value")) {
-      fields.remove("text");
-    }
-    if (fields.get("siblings") instanceof List<?> siblings) {
-      siblings.forEach(sibling -> keepOneName((Map<?, ?>) sibling));
     }
   }
 

@@ -1,8 +1,8 @@
 package dev.gamut.cli.data;
 
+import dev.gamut.base.NameSuggestions;
 import dev.gamut.base.NodeId;
 import dev.gamut.cli.CommandException;
-import dev.gamut.cli.NameSuggestions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;

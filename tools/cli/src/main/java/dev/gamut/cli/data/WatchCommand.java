@@ -1,10 +1,11 @@
 package dev.gamut.cli.data;
 
+import dev.gamut.backup.item.ItemFields;
 import dev.gamut.base.Frontier;
+import dev.gamut.base.Json;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Interruption;
-import dev.gamut.cli.Json;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.client.ChangeEvent;
 import dev.gamut.client.Changes;
@@ -158,7 +159,7 @@ public final class WatchCommand extends DataCommand.OfTable {
       return;
     }
     Map<String, Object> fields = new LinkedHashMap<>();
-    Replies.put(fields, change.key());
+    ItemFields.put(fields, change.key());
     if (change.siblings().isEmpty()) {
       fields.put(change.isExpiry() ? "expired" : "deleted", true);
     }
@@ -178,9 +179,9 @@ public final class WatchCommand extends DataCommand.OfTable {
   /// @param seen what a write that hands it back replaces; several values have it with them
   private static void put(Map<String, Object> fields, List<Item.Sibling> values, Frontier seen) {
     if (values.size() == 1) {
-      Replies.put(fields, values.getFirst().value());
+      ItemFields.put(fields, values.getFirst().value());
     } else if (!values.isEmpty()) {
-      Replies.put(fields, new Item(values, seen), false);
+      ItemFields.put(fields, new Item(values, seen), false);
     }
   }
 

@@ -1,10 +1,10 @@
 package dev.gamut.cli.diagnosis;
 
+import dev.gamut.base.NameSuggestions;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.ExitCode;
-import dev.gamut.cli.NameSuggestions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;

@@ -1,9 +1,9 @@
 package dev.gamut.cli.flag;
 
+import dev.gamut.base.Json;
+import dev.gamut.base.NameSuggestions;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
-import dev.gamut.cli.Json;
-import dev.gamut.cli.NameSuggestions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.DataCommand;
 import dev.gamut.client.core.Call;

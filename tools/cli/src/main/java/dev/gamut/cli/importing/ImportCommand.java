@@ -1,18 +1,18 @@
 package dev.gamut.cli.importing;
 
+import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.NameSuggestions;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Interruption;
-import dev.gamut.cli.NameSuggestions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.DataCommand;
 import dev.gamut.cli.data.Replies;
 import dev.gamut.cli.data.Tables;
 import dev.gamut.cli.data.TypedValues;
 import dev.gamut.cli.importing.ImportRun.Rejects;
-import dev.gamut.cli.records.ExportedItem;
 import dev.gamut.cli.records.FileEntry;
 import dev.gamut.cli.records.FileOptions;
 import dev.gamut.cli.records.JsonDocuments;

@@ -1,11 +1,12 @@
 package dev.gamut.cli.importing;
 
+import dev.gamut.backup.item.ExportedItem;
+import dev.gamut.backup.item.KeptValue;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.OutputException;
 import dev.gamut.cli.data.Replies;
-import dev.gamut.cli.records.ExportedItem;
 import dev.gamut.cli.records.FileEntry;
 import dev.gamut.cli.records.JsonDocuments;
 import dev.gamut.client.core.Failure;
@@ -14,7 +15,6 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Value;
-import dev.gamut.server.ledger.KeptValue;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

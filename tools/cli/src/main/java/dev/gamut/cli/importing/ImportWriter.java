@@ -1,5 +1,6 @@
 package dev.gamut.cli.importing;
 
+import dev.gamut.backup.item.KeptValue;
 import dev.gamut.base.Version;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.importing.ImportRun.Wanted;
@@ -18,7 +19,6 @@ import dev.gamut.model.Quorums;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
-import dev.gamut.server.ledger.KeptValue;
 import dev.gamut.wire.Intent;
 import java.util.ArrayList;
 import java.util.Collections;

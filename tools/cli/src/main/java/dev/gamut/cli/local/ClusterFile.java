@@ -2,10 +2,10 @@ package dev.gamut.cli.local;
 
 import static dev.gamut.base.Invariant.require;
 
+import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
-import dev.gamut.cli.Json;
 import dev.gamut.real.disk.DurableFile;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.Fields;

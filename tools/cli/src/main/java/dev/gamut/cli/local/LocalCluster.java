@@ -1,8 +1,8 @@
 package dev.gamut.cli.local;
 
+import dev.gamut.base.NameSuggestions;
 import dev.gamut.base.NodeId;
 import dev.gamut.cli.CommandException;
-import dev.gamut.cli.NameSuggestions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.local.ServeCommand.NodeJvm;
 import dev.gamut.client.ClientOptions;

@@ -1,10 +1,10 @@
 package dev.gamut.cli.local;
 
+import dev.gamut.base.NameSuggestions;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.DataOptions;
 import dev.gamut.cli.ExitCode;
-import dev.gamut.cli.NameSuggestions;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.local.LocalCluster.FolderLock;
 import dev.gamut.server.config.SiteLinksFile;

@@ -1,8 +1,8 @@
 package dev.gamut.cli.records;
 
+import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.base.Bytes;
 import dev.gamut.model.JsonSyntax;
-import dev.gamut.model.Limits;
 import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -20,26 +20,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.StreamReadConstraints;
-import tools.jackson.core.json.JsonFactory;
 
 /// Reads JSON documents token by token, only as far as a command needs to know them.
 public final class JsonDocuments {
-  /// In an export a document is the field of an item, or of one of its concurrent values.
-  private static final int EXPORTED_DEPTH = 3;
-
-  private static final JsonFactory JSON =
-      JsonFactory.builder()
-          .streamReadConstraints(
-              StreamReadConstraints.builder()
-                  .maxNestingDepth(Limits.DOCUMENT_DEPTH_MAX + EXPORTED_DEPTH)
-                  // A table limits only the size of the whole document.
-                  .maxNumberLength(Integer.MAX_VALUE)
-                  .maxNameLength(Integer.MAX_VALUE)
-                  .build())
-          .build();
-
   private static final String NO_FIELD = "missing field ";
 
   private JsonDocuments() {}
@@ -66,7 +49,7 @@ public final class JsonDocuments {
 
   /// Returns the offset after the first object or array, or -1 if it is malformed or incomplete.
   static int endOfFirstValue(Bytes bytes) {
-    try (JsonParser parser = parser(bytes)) {
+    try (JsonParser parser = ExportedItem.parser(bytes)) {
       parser.nextToken();
       parser.skipChildren();
       return (int) parser.currentLocation().getByteOffset();
@@ -85,7 +68,7 @@ public final class JsonDocuments {
     KeyPaths paths = new KeyPaths();
     KeyPaths.Found key = paths.add(keyField);
     KeyPaths.Found sort = sortField == null ? null : paths.add(sortField);
-    try (JsonParser parser = parser(line)) {
+    try (JsonParser parser = ExportedItem.parser(line)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         return Keyed.wrong("not a JSON object");
       }
@@ -124,7 +107,7 @@ public final class JsonDocuments {
   /// The fields of an object that can be keys, in their order: `user.id` for one within another.
   public static List<String> fields(Bytes document) {
     List<String> names = new ArrayList<>();
-    try (JsonParser parser = parser(document)) {
+    try (JsonParser parser = ExportedItem.parser(document)) {
       parser.nextToken();
       addFields(parser, "", names);
       return names;
@@ -145,11 +128,6 @@ public final class JsonDocuments {
         parser.skipChildren();
       }
     }
-  }
-
-  public static JsonParser parser(Bytes bytes) {
-    return JSON.createParser(
-        ObjectReadContext.empty(), bytes.array(), bytes.offset(), bytes.length());
   }
 
   private static String firstLine(JacksonException wrong) {

@@ -1,7 +1,7 @@
 package dev.gamut.cli.sql;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.cli.Json;
+import dev.gamut.base.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.gamut.cli.sql;
 
+import dev.gamut.base.Json;
 import dev.gamut.base.Text;
-import dev.gamut.cli.Json;
 import dev.gamut.cli.sql.JsonValue.FieldName;
 import dev.gamut.cli.sql.SqlType.Field;
 import dev.gamut.cli.sql.SqlType.ListOf;

@@ -2,9 +2,9 @@ package dev.gamut.cli.sql;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.gamut.backup.read.TableReader.ViewLostException;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
-import dev.gamut.cli.backup.TableReader.ViewLostException;
 import dev.gamut.cli.sql.SqlText.Token;
 import java.io.IOException;
 import java.sql.SQLException;

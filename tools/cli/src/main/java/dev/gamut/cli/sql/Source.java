@@ -2,10 +2,11 @@ package dev.gamut.cli.sql;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.backup.read.TableReader;
+import dev.gamut.backup.repository.SavedTables;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.TcpClient;
-import dev.gamut.cli.backup.SavedTables;
-import dev.gamut.cli.backup.TableReader;
+import dev.gamut.cli.backup.CommandClient;
 import dev.gamut.model.Item;
 import dev.gamut.model.Table;
 import java.io.IOException;
@@ -45,7 +46,7 @@ interface Source extends AutoCloseable {
           throws IOException, InterruptedException {
         List<Table> named =
             tables.stream().filter(table -> files.containsKey(table.name())).toList();
-        try (TableReader reader = new TableReader(client, connection)) {
+        try (TableReader reader = new TableReader(new CommandClient(client, connection))) {
           reader.open(named);
           for (Table table : named) {
             TableFile file = requireNonNull(files.get(table.name()));

@@ -1,5 +1,6 @@
 package dev.gamut.cli.sql;
 
+import dev.gamut.backup.BackupException;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -153,7 +154,13 @@ public final class SqlCommand implements Callable<Integer> {
     try {
       run(queries, sql, file);
     } catch (CommandException wrong) {
-      output.progress(wrong.text() + (wrong.remedy() == null ? "" : "\n" + wrong.remedy()));
+      explain(wrong);
+    } catch (BackupException wrong) {
+      explain(CommandException.of(wrong));
     }
+  }
+
+  private void explain(CommandException wrong) {
+    output.progress(wrong.text() + (wrong.remedy() == null ? "" : "\n" + wrong.remedy()));
   }
 }

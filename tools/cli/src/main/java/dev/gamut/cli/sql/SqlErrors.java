@@ -1,7 +1,7 @@
 package dev.gamut.cli.sql;
 
+import dev.gamut.base.NameSuggestions;
 import dev.gamut.cli.CommandException;
-import dev.gamut.cli.NameSuggestions;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.regex.Matcher;

@@ -2,10 +2,11 @@ package dev.gamut.cli.sql;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.gamut.backup.item.ExportedItem;
+import dev.gamut.backup.item.KeptValue;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
-import dev.gamut.cli.records.ExportedItem;
 import dev.gamut.cli.sql.JsonValue.FieldName;
 import dev.gamut.cli.sql.JsonValue.JsonObject;
 import dev.gamut.cli.sql.JsonValue.JsonString;
@@ -17,7 +18,6 @@ import dev.gamut.cli.sql.SqlType.Struct;
 import dev.gamut.model.JsonSyntax;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
-import dev.gamut.server.ledger.KeptValue;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;

@@ -13,7 +13,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.server.diagnosis.CopyView;
-import dev.gamut.server.diagnosis.PartitionView.LossRanges;
+import dev.gamut.server.diagnosis.PartitionView;
 import dev.gamut.server.diagnosis.TableDifference;
 import dev.gamut.server.diagnosis.TableText;
 import dev.gamut.wire.KeyLoad;
@@ -73,7 +73,7 @@ record ReplacementPlan(
         TableDifference.of(table, wanted, nodes),
         TableDifference.unchecked(nodes),
         TableDifference.DiskNeed.of(table, wanted, catalog, nodes),
-        LossRanges.unreported(table, members),
+        PartitionView.unreportedLeaders(table, members),
         survey == null ? 0 : survey.leftOver(),
         survey == null ? null : survey.firstLeftOver());
   }

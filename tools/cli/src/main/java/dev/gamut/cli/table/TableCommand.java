@@ -1,11 +1,11 @@
 package dev.gamut.cli.table;
 
 import dev.gamut.base.JsonFields;
+import dev.gamut.base.NameSuggestions;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
-import dev.gamut.cli.NameSuggestions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.DataCommand;
 import dev.gamut.cli.data.Replies;

@@ -1,7 +1,7 @@
 package dev.gamut.cli.user;
 
+import dev.gamut.base.NameSuggestions;
 import dev.gamut.cli.CommandException;
-import dev.gamut.cli.NameSuggestions;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Right;
 import dev.gamut.model.Table;

@@ -2,10 +2,10 @@ package dev.gamut.cli.user;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.JsonFields;
+import dev.gamut.base.NameSuggestions;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
-import dev.gamut.cli.NameSuggestions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.DataCommand;
 import dev.gamut.cli.user.TokenFolder.Token;

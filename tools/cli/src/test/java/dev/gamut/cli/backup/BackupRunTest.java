@@ -6,13 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.cli.CommandException;
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.read.BackupRun;
+import dev.gamut.backup.read.TableReader;
+import dev.gamut.backup.repository.Manifest;
+import dev.gamut.backup.repository.Manifest.Status;
+import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.backup.repository.PieceWriter;
+import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Run;
 import dev.gamut.cli.TcpClient;
-import dev.gamut.cli.backup.Manifest.Status;
-import dev.gamut.cli.backup.Manifest.TableBackup;
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Gamut;
@@ -103,7 +108,7 @@ final class BackupRunTest {
         new PieceWriter(
             new InterruptedStorage(meanwhile), PieceWriter.Verify.size, Set.of(), List.of());
     try (TcpClient client = connection().open()) {
-      BackupRun run = new BackupRun(client, connection(), pieces);
+      BackupRun run = new BackupRun(new CommandClient(client, connection()), pieces);
       Manifest manifest = run.run(List.of(), progress::add);
       itemsRead = run.items();
       return manifest;
@@ -214,8 +219,8 @@ final class BackupRunTest {
       Flag flag = new Flag(Manifest.RESTORE_FLAG, Flag.ALL, "\"id\"", 0);
       client.change(new Call.Change(new CatalogChange.SetFlag(flag), connection().timeoutNanos()));
     }
-    CommandException failure = assertThrows(CommandException.class, () -> backup(() -> {}));
-    assertEquals(ExitCode.REFUSED, failure.exit());
+    BackupException failure = assertThrows(BackupException.class, () -> backup(() -> {}));
+    assertEquals(BackupException.Kind.REFUSED, failure.kind());
   }
 
   @Test

@@ -4,7 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.cli.CommandException;
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.SavedTables;
+import dev.gamut.backup.repository.TestRepository;
+import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.Layout;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Run;
 import java.io.IOException;
@@ -28,7 +33,7 @@ final class FolderRepositoryTest {
   @TempDir private Path root = Path.of("replaced");
 
   private String backUp(String... tables) throws IOException {
-    try (Backups backups = Backups.open(root.toString(), Backups.Access.BACKUP, _ -> {})) {
+    try (Backups backups = Backups.open(root.toString(), BackupStorage.Access.BACKUP, _ -> {})) {
       return writer.backUp(backups.storage(), TestRepository.CLUSTER, true, tables);
     }
   }
@@ -62,7 +67,7 @@ final class FolderRepositoryTest {
   @Test
   void readingCommandsChangeNothingEvenWhenTheyFindDamage() throws IOException {
     String old = backUp("stock=1");
-    try (Backups backups = Backups.open(root.toString(), Backups.Access.READ, _ -> {})) {
+    try (Backups backups = Backups.open(root.toString(), BackupStorage.Access.READ, _ -> {})) {
       create(backups.read(old).pieces().iterator().next().file(), "damaged");
     }
     backUp("stock=2");
@@ -139,10 +144,11 @@ final class FolderRepositoryTest {
     for (String location :
         List.of(
             "gs://bucket/x", "S3://bucket", "s3:/bucket", "s3:bucket", "file:///x", "me@host:x")) {
-      CommandException failure =
+      BackupException failure =
           assertThrows(
-              CommandException.class, () -> Backups.open(location, Backups.Access.BACKUP, _ -> {}));
-      assertEquals(ExitCode.USAGE, failure.exit(), location);
+              BackupException.class,
+              () -> Backups.open(location, BackupStorage.Access.BACKUP, _ -> {}));
+      assertEquals(BackupException.Kind.USAGE, failure.kind(), location);
       assertEquals(ExitCode.USAGE.code(), Run.gamut("backup", "list", location).exit(), location);
     }
     assertEquals(ExitCode.REFUSED.code(), Run.gamut("backup", "list", "./gs://bucket").exit());

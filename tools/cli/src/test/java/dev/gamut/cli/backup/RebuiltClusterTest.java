@@ -3,6 +3,10 @@ package dev.gamut.cli.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.ManifestCodec;
+import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.Layout;
 import dev.gamut.cli.Run;
 import dev.gamut.client.EmbeddedConfig;
 import java.io.IOException;
@@ -56,7 +60,8 @@ final class RebuiltClusterTest {
 
   /// Rewrites the only manifest without an instance, as release 0.4.0 has none.
   private static void removeInstance(Path location) throws IOException {
-    try (Backups backups = Backups.open(location.toString(), Backups.Access.BACKUP, _ -> {})) {
+    try (Backups backups =
+        Backups.open(location.toString(), BackupStorage.Access.BACKUP, _ -> {})) {
       assertEquals(1, backups.ids().size());
       String id = backups.ids().getFirst();
       byte[] changed =

@@ -2,6 +2,9 @@ package dev.gamut.cli.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.Manifest;
+import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.cli.Run;
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.EmbeddedConfig;
@@ -68,7 +71,7 @@ final class RestoreFixture implements AutoCloseable {
   /// Runs an action while the last piece of a table is missing from the newest backup.
   static void withoutLastPiece(String location, String table, Runnable action) throws IOException {
     Path piece;
-    try (Backups backups = Backups.open(location, Backups.Access.READ, _ -> {})) {
+    try (Backups backups = Backups.open(location, BackupStorage.Access.READ, _ -> {})) {
       Manifest manifest = backups.read(backups.ids().getLast());
       var regions = Objects.requireNonNull(manifest.table(table)).regions();
       piece = Path.of(location, regions.getLast().pieces().getLast().file());

@@ -5,14 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
 import dev.gamut.cli.Run;
-import dev.gamut.cli.records.ExportedItem;
 import dev.gamut.client.Changes;
 import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.GamutException;

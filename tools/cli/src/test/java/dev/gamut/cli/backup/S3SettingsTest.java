@@ -81,7 +81,8 @@ final class S3SettingsTest {
       return "{\"roleCredentials\":{\"accessKeyId\":\"SSO\",\"secretAccessKey\":\"s\","
           + "\"sessionToken\":\"t\",\"expiration\":4070908800000}}";
     } else if (request.equals("GET /bucket/" + MANIFEST)) {
-      return Files.readString(Path.of("src/test/resources/backup/format-1", MANIFEST));
+      return Files.readString(
+          Path.of("../../database/backup/src/test/resources/backup/format-1", MANIFEST));
     } else if (request.startsWith("GET /bucket?")) {
       String manifest =
           "<Contents><Key>"

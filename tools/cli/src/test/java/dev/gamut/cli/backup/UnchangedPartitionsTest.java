@@ -5,6 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.backup.read.BackupRun;
+import dev.gamut.backup.read.TableReader;
+import dev.gamut.backup.repository.KnownPartitions;
+import dev.gamut.backup.repository.Manifest;
+import dev.gamut.backup.repository.ManifestCodec;
+import dev.gamut.backup.repository.PieceWriter;
+import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.repository.TestRepository;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.cli.ConnectionOptions;
@@ -51,7 +59,7 @@ final class UnchangedPartitionsTest {
         new PieceWriter(
             repository.backups.storage(), PieceWriter.Verify.checksum, Set.of(), earlier);
     try (TcpClient client = connection.open()) {
-      BackupRun run = new BackupRun(client, connection, pieces);
+      BackupRun run = new BackupRun(new CommandClient(client, connection), pieces);
       byte[] encoded = ManifestCodec.encode(run.run(List.of(), _ -> {}));
       itemsRead = run.items();
       return ManifestCodec.decode(ManifestCodec.id(0, encoded), encoded);

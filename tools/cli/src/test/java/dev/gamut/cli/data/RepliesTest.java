@@ -3,10 +3,11 @@ package dev.gamut.cli.data;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.backup.item.ItemFields;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Json;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
-import dev.gamut.cli.Json;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Failure.Reason;
 import dev.gamut.client.core.Reply;
@@ -46,7 +47,7 @@ final class RepliesTest {
 
   private static String json(Value value) {
     Map<String, Object> fields = new LinkedHashMap<>();
-    Replies.put(fields, value);
+    ItemFields.put(fields, value);
     return Json.write(fields);
   }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.base.Bytes;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;

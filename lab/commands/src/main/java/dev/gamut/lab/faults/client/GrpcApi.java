@@ -13,7 +13,7 @@ import dev.gamut.api.v1.PutRequest;
 import dev.gamut.api.v1.TransactRequest;
 import dev.gamut.api.v1.UpdateRequest;
 import dev.gamut.api.v1.Value;
-import dev.gamut.cli.Json;
+import dev.gamut.base.Json;
 import dev.gamut.lab.faults.client.Response.Outcome;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;

@@ -1,7 +1,7 @@
 package dev.gamut.lab.faults.client;
 
+import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
-import dev.gamut.cli.Json;
 import dev.gamut.lab.faults.client.Response.Outcome;
 import java.io.IOException;
 import java.net.ConnectException;

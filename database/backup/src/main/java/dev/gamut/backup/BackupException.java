@@ -1,0 +1,91 @@
+package dev.gamut.backup;
+
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.Refusal;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// An expected failure of a backup operation, with its remedy.
+public final class BackupException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  /// The class of a failure, in the order of the exit codes from 1.
+  public enum Kind {
+    /// The request was rejected, or refers to something that does not exist.
+    REFUSED,
+    /// An argument or a configuration file is invalid.
+    USAGE,
+    /// The outcome of a write is unknown.
+    UNKNOWN,
+    /// A node or the storage is unavailable.
+    UNAVAILABLE
+  }
+
+  private final Kind kind;
+  private final String remedy;
+  private final @Nullable Refusal refusal;
+
+  private BackupException(Kind kind, String message, String remedy, @Nullable Refusal refusal) {
+    super(message);
+    this.kind = kind;
+    this.remedy = remedy;
+    this.refusal = refusal;
+  }
+
+  public static BackupException refused(String message, String remedy) {
+    return new BackupException(Kind.REFUSED, message, remedy, null);
+  }
+
+  public static BackupException usage(String message, String remedy) {
+    return new BackupException(Kind.USAGE, message, remedy, null);
+  }
+
+  public static BackupException unavailable(String message, String remedy) {
+    return new BackupException(Kind.UNAVAILABLE, message, remedy, null);
+  }
+
+  /// Returns the failure that an unsuccessful reply of the cluster reports.
+  public static BackupException of(Reply reply) {
+    return switch (reply) {
+      case Reply.Failed(Failure failure) -> {
+        Refusal refusal = failure.reason().refusal();
+        yield new BackupException(
+            Kind.values()[refusal.exitCode() - 1], failure.message(), "", refusal);
+      }
+      case Reply.Written(Outcome.Unknown(Outcome.Cause cause), _) ->
+          new BackupException(
+              Kind.UNKNOWN,
+              "the outcome of the write is unknown: "
+                  + cause.name().toLowerCase(Locale.ROOT).replace('_', ' '),
+              "",
+              null);
+      default -> throw new IllegalStateException("unexpected reply: " + reply);
+    };
+  }
+
+  /// Returns this failure with an additional line in its remedy.
+  public BackupException adding(String more) {
+    return new BackupException(
+        kind, text(), remedy.isEmpty() ? more : remedy + "\n" + more, refusal);
+  }
+
+  public Kind kind() {
+    return kind;
+  }
+
+  /// Returns what the user can do; empty if there is no advice.
+  public String remedy() {
+    return remedy;
+  }
+
+  /// Returns the error code of the cluster, or null if the failure is not one of its replies.
+  public @Nullable Refusal refusal() {
+    return refusal;
+  }
+
+  public String text() {
+    return String.valueOf(getMessage());
+  }
+}

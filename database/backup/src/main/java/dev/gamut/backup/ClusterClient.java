@@ -1,0 +1,34 @@
+package dev.gamut.backup;
+
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+
+/// A connection to the cluster that is backed up or restored. Thread-safe.
+public interface ClusterClient extends Calls, AutoCloseable {
+  /// Sends a call without waiting. The reply completes on the client's event loop.
+  CompletableFuture<Reply> submit(Call call);
+
+  /// Opens another connection, which prefers no site. The caller closes it.
+  ClusterClient openForAllSites() throws IOException;
+
+  @Override
+  default List<Reply> askAll(List<? extends Call> calls) throws InterruptedException {
+    List<Reply> replies = new ArrayList<>();
+    for (CompletableFuture<Reply> reply : calls.stream().map(this::submit).toList()) {
+      try {
+        replies.add(reply.get());
+      } catch (ExecutionException e) {
+        throw new IllegalStateException("the client failed", e.getCause());
+      }
+    }
+    return replies;
+  }
+
+  @Override
+  void close();
+}

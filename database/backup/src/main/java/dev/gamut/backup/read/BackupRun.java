@@ -1,0 +1,347 @@
+package dev.gamut.backup.read;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.ClusterClient;
+import dev.gamut.backup.item.ItemLines;
+import dev.gamut.backup.read.TableReader.ViewLostException;
+import dev.gamut.backup.repository.KnownPartitions.Known;
+import dev.gamut.backup.repository.Lineage;
+import dev.gamut.backup.repository.Manifest;
+import dev.gamut.backup.repository.Manifest.Region;
+import dev.gamut.backup.repository.Manifest.SavedPartition;
+import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.backup.repository.Manifest.Validity;
+import dev.gamut.backup.repository.PieceWriter;
+import dev.gamut.backup.repository.RegionCutter;
+import dev.gamut.base.NameSuggestions;
+import dev.gamut.base.Release;
+import dev.gamut.client.core.BackupCall;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.FencingTokens;
+import dev.gamut.model.IndexSpec;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableId;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.TransactionTables;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reads tables from a cluster into backup chunks, and returns the manifest of the backup.
+///
+///     open       open one snapshot of the consensus, single-leader and local tables; other tables
+///                are merged from their replicas ([TableReader])
+///     save       read a few partitions at a time, and split their items into chunks at keys chosen
+///                by hash, so that boundaries are stable between backups ([RegionCutter])
+///     skip       reuse the chunks of a partition that has not changed ([KnownPartitions])
+///     retry      read a table again if part of it was lost to a node restart, a replica move or an
+///                online migration
+///     describe   build the manifest, which [BackupWriter] writes after all chunks
+///
+/// Transactional tables must come from one snapshot, so they are read again together, except for
+/// partitions that have not changed. Whatever the last attempt loses is reported as missing.
+///
+/// See `docs/internals/formats/backup.md`.
+public final class BackupRun {
+  /// Partitions that are read at a time: few, so that others hardly notice.
+  private static final int AT_A_TIME = 3;
+
+  private static final int ATTEMPTS_MAX = 10;
+
+  private final ClusterClient client;
+  private final PieceWriter pieces;
+  private final AtomicLong items = new AtomicLong();
+  private final List<String> missing = new ArrayList<>();
+
+  /// Every table that an attempt has selected, by name.
+  private final Map<String, Table> selected = new LinkedHashMap<>();
+
+  /// The tables that need no further attempt.
+  private final Map<TableId, TableContents> saved = new HashMap<>();
+
+  /// The transactional tables of the snapshot in use; null before the first.
+  private @Nullable List<TableId> inCut;
+
+  private long cutMillis;
+
+  /// Tells the readers of an attempt that has ended to stop.
+  private volatile boolean isAbandoned;
+
+  private record TableContents(
+      List<Region> regions,
+      List<SavedPartition> partitions,
+      List<String> reasons,
+      FencingTokens fences) {}
+
+  /// @param loss why the part was not read to its end; null if it was
+  /// @param validity null if no later backup can reuse the regions
+  private record SavedPart(
+      List<Region> regions, @Nullable String loss, @Nullable Validity validity) {}
+
+  public BackupRun(ClusterClient client, PieceWriter pieces) {
+    this.client = client;
+    this.pieces = pieces;
+  }
+
+  /// Returns the number of items read so far. May be called from any thread.
+  public long items() {
+    return items.get();
+  }
+
+  /// @param names the tables; empty for the whole cluster, with flags and users
+  /// @param progress receives a line for each further attempt
+  public Manifest run(List<String> names, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    Catalog first = client.catalog();
+    requireNoRestore(first);
+    List<Table> all = TableReader.all(first);
+    List<String> wanted = names.isEmpty() ? null : List.copyOf(new LinkedHashSet<>(names));
+    List<String> known = all.stream().map(Table::name).toList();
+    for (String name : wanted == null ? known : wanted) {
+      if (!known.contains(name)) {
+        throw BackupException.refused(
+            "there is no table " + name + NameSuggestions.hint(name, known),
+            "`gamut table list` shows them.");
+      }
+      selected.put(name, requireNonNull(first.table(name)));
+    }
+    for (int attempt = 1; ; attempt++) {
+      try (TableReader reader = new TableReader(client)) {
+        reader.openNamed(wanted);
+        requireNoRestore(reader.catalog());
+        List<Table> tables = TableReader.selected(reader.catalog(), wanted);
+        tables.forEach(table -> selected.put(table.name(), table));
+        String loss = read(reader, unsaved(reader, tables), attempt == ATTEMPTS_MAX);
+        if (loss == null) {
+          return manifest(reader, tables, names.isEmpty());
+        }
+        progress.accept(loss + "; reading the affected tables again");
+      }
+    }
+  }
+
+  private static void requireNoRestore(Catalog catalog) {
+    if (catalog.flags().containsKey(Manifest.RESTORE_FLAG)) {
+      throw BackupException.refused(
+          "a restore of this cluster is in progress, so a backup would lack its tables",
+          "Wait for `gamut restore --cluster` to finish, or run it again if it was interrupted.");
+    }
+  }
+
+  private static boolean isTransactional(Table table) {
+    return TransactionTables.fault(table.spec()) == null;
+  }
+
+  /// Returns the tables that this attempt reads, those with a snapshot first: a restart ends it.
+  private List<Table> unsaved(TableReader reader, List<Table> tables) {
+    List<TableId> transactional =
+        tables.stream().filter(BackupRun::isTransactional).map(Table::id).toList();
+    if (!transactional.equals(inCut) || !transactional.stream().allMatch(saved::containsKey)) {
+      transactional.forEach(saved::remove);
+      inCut = transactional;
+      cutMillis = reader.cutMillis();
+    }
+    return tables.stream()
+        .filter(table -> !saved.containsKey(table.id()))
+        .sorted(
+            Comparator.comparing((Table table) -> !isTransactional(table))
+                .thenComparing(table -> table.spec().strategy().hasQuorums()))
+        .toList();
+  }
+
+  /// Saves tables, and returns why another attempt is needed, or null.
+  private @Nullable String read(TableReader reader, List<Table> tables, boolean isLast)
+      throws IOException, InterruptedException {
+    ExecutorService readers = Executors.newFixedThreadPool(AT_A_TIME);
+    Map<Table, List<Future<SavedPart>>> parts = new LinkedHashMap<>();
+    try {
+      for (Table table : tables) {
+        parts.put(
+            table,
+            reader.parts(table).stream()
+                .map(part -> readers.submit(() -> save(reader, table, part)))
+                .toList());
+      }
+      String firstLoss = null;
+      for (Map.Entry<Table, List<Future<SavedPart>>> each : parts.entrySet()) {
+        Table table = each.getKey();
+        List<Region> regions = new ArrayList<>();
+        List<SavedPartition> partitions = new ArrayList<>();
+        List<String> reasons = new ArrayList<>();
+        for (Future<SavedPart> future : each.getValue()) {
+          SavedPart part = join(future);
+          int start = regions.size();
+          regions.addAll(part.regions());
+          if (part.validity() != null) {
+            partitions.add(new SavedPartition(part.validity(), start, regions.size()));
+          }
+          if (part.loss() != null) {
+            reasons.add(part.loss());
+            if (!isLast && isTransactional(table)) {
+              return part.loss();
+            }
+          }
+        }
+        if (reasons.isEmpty() || isLast) {
+          reasons.addAll(reader.missing(table.name()));
+          saved.put(
+              table.id(), new TableContents(regions, partitions, reasons, reader.fences(table)));
+        } else if (firstLoss == null) {
+          firstLoss = reasons.getFirst();
+        }
+      }
+      return firstLoss;
+    } finally {
+      // An interrupt could close a file that another reader is writing.
+      parts.values().forEach(futures -> futures.forEach(future -> future.cancel(false)));
+      isAbandoned = true;
+      readers.close();
+      isAbandoned = false;
+    }
+  }
+
+  private SavedPart save(TableReader reader, Table table, TableReader.Part part)
+      throws IOException, InterruptedException {
+    TableReader.Contents contents = part.contents();
+    Known known = contents == null ? null : pieces.partitions().find(table.spec(), contents);
+    if (known != null && pieces.areIntact(known.regions())) {
+      return new SavedPart(known.regions(), null, known.validity());
+    }
+    RegionCutter cutter = new RegionCutter(pieces, table.name());
+    boolean expires = table.spec().ttlMillis() > 0;
+    long[] firstDeadline = {Long.MAX_VALUE};
+    try {
+      part.read(
+          row -> {
+            if (isAbandoned) {
+              throw new CancellationException();
+            }
+            try {
+              cutter.add(row.key(), ItemLines.ofBackup(row, expires));
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+            firstDeadline[0] = Math.min(firstDeadline[0], row.item().deadlineMillis());
+            long _ = items.incrementAndGet();
+          });
+    } catch (ViewLostException lost) {
+      return new SavedPart(cutter.finish(), String.valueOf(lost.getMessage()), null);
+    }
+    List<Region> regions = cutter.finish();
+    // Reading stops early, without an exception, if the table is dropped or renamed.
+    if (contents == null || reader.missing(table.name()).contains(TableReader.DROPPED)) {
+      return new SavedPart(regions, null, null);
+    }
+    Validity validity = new Validity(contents.state(), contents.millis(), firstDeadline[0]);
+    pieces.partitions().add(table.spec(), validity, regions);
+    return new SavedPart(regions, null, validity);
+  }
+
+  private Manifest manifest(TableReader reader, List<Table> tables, boolean isOfCluster)
+      throws InterruptedException {
+    Catalog catalog = reader.catalog();
+    List<TableBackup> backups = new ArrayList<>();
+    for (Table table : tables) {
+      backups.add(backup(catalog.withGlobalIndexes(table), requireNonNull(saved.get(table.id()))));
+    }
+    for (Table earlier : selected.values()) {
+      boolean isRenamed =
+          isOfCluster && tables.stream().anyMatch(each -> each.id().equals(earlier.id()));
+      if (catalog.table(earlier.name()) == null && !isRenamed) {
+        List<String> reasons = List.of(TableReader.DROPPED);
+        backups.add(
+            backup(earlier, new TableContents(List.of(), List.of(), reasons, FencingTokens.NONE)));
+      }
+    }
+    for (String name : reader.incomplete()) {
+      if (!selected.containsKey(name)) {
+        reader.missing(name).forEach(reason -> missing.add("table " + name + ": " + reason));
+      }
+    }
+    List<Manifest.SavedUser> users = isOfCluster ? users() : List.of();
+    return new Manifest(
+        Lineage.of(catalog),
+        Release.CURRENT.toString(),
+        cutMillis,
+        isOfCluster,
+        new Manifest.Numbers(catalog.counters().table(), catalog.counters().client()),
+        missing,
+        backups,
+        isOfCluster ? flags(catalog) : List.of(),
+        users);
+  }
+
+  private static TableBackup backup(Table table, TableContents contents) {
+    TableSpec before = TableCopy.kindBefore(table.spec());
+    return new TableBackup(
+        TableCopy.forNew(table.spec()),
+        table.indexes().stream().map(BackupRun::saved).toList(),
+        contents.regions(),
+        contents.partitions(),
+        contents.reasons(),
+        before == null
+            ? null
+            : new Manifest.Conversion(before, TableCopy.switchedMillis(table.spec())),
+        new Manifest.SavedFences(contents.fences().floor(), contents.fences().tokens()));
+  }
+
+  /// Which only an administrator can read; where nobody has to say who they are, there are none.
+  private List<Manifest.SavedUser> users() throws InterruptedException {
+    Reply reply = client.ask(new BackupCall.GetUsers(client.timeoutNanos()));
+    if (!(reply instanceof Reply.CatalogIs(Catalog catalog))) {
+      missing.add("the users: " + BackupException.of(reply).text());
+      return List.of();
+    }
+    return catalog.users().values().stream()
+        .map(
+            user -> {
+              Map<String, String> rights = new TreeMap<>();
+              user.rights().forEach((table, right) -> rights.put(table, right.name()));
+              return new Manifest.SavedUser(user.name(), user.digest().toHex(), rights);
+            })
+        .toList();
+  }
+
+  private static List<Manifest.SavedFlag> flags(Catalog catalog) {
+    return catalog.flags().values().stream()
+        .map(flag -> new Manifest.SavedFlag(flag.name(), flag.share(), flag.value()))
+        .toList();
+  }
+
+  private static Manifest.SavedIndex saved(IndexSpec index) {
+    return new Manifest.SavedIndex(
+        index.name(), index.fields(), index.scope() == IndexSpec.Scope.GLOBAL);
+  }
+
+  private static <T> T join(Future<T> part) throws IOException, InterruptedException {
+    try {
+      return part.get();
+    } catch (ExecutionException e) {
+      switch (e.getCause()) {
+        case IOException broken -> throw broken;
+        case UncheckedIOException broken -> throw broken.getCause();
+        case BackupException failure -> throw failure;
+        case null, default -> throw new IllegalStateException("a reader broke", e.getCause());
+      }
+    }
+  }
+}

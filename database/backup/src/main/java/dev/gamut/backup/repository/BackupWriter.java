@@ -1,0 +1,143 @@
+package dev.gamut.backup.repository;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.repository.Manifest.Piece;
+import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.Layout;
+import dev.gamut.base.Text;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Adds one backup to a repository, under a [Lease]: first its pieces, then its manifest.
+public final class BackupWriter implements AutoCloseable {
+  /// Earlier backups that are searched for regions to reuse.
+  private static final int HISTORY_MAX = 30;
+
+  private final BackupStorage storage;
+  private final Lease lease;
+  private final PieceWriter pieces;
+
+  /// The latest time in the ids of the backups that existed when this one started.
+  private final long latestMillis;
+
+  private BackupWriter(BackupStorage storage, Lease lease, PieceWriter pieces, long latestMillis) {
+    this.latestMillis = latestMillis;
+    this.storage = storage;
+    this.lease = lease;
+    this.pieces = pieces;
+  }
+
+  /// @param earlier the result of [#history]
+  public static BackupWriter open(
+      BackupStorage storage, List<Manifest> earlier, PieceWriter.Verify verify, InstantSource clock)
+      throws IOException {
+    long latestMillis =
+        new Backups(storage).ids().stream().mapToLong(ManifestCodec::millis).max().orElse(0);
+    Lease lease = Lease.forBackup(storage, clock);
+    try {
+      return new BackupWriter(
+          storage,
+          lease,
+          new PieceWriter(storage, verify, lease.condemnedByOthers(), earlier),
+          latestMillis);
+    } catch (IOException | RuntimeException e) {
+      lease.close();
+      throw e;
+    }
+  }
+
+  /// Returns the backups of a lineage back to its last complete backup of the cluster, the newest
+  /// first.
+  ///
+  /// @param isNewLineageAllowed whether the repository may contain only other clusters' backups
+  public static List<Manifest> history(
+      Backups backups, Lineage lineage, boolean isNewLineageAllowed) throws IOException {
+    List<Manifest> own = new ArrayList<>();
+    String otherCluster = null;
+    for (String id : backups.ids().reversed()) {
+      Manifest each;
+      try {
+        each = backups.read(id);
+      } catch (BackupException | NoSuchFileException _) {
+        continue; // A damaged or just pruned backup is no reason to make no new one.
+      }
+      if (lineage.descendsFrom(id, each) || lineage.isRelatedTo(each.lineage())) {
+        own.add(each);
+        if (own.size() == HISTORY_MAX || (each.isOfCluster() && each.isComplete())) {
+          break;
+        }
+      } else if (otherCluster == null && !each.tables().isEmpty()) {
+        otherCluster = each.lineage().label();
+      }
+    }
+    if (own.isEmpty() && otherCluster != null && !isNewLineageAllowed) {
+      throw unrelated(backups.storage().location(), otherCluster, lineage);
+    }
+    return own;
+  }
+
+  public static BackupException unrelated(String location, String otherCluster, Lineage lineage) {
+    return BackupException.refused(
+        Text.format(
+            "%s contains backups of cluster %s, and this cluster%s was not restored from them",
+            location,
+            otherCluster,
+            otherCluster.startsWith(lineage.cluster())
+                ? " only has the same clusterId and"
+                : " (" + lineage.cluster() + ")"),
+        Text.format(
+            "If this cluster replaces that one, first run `gamut restore %s --cluster`. Otherwise"
+                + " use another location, or add --new-lineage to store both clusters here.",
+            location));
+  }
+
+  public PieceWriter pieces() {
+    return pieces;
+  }
+
+  /// Writes the manifest once all its pieces are durable, and returns the id of the backup.
+  public String commit(Manifest manifest) throws IOException {
+    storage.sync(Layout.PIECES);
+    requirePieces(manifest);
+    byte[] encoded = ManifestCodec.encode(manifest);
+    // If a clock was wrong, the newest backup must still not be taken for an old one and pruned.
+    String id = ManifestCodec.id(Math.max(manifest.cut(), latestMillis + 1), encoded);
+    lease.condemn(List.of(Layout.manifest(id)));
+    storage.write(Layout.manifest(id), encoded);
+    try {
+      requirePieces(manifest);
+    } catch (BackupException lost) {
+      storage.delete(Layout.manifest(id));
+      lease.condemnNothing();
+      throw lost;
+    }
+    storage.sync(Layout.MANIFESTS);
+    lease.condemnNothing();
+    return id;
+  }
+
+  private void requirePieces(Manifest manifest) throws IOException {
+    // In this order: prune stops condemning a piece only after it has deleted it.
+    Set<String> condemned = lease.condemnedByOthers();
+    Map<String, Long> sizes = Pieces.sizes(storage);
+    for (Piece piece : manifest.pieces()) {
+      if (condemned.contains(piece.file()) || !piece.matchesSize(sizes.get(piece.file()))) {
+        throw BackupException.unavailable(
+            Text.format(
+                "%s in %s was deleted or changed during the backup",
+                piece.file(), storage.location()),
+            "No backup was added. Run it again: chunks that are already stored are reused.");
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    lease.close();
+  }
+}

@@ -1,0 +1,179 @@
+package dev.gamut.backup.repository;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.base.Json;
+import dev.gamut.base.JsonFields;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Flag;
+import java.security.SecureRandom;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/// A cluster and the clusters from which it was restored with `gamut restore --cluster`.
+///
+/// The lineage tells the successor of a lost cluster, whose backups continue the old ones, from an
+/// unrelated or still empty cluster, whose backups must never replace them. A restored cluster
+/// stores its ancestors in the flag [#FLAG].
+///
+/// The UUID of a cluster comes from its configuration, so a cluster that is rebuilt on empty disks
+/// can have that of the lost one. Its *instance*, a random id in its catalog, tells them apart.
+///
+/// @param cluster the UUID of the cluster
+/// @param instance empty until an administrator has backed it up with release 0.5.0 or later
+/// @param ancestors the oldest first; empty for a cluster that was never restored
+public record Lineage(String cluster, String instance, List<Ancestor> ancestors) {
+  static final String FLAG = "gamut.lineage";
+
+  /// The instance is the rest of the name of the oldest flag with this prefix. Flags cannot be set
+  /// conditionally, so concurrent first backups would overwrite each other's value in a single one.
+  static final String INSTANCE_PREFIX = "gamut.instance.";
+
+  /// The number that fits into the value of a flag.
+  private static final int ANCESTORS_MAX = 6;
+
+  /// @param backup the id of the backup that was restored
+  /// @param cut the time of that backup, in milliseconds since 1970; 0 if data was left out in that
+  ///   or a later restore
+  record Ancestor(String cluster, String instance, String backup, long cut) {
+    /// Returns whether a backup is the restored one or precedes it. Ids keep their order when a
+    /// clock is set back, but only within one repository, so the times have to agree as well.
+    boolean includes(String id, Manifest manifest) {
+      return wrote(manifest.lineage())
+          && (id.equals(backup) || isBefore(id))
+          && manifest.cut() <= cut;
+    }
+
+    /// Concurrent backups can have the same time in their ids, and then have no known order.
+    private boolean isBefore(String id) {
+      return !backup.isEmpty() && ManifestCodec.millis(id) < ManifestCodec.millis(backup);
+    }
+
+    /// A backup without an instance may have been made before the cluster was given one.
+    private boolean wrote(Lineage writer) {
+      return cluster.equals(writer.cluster())
+          && (writer.instance().isEmpty() || instance.equals(writer.instance()));
+    }
+  }
+
+  public Lineage {
+    ancestors = List.copyOf(ancestors);
+  }
+
+  /// Returns the lineage of a running cluster.
+  public static Lineage of(Catalog catalog) {
+    String instance =
+        catalog.flags().values().stream()
+            .filter(each -> each.name().startsWith(INSTANCE_PREFIX))
+            .min(Comparator.comparingLong(Flag::changedMillis))
+            .map(each -> each.name().substring(INSTANCE_PREFIX.length()))
+            .orElse("");
+    Flag flag = catalog.flags().get(FLAG);
+    return parse(catalog.cluster().toString(), instance, flag == null ? "[]" : flag.value());
+  }
+
+  /// Returns a flag that gives a cluster an instance, unless it has one.
+  public static Flag newInstanceFlag() {
+    return Flag.on(INSTANCE_PREFIX + HexFormat.of().toHexDigits(new SecureRandom().nextLong()));
+  }
+
+  /// @param ancestors the value of the flag
+  static Lineage parse(String cluster, String instance, String ancestors) {
+    try {
+      return decode(cluster, instance, JsonMapper.shared().readTree(ancestors));
+    } catch (JacksonException | DateTimeException | ArithmeticException _) {
+      throw BackupException.refused(
+          "the flag " + FLAG + " is not a list of ancestor clusters: " + ancestors,
+          "Only `gamut restore --cluster` sets this flag. Remove it to start a new lineage.");
+    }
+  }
+
+  /// Returns the flag that makes a cluster the successor of the one that wrote a backup.
+  public static Flag flagAfterRestoring(String id, Manifest backup) {
+    List<Ancestor> ancestors = new ArrayList<>(backup.lineage().ancestors());
+    ancestors.add(new Ancestor(backup.cluster(), backup.lineage().instance(), id, backup.cut()));
+    if (!backup.isComplete()) {
+      // Earlier backups have data that this cluster lacks, so its backups must not replace them.
+      ancestors.replaceAll(each -> new Ancestor(each.cluster(), each.instance(), each.backup(), 0));
+    }
+    if (ancestors.size() > ANCESTORS_MAX) {
+      // The first one identifies the lineage. Forgetting another only makes prune keep more.
+      ancestors.remove(1);
+    }
+    return new Flag(FLAG, Flag.ALL, Json.write(encode(ancestors)), 0);
+  }
+
+  /// Returns the UUID of the first cluster, which identifies the lineage.
+  public String id() {
+    return origin().cluster();
+  }
+
+  private Lineage origin() {
+    return ancestors.isEmpty()
+        ? this
+        : new Lineage(ancestors.getFirst().cluster(), ancestors.getFirst().instance(), List.of());
+  }
+
+  /// Returns the cluster for display.
+  public String label() {
+    return instance.isEmpty() ? cluster : cluster + " (instance " + instance + ")";
+  }
+
+  /// Returns whether this is the cluster that wrote an earlier backup.
+  public boolean continues(Lineage earlier) {
+    return cluster.equals(earlier.cluster)
+        && (earlier.instance.isEmpty()
+            ? ancestors.equals(earlier.ancestors)
+            : instance.equals(earlier.instance));
+  }
+
+  /// Returns whether this cluster has the same origin as the one that wrote an earlier backup.
+  boolean isRelatedTo(Lineage earlier) {
+    return origin().continues(earlier.origin())
+        || (!ancestors.isEmpty() && earlier.origin().continues(origin()));
+  }
+
+  /// Returns whether a backup shows an earlier state of this cluster's data. That excludes what an
+  /// ancestor wrote after the backup that was restored.
+  public boolean descendsFrom(String id, Manifest backup) {
+    return continues(backup.lineage())
+        || ancestors.stream().anyMatch(each -> each.includes(id, backup));
+  }
+
+  static List<Map<String, Object>> encode(List<Ancestor> ancestors) {
+    return ancestors.stream()
+        .map(
+            each ->
+                JsonFields.of(
+                    "cluster",
+                    each.cluster(),
+                    "instance",
+                    each.instance(),
+                    "backup",
+                    each.backup(),
+                    "cut",
+                    Instant.ofEpochMilli(each.cut()).toString()))
+        .toList();
+  }
+
+  static Lineage decode(String cluster, String instance, JsonNode ancestors) {
+    List<Ancestor> decoded = new ArrayList<>();
+    for (JsonNode each : ancestors) {
+      long cut = Instant.parse(each.path("cut").asString()).toEpochMilli();
+      decoded.add(
+          new Ancestor(
+              each.path("cluster").asString(),
+              each.path("instance").asString(""),
+              each.path("backup").asString(""),
+              cut));
+    }
+    return new Lineage(cluster, instance, decoded);
+  }
+}

@@ -1,0 +1,295 @@
+package dev.gamut.backup.repository;
+
+import dev.gamut.backup.read.TableReader;
+import dev.gamut.backup.storage.Layout;
+import dev.gamut.base.Invariant;
+import dev.gamut.model.LastBackup;
+import dev.gamut.model.TableRestore;
+import dev.gamut.model.TableSpec;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The contents of one backup. [ManifestCodec] stores it as `docs/internals/formats/backup.md`
+/// specifies.
+///
+/// @param cut the time of the snapshot, in milliseconds since 1970
+/// @param isOfCluster whether it is a backup of all tables, with flags and users
+/// @param numbers the last table and client ids that the cluster had assigned
+/// @param otherMissing what could not be read apart from tables, such as the users
+/// @param flags, users as in the catalog; empty in a backup of named tables
+public record Manifest(
+    Lineage lineage,
+    String release,
+    long cut,
+    boolean isOfCluster,
+    Numbers numbers,
+    List<String> otherMissing,
+    List<TableBackup> tables,
+    List<SavedFlag> flags,
+    List<SavedUser> users) {
+
+  /// The flag that is set while `gamut restore --cluster` is unfinished.
+  public static final String RESTORE_FLAG = TableRestore.CLUSTER_FLAG;
+
+  /// Flags that describe one cluster, and would be false in a cluster restored from it.
+  private static final Set<String> UNSAVED_FLAGS =
+      Set.of(LastBackup.FLAG, Lineage.FLAG, RESTORE_FLAG);
+
+  public Manifest {
+    otherMissing = List.copyOf(otherMissing);
+    tables = List.copyOf(tables);
+    flags =
+        flags.stream()
+            .filter(flag -> !UNSAVED_FLAGS.contains(flag.name()))
+            .filter(flag -> !flag.name().startsWith(Lineage.INSTANCE_PREFIX))
+            .toList();
+    users = List.copyOf(users);
+  }
+
+  public record Numbers(int table, long client) {}
+
+  /// How much of a table a backup contains.
+  public enum Status {
+    /// All items. The table may be empty.
+    COMPLETE,
+    /// Some items; others, or some writes, may be absent.
+    PARTIAL,
+    /// Only the definition.
+    MISSING;
+
+    /// Returns the status of a table from what was read and what was not.
+    static Status of(List<Region> regions, List<String> reasons) {
+      return reasons.isEmpty() ? COMPLETE : regions.isEmpty() ? MISSING : PARTIAL;
+    }
+
+    public String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// A table and its items.
+  ///
+  /// @param spec without the options that refer to other tables by id
+  /// @param partitions the ranges of regions that a later backup may reuse without reading them
+  /// @param reasons why the table is not complete, without its name; empty if it is
+  /// @param conversion the last conversion by `gamut table alter`; null if there was none
+  public record TableBackup(
+      TableSpec spec,
+      List<SavedIndex> indexes,
+      List<Region> regions,
+      List<SavedPartition> partitions,
+      List<String> reasons,
+      @Nullable Conversion conversion,
+      SavedFences fences) {
+    public TableBackup {
+      for (SavedPartition each : partitions) {
+        Invariant.require(
+            each.start() >= 0 && each.start() <= each.end() && each.end() <= regions.size(),
+            "a partition refers to regions that do not exist");
+      }
+      partitions = List.copyOf(partitions);
+      indexes = List.copyOf(indexes);
+      regions = List.copyOf(regions);
+      reasons = List.copyOf(reasons);
+    }
+
+    /// Creates a table of which no partition can be reused.
+    TableBackup(
+        TableSpec spec,
+        List<SavedIndex> indexes,
+        List<Region> regions,
+        List<String> reasons,
+        @Nullable Conversion conversion,
+        SavedFences fences) {
+      this(spec, indexes, regions, List.of(), reasons, conversion, fences);
+    }
+
+    public String name() {
+      return spec.name();
+    }
+
+    public Status status() {
+      return Status.of(regions, reasons);
+    }
+
+    public boolean isComplete() {
+      return reasons.isEmpty();
+    }
+
+    /// Returns the reasons, each with the name of the table.
+    public List<String> missing() {
+      return reasons.stream().map(reason -> "table " + name() + ": " + reason).toList();
+    }
+
+    TableBackup withReasons(List<String> other) {
+      return new TableBackup(spec, indexes, regions, partitions, other, conversion, fences);
+    }
+
+    private TableBackup outline() {
+      List<Region> total =
+          regions.isEmpty()
+              ? regions
+              : List.of(new Region("", "", items(), bytes(), regions.getFirst().pieces()));
+      return new TableBackup(spec, indexes, total, reasons, conversion, SavedFences.NONE);
+    }
+
+    public long items() {
+      return regions.stream().mapToLong(Region::items).sum();
+    }
+
+    long bytes() {
+      return regions.stream().mapToLong(Region::bytes).sum();
+    }
+  }
+
+  /// A partition that was read completely from a snapshot.
+  ///
+  /// @param start the index of its first region in the table
+  /// @param end the index after its last region
+  public record SavedPartition(Validity validity, int start, int end) {}
+
+  /// The snapshots that contain exactly the saved items of a partition.
+  ///
+  /// @param state see [TableReader.Contents]
+  /// @param fromMillis the time of the snapshot that was read: an earlier one may have more items
+  /// @param untilMillis when the first item expires; [Long#MAX_VALUE] if none does
+  public record Validity(String state, long fromMillis, long untilMillis) {
+    boolean includes(long millis) {
+      return fromMillis <= millis && millis < untilMillis;
+    }
+  }
+
+  /// What a table was before its last conversion.
+  ///
+  /// @param from the earlier strategy, replicas and partitions: what [TableSpec#write] stores
+  /// @param millis the time of the cutover, in milliseconds since 1970
+  public record Conversion(TableSpec from, long millis) {}
+
+  /// The fencing tokens that the partitions of a table have seen.
+  ///
+  /// @param floor the lowest token that is accepted for a lock that is not listed
+  /// @param tokens the highest token of each lock
+  public record SavedFences(long floor, Map<String, Long> tokens) {
+    static final SavedFences NONE = new SavedFences(0, Map.of());
+
+    public SavedFences {
+      tokens = Collections.unmodifiableMap(new TreeMap<>(tokens));
+    }
+  }
+
+  public record SavedIndex(String name, List<String> fields, boolean isGlobal) {}
+
+  public record SavedFlag(String name, int share, String value) {}
+
+  /// @param digest the SHA-256 of the token, in hexadecimal
+  public record SavedUser(String name, String digest, Map<String, String> rights) {}
+
+  /// Consecutive items of a table.
+  ///
+  /// @param first the XXH64 of the first key, which identifies the region across backups
+  /// @param content the SHA-256 of all lines
+  /// @param bytes the length of all lines
+  /// @param pieces a piece with lines, followed by pieces with the changes since
+  public record Region(String first, String content, long items, long bytes, List<Piece> pieces) {
+    public Region {
+      Invariant.require(!pieces.isEmpty(), "region %s has no chunks", first);
+      pieces = List.copyOf(pieces);
+    }
+  }
+
+  /// A file with items.
+  ///
+  /// @param digest the SHA-256 of the file, in hexadecimal
+  /// @param bytes the size of the file, or [#UNKNOWN_SIZE]
+  public record Piece(String digest, long bytes) {
+    /// Format 1 does not record sizes.
+    static final long UNKNOWN_SIZE = -1;
+
+    public Piece {
+      Invariant.require(Layout.isDigest(digest), "'%s' is not a valid chunk name", digest);
+    }
+
+    public String file() {
+      return Layout.piece(digest);
+    }
+
+    /// Returns whether a file of the given size can be this piece; null stands for no file.
+    boolean matchesSize(@Nullable Long stored) {
+      return stored != null && (bytes == UNKNOWN_SIZE ? stored > 0 : stored == bytes);
+    }
+  }
+
+  /// Returns a small copy for listing and choosing backups. It has the same tables, statuses and
+  /// totals, but no fences, flags or users, and its regions cannot be read.
+  Manifest outline() {
+    List<TableBackup> outlines = tables.stream().map(TableBackup::outline).toList();
+    return new Manifest(
+        lineage, release, cut, isOfCluster, numbers, otherMissing, outlines, List.of(), List.of());
+  }
+
+  /// Returns the UUID of the cluster that was backed up.
+  public String cluster() {
+    return lineage.cluster();
+  }
+
+  public @Nullable TableBackup table(String name) {
+    return tables.stream().filter(table -> table.name().equals(name)).findFirst().orElse(null);
+  }
+
+  public List<String> tableNames() {
+    return tables.stream().map(TableBackup::name).toList();
+  }
+
+  public boolean isComplete() {
+    return missing().isEmpty();
+  }
+
+  /// Returns everything that could not be read, for display.
+  public List<String> missing() {
+    List<String> missing = new ArrayList<>(otherMissing);
+    tables.forEach(table -> missing.addAll(table.missing()));
+    return missing;
+  }
+
+  /// Returns what could not be read of the named tables, for display.
+  List<String> missing(Collection<String> names) {
+    return tables.stream()
+        .filter(table -> names.contains(table.name()))
+        .flatMap(table -> table.missing().stream())
+        .toList();
+  }
+
+  /// Returns all pieces that the backup needs.
+  public Set<Piece> pieces() {
+    Set<Piece> pieces = new LinkedHashSet<>();
+    tables.forEach(table -> table.regions().forEach(region -> pieces.addAll(region.pieces())));
+    return pieces;
+  }
+
+  public long items() {
+    return tables.stream().mapToLong(TableBackup::items).sum();
+  }
+
+  public long bytes() {
+    return tables.stream().mapToLong(TableBackup::bytes).sum();
+  }
+
+  static String sha256(byte[] bytes) {
+    try {
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+}

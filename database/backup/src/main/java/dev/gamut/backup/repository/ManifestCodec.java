@@ -1,0 +1,281 @@
+package dev.gamut.backup.repository;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.repository.Manifest.Conversion;
+import dev.gamut.backup.repository.Manifest.Piece;
+import dev.gamut.backup.repository.Manifest.Region;
+import dev.gamut.backup.repository.Manifest.SavedFences;
+import dev.gamut.backup.repository.Manifest.SavedFlag;
+import dev.gamut.backup.repository.Manifest.SavedIndex;
+import dev.gamut.backup.repository.Manifest.SavedPartition;
+import dev.gamut.backup.repository.Manifest.SavedUser;
+import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.backup.storage.Layout;
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Json;
+import dev.gamut.base.JsonFields;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.Text;
+import dev.gamut.model.TableOptions;
+import dev.gamut.model.TableSpec;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.Operation;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Writes manifests in format 2, and reads formats 1 and 2. See `docs/internals/formats/backup.md`.
+public final class ManifestCodec {
+  private static final int FORMAT = 2;
+  private static final int DIGEST_DIGITS = 12;
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm-ss.SSS'Z'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+
+  private ManifestCodec() {}
+
+  /// Returns an id such as `2026-12-23T02-55-12.345Z-1f2e3d4c5b6a`. Ids sort by time.
+  public static String id(long millis, byte[] encoded) {
+    return TIME.format(Instant.ofEpochMilli(millis)) + checksum(encoded);
+  }
+
+  /// Returns the time in an id, in milliseconds since 1970, or 0 if it is not a valid time.
+  public static long millis(String id) {
+    try {
+      return TIME.parse(id.substring(0, id.lastIndexOf('-')), Instant::from).toEpochMilli();
+    } catch (DateTimeException _) {
+      return 0;
+    }
+  }
+
+  static boolean matchesChecksum(String id, byte[] encoded) {
+    return id.endsWith(checksum(encoded));
+  }
+
+  private static String checksum(byte[] encoded) {
+    return "-" + Manifest.sha256(encoded).substring(0, DIGEST_DIGITS);
+  }
+
+  public static byte[] encode(Manifest manifest) {
+    Manifest.Numbers numbers = manifest.numbers();
+    Map<String, Object> fields =
+        JsonFields.of(
+            "format", FORMAT,
+            "release", manifest.release(),
+            "cluster", manifest.cluster(),
+            "instance", manifest.lineage().instance(),
+            "lineage", Lineage.encode(manifest.lineage().ancestors()),
+            "cut", Instant.ofEpochMilli(manifest.cut()).toString(),
+            "all", manifest.isOfCluster(),
+            "numbers", JsonFields.of("table", numbers.table(), "client", numbers.client()),
+            "missing", manifest.otherMissing(),
+            "tables", manifest.tables().stream().map(ManifestCodec::tableFields).toList(),
+            "flags", manifest.flags().stream().map(ManifestCodec::flagFields).toList(),
+            "users", manifest.users().stream().map(ManifestCodec::userFields).toList());
+    return Json.write(fields).getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static Map<String, Object> tableFields(TableBackup table) {
+    ByteWriter create = new ByteWriter();
+    new CatalogChange.CreateTable(table.spec()).write(create);
+    Conversion conversion = table.conversion();
+    SavedFences fences = table.fences();
+    return JsonFields.of(
+        "name", table.name(),
+        "status", table.status().text(),
+        "reasons", table.reasons(),
+        "create", create.take().toHex(),
+        "options", TableOptions.fields(table.spec()),
+        "converted", conversion == null ? JsonFields.NONE : conversionFields(conversion),
+        "fences", JsonFields.of("floor", fences.floor(), "tokens", fences.tokens()),
+        "indexes", table.indexes().stream().map(ManifestCodec::indexFields).toList(),
+        "regions", table.regions().stream().map(ManifestCodec::regionFields).toList(),
+        "partitions", table.partitions().stream().map(ManifestCodec::partitionFields).toList());
+  }
+
+  private static Map<String, Object> partitionFields(SavedPartition partition) {
+    return JsonFields.of(
+        "state", partition.validity().state(),
+        "from", partition.validity().fromMillis(),
+        "until", partition.validity().untilMillis(),
+        "start", partition.start(),
+        "end", partition.end());
+  }
+
+  private static Map<String, Object> conversionFields(Conversion conversion) {
+    ByteWriter from = new ByteWriter();
+    conversion.from().write(from);
+    return JsonFields.of(
+        "from", from.take().toHex(), "time", Instant.ofEpochMilli(conversion.millis()).toString());
+  }
+
+  private static Map<String, Object> indexFields(SavedIndex index) {
+    return JsonFields.of(
+        "name", index.name(), "fields", index.fields(), "global", index.isGlobal());
+  }
+
+  private static Map<String, Object> regionFields(Region region) {
+    return JsonFields.of(
+        "first", region.first(),
+        "content", region.content(),
+        "items", region.items(),
+        "bytes", region.bytes(),
+        "pieces", region.pieces().stream().map(Piece::digest).toList(),
+        "sizes", region.pieces().stream().map(Piece::bytes).toList());
+  }
+
+  private static Map<String, Object> flagFields(SavedFlag flag) {
+    return JsonFields.of("name", flag.name(), "share", flag.share(), "value", flag.value());
+  }
+
+  private static Map<String, Object> userFields(SavedUser user) {
+    return JsonFields.of("name", user.name(), "token", user.digest(), "rights", user.rights());
+  }
+
+  /// @throws BackupException if the bytes do not match the id, or are not a known format
+  public static Manifest decode(String id, byte[] encoded) {
+    String file = Layout.manifest(id);
+    if (!matchesChecksum(id, encoded)) {
+      throw Backups.damaged(file, "SHA-256 checksum mismatch");
+    }
+    try {
+      JsonNode root = JsonMapper.shared().readTree(encoded);
+      int format = root.path("format").asInt();
+      if (format < 1 || format > FORMAT) {
+        throw BackupException.refused(
+            Text.format(
+                "%s has format %d, but this release reads only formats 1 to %d",
+                file, format, FORMAT),
+            "Use the release that wrote it: " + text(root, "release"));
+      }
+      Manifest manifest = manifest(root);
+      return format == 1 ? Format1.migrate(manifest, flags(root)) : manifest;
+    } catch (JacksonException
+        | MalformedException
+        | IllegalArgumentException
+        | DateTimeException
+        | ArithmeticException e) {
+      throw Backups.damaged(file, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Manifest manifest(JsonNode root) throws MalformedException {
+    List<TableBackup> tables = new ArrayList<>();
+    for (JsonNode table : root.path("tables")) {
+      tables.add(table(table));
+    }
+    JsonNode numbers = root.path("numbers");
+    return new Manifest(
+        Lineage.decode(
+            text(root, "cluster"), root.path("instance").asString(""), root.path("lineage")),
+        text(root, "release"),
+        millis(root, "cut"),
+        root.path("all").asBoolean(),
+        new Manifest.Numbers(numbers.path("table").asInt(), numbers.path("client").asLong()),
+        list(root, "missing", JsonNode::asString),
+        tables,
+        flags(root),
+        list(root, "users", ManifestCodec::user));
+  }
+
+  private static List<SavedFlag> flags(JsonNode root) {
+    return list(
+        root,
+        "flags",
+        flag -> new SavedFlag(text(flag, "name"), flag.path("share").asInt(), text(flag, "value")));
+  }
+
+  private static SavedUser user(JsonNode user) {
+    Map<String, String> rights = new TreeMap<>();
+    user.path("rights").forEachEntry((table, right) -> rights.put(table, right.asString()));
+    return new SavedUser(text(user, "name"), text(user, "token"), rights);
+  }
+
+  private static TableBackup table(JsonNode table) throws MalformedException {
+    if (!(Operation.read(hex(table, "create")) instanceof CatalogChange.CreateTable(var spec))) {
+      throw new MalformedException("table " + text(table, "name") + " has no definition");
+    }
+    return new TableBackup(
+        spec,
+        list(table, "indexes", ManifestCodec::index),
+        list(table, "regions", ManifestCodec::region),
+        list(table, "partitions", ManifestCodec::partition),
+        list(table, "reasons", JsonNode::asString),
+        conversion(table.path("converted")),
+        fences(table.path("fences")));
+  }
+
+  private static SavedPartition partition(JsonNode partition) {
+    return new SavedPartition(
+        new Manifest.Validity(
+            text(partition, "state"),
+            partition.path("from").asLong(),
+            partition.path("until").asLong()),
+        partition.path("start").asInt(),
+        partition.path("end").asInt());
+  }
+
+  private static SavedIndex index(JsonNode index) {
+    return new SavedIndex(
+        text(index, "name"),
+        list(index, "fields", JsonNode::asString),
+        index.path("global").asBoolean());
+  }
+
+  private static @Nullable Conversion conversion(JsonNode converted) throws MalformedException {
+    return converted.isObject()
+        ? new Conversion(TableSpec.read(hex(converted, "from")), millis(converted, "time"))
+        : null;
+  }
+
+  private static SavedFences fences(JsonNode fences) {
+    Map<String, Long> tokens = new TreeMap<>();
+    fences.path("tokens").forEachEntry((lock, token) -> tokens.put(lock, token.asLong()));
+    return new SavedFences(fences.path("floor").asLong(0), tokens);
+  }
+
+  private static Region region(JsonNode region) {
+    List<Piece> pieces = new ArrayList<>();
+    for (JsonNode digest : region.path("pieces")) {
+      long bytes = region.path("sizes").path(pieces.size()).asLong(Piece.UNKNOWN_SIZE);
+      pieces.add(new Piece(digest.asString(), bytes));
+    }
+    return new Region(
+        text(region, "first"),
+        text(region, "content"),
+        region.path("items").asLong(),
+        region.path("bytes").asLong(),
+        pieces);
+  }
+
+  private static String text(JsonNode node, String field) {
+    return node.path(field).asString();
+  }
+
+  private static long millis(JsonNode node, String field) {
+    return Instant.parse(text(node, field)).toEpochMilli();
+  }
+
+  private static ByteReader hex(JsonNode node, String field) {
+    return new ByteReader(Bytes.wrap(HexFormat.of().parseHex(text(node, field))));
+  }
+
+  private static <T> List<T> list(JsonNode node, String field, Function<JsonNode, T> element) {
+    return node.path(field).valueStream().map(element).toList();
+  }
+}

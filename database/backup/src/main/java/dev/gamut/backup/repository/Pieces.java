@@ -1,0 +1,196 @@
+package dev.gamut.backup.repository;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.repository.Manifest.Piece;
+import dev.gamut.backup.repository.Manifest.Region;
+import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.Layout;
+import dev.gamut.base.MalformedException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
+
+/// Reads pieces: gzip files that are named by the SHA-256 of their bytes. It never changes the
+/// storage; [PieceWriter] writes and repairs pieces.
+///
+/// The first piece of a region contains its items, one per line. Each later piece lists the changes
+/// since:
+///
+///     =120        keep the next 120 lines
+///     -1          drop the next line
+///     +{"key":…}  insert this line
+public final class Pieces {
+  private static final Pattern KEEP_OR_DROP = Pattern.compile("[=-][0-9]{1,9}");
+
+  /// The largest decompressed piece. Every release ends a region after 16 Mi characters (at most 48
+  /// MiB), plus one item of a few MiB before escaping; a delta is smaller than its region.
+  static final int TEXT_BYTES_MAX = 128 << 20;
+
+  private final BackupStorage storage;
+
+  public Pieces(BackupStorage storage) {
+    this.storage = storage;
+  }
+
+  /// Returns the lines of a region.
+  ///
+  /// @throws BackupException if a piece is missing or damaged
+  public List<String> lines(Region region) throws IOException {
+    List<String> lines = List.of();
+    for (int i = 0; i < region.pieces().size(); i++) {
+      Piece piece = region.pieces().get(i);
+      List<String> stored = text(piece).lines().toList();
+      try {
+        lines = i == 0 ? stored : apply(stored, lines);
+      } catch (MalformedException e) {
+        throw Backups.damaged(piece.file(), String.valueOf(e.getMessage()));
+      }
+    }
+    if (!Manifest.sha256(join(lines)).equals(region.content())) {
+      throw Backups.damaged(
+          region.pieces().getLast().file(), "the items of its region do not match their checksum");
+    }
+    return lines;
+  }
+
+  /// Returns whether a piece exists and has the right checksum.
+  boolean isIntact(Piece piece) throws IOException {
+    return matches(piece, read(piece.file(), piece));
+  }
+
+  private String text(Piece piece) throws IOException {
+    byte[] stored = read(piece.file(), piece);
+    byte[] bytes = stored != null ? stored : read(Layout.quarantined(piece.digest()), piece);
+    if (bytes == null) {
+      throw BackupException.refused(
+          piece.file() + " is missing from " + storage.location(),
+          "Use another backup. Check whether `gamut backup prune` has just deleted this one, or a"
+              + " lifecycle rule of the bucket expires old objects.");
+    }
+    if (!matches(piece, bytes)) {
+      throw Backups.damaged(piece.file(), "SHA-256 checksum mismatch");
+    }
+    return new String(decompress(piece, bytes), StandardCharsets.UTF_8);
+  }
+
+  /// Decompresses no more than the size in the gzip trailer (RFC 1952, ISIZE).
+  private static byte[] decompress(Piece piece, byte[] bytes) {
+    try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
+      int size =
+          ByteBuffer.wrap(bytes)
+              .order(ByteOrder.LITTLE_ENDIAN)
+              .getInt(bytes.length - Integer.BYTES);
+      if (size < 0 || size > TEXT_BYTES_MAX) {
+        throw Backups.damaged(
+            piece.file(),
+            "its decompressed size exceeds the limit of " + (TEXT_BYTES_MAX >> 20) + " MiB");
+      }
+      byte[] text = in.readNBytes(size);
+      if (in.read() >= 0) {
+        throw Backups.damaged(piece.file(), "it contains more data than it declares");
+      }
+      return text;
+    } catch (IOException _) {
+      throw Backups.damaged(piece.file(), "it is not a valid gzip file");
+    }
+  }
+
+  /// Returns null if the file does not exist.
+  private byte @Nullable [] read(String file, Piece piece) throws IOException {
+    try {
+      return Backups.readChecked(storage, file, bytes -> matches(piece, bytes));
+    } catch (NoSuchFileException _) {
+      return null;
+    }
+  }
+
+  private static boolean matches(Piece piece, byte @Nullable [] bytes) {
+    return bytes != null && Manifest.sha256(bytes).equals(piece.digest());
+  }
+
+  /// Returns the size of each piece in a storage, by file name.
+  static Map<String, Long> sizes(BackupStorage storage) throws IOException {
+    Map<String, Long> sizes = new HashMap<>();
+    storage.list(Layout.PIECES).forEach(each -> sizes.put(each.name(), each.bytes()));
+    return sizes;
+  }
+
+  static byte[] join(List<String> lines) {
+    StringBuilder text = new StringBuilder();
+    lines.forEach(line -> text.append(line).append('\n'));
+    return text.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  /// What turns some lines into others, which have most of them, in the same order.
+  static List<String> changes(List<String> before, List<String> after) {
+    Map<String, Integer> places = new HashMap<>();
+    for (int i = 0; i < before.size(); i++) {
+      places.put(before.get(i), i);
+    }
+    List<String> changes = new ArrayList<>();
+    int next = 0;
+    int same = 0;
+    for (String line : after) {
+      int place = places.getOrDefault(line, -1);
+      if (place == next) {
+        next++;
+        same++;
+        continue;
+      }
+      say(changes, '=', same);
+      same = 0;
+      if (place > next) {
+        say(changes, '-', place - next);
+        next = place + 1;
+        same = 1;
+      } else {
+        changes.add("+" + line);
+      }
+    }
+    say(changes, '=', same);
+    say(changes, '-', before.size() - next);
+    return changes;
+  }
+
+  private static void say(List<String> changes, char what, int count) {
+    if (count > 0) {
+      changes.add(what + Integer.toString(count));
+    }
+  }
+
+  /// Applies a delta.
+  ///
+  /// @throws MalformedException if a change is invalid, or refers to lines that do not exist
+  static List<String> apply(List<String> changes, List<String> before) throws MalformedException {
+    List<String> after = new ArrayList<>();
+    int next = 0;
+    for (String change : changes) {
+      if (change.startsWith("+")) {
+        after.add(change.substring(1));
+        continue;
+      }
+      if (!KEEP_OR_DROP.matcher(change).matches()) {
+        throw new MalformedException("a line of its delta is not a valid change");
+      }
+      int count = Integer.parseInt(change.substring(1));
+      if (count > before.size() - next) {
+        throw new MalformedException("its delta refers to more lines than the region has");
+      }
+      if (change.startsWith("=")) {
+        after.addAll(before.subList(next, next + count));
+      }
+      next += count;
+    }
+    return after;
+  }
+}

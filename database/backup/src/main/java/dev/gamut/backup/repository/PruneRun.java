@@ -1,0 +1,155 @@
+package dev.gamut.backup.repository;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.repository.Backups.Saved;
+import dev.gamut.backup.repository.Manifest.Piece;
+import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.BackupStorage.Stored;
+import dev.gamut.backup.storage.Layout;
+import dev.gamut.base.Text;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// Deletes the backups that [Retention] selects, and then the files that no remaining backup needs.
+///
+///     lease       announce the run, and stop if another backup or prune holds a live lease
+///     plan        read all manifests, and select the backups and files to delete
+///     manifests   delete the selected manifests, and sync their directory
+///     chunks      for each batch of files: condemn them by listing them in the lease, check that
+///                 no backup has started or been added, and delete them
+///
+/// Manifests are deleted before their chunks, so an interrupted run leaves every remaining backup
+/// intact. If any manifest is unreadable, nothing is deleted, because the chunks that it needs are
+/// unknown. [Lease] explains why pruning is safe while other commands run.
+///
+/// See `docs/internals/formats/backup.md`.
+public final class PruneRun {
+  /// Files that are condemned together.
+  private static final int BATCH = 500;
+
+  private final Backups backups;
+  private final BackupStorage storage;
+  private final Retention.Policy policy;
+  private final Consumer<String> progress;
+
+  /// @param garbage the files that no remaining backup needs
+  public record Plan(Retention.Decision decision, List<Stored> garbage) {
+    public long freedBytes() {
+      return garbage.stream().mapToLong(Stored::bytes).sum();
+    }
+  }
+
+  public PruneRun(Backups backups, Retention.Policy policy, Consumer<String> progress) {
+    this.backups = backups;
+    this.storage = backups.storage();
+    this.policy = policy;
+    this.progress = progress;
+  }
+
+  /// Returns what [#run] would delete, without writing anything.
+  public Plan dryRun() throws IOException {
+    return plan(backups.inventory(), Set.of());
+  }
+
+  /// Returns what was deleted.
+  public Plan run(InstantSource clock) throws IOException {
+    try (Lease lease = Lease.forPrune(storage, clock)) {
+      lease.requireExclusive();
+      // In this order: whoever can delete a file of a backup condemned it before the backup
+      // existed.
+      Backups.Inventory inventory = backups.inventory();
+      Plan plan = plan(inventory, lease.condemnedByOthers());
+      lease.requireExclusive();
+      try {
+        delete(plan, lease);
+      } catch (BackupException stopped) {
+        throw BackupException.unavailable(
+            "prune stopped early: " + stopped.text(),
+            "The remaining backups are intact. Run it again to free the rest of the space.");
+      }
+      return plan;
+    }
+  }
+
+  private Plan plan(Backups.Inventory inventory, Set<String> condemnedByOthers) throws IOException {
+    for (String id : inventory.ids()) {
+      BackupException unreadable = inventory.unreadable().get(id);
+      if (unreadable != null) {
+        throw BackupException.refused(
+            "cannot determine which chunks are still needed: " + unreadable.text(),
+            "Nothing was deleted. If that backup is lost, delete this one file and prune again.");
+      }
+    }
+    List<Stored> files = new ArrayList<>(storage.list(Layout.PIECES));
+    Map<String, Long> sizes = new HashMap<>();
+    files.forEach(each -> sizes.put(each.name(), each.bytes()));
+    sizes.keySet().removeAll(condemnedByOthers);
+    // Listed again, because a manifest is no longer condemned once it has been withdrawn.
+    Set<String> committed = new HashSet<>(backups.ids());
+    committed.removeIf(id -> condemnedByOthers.contains(Layout.manifest(id)));
+    Retention.Decision decision =
+        new Retention(new Pieces(storage), sizes, policy).decide(inventory.readable(), committed);
+
+    Set<String> needed = new HashSet<>();
+    for (Saved backup : decision.kept()) {
+      for (Piece piece : backup.manifest().pieces()) {
+        needed.add(piece.file());
+        if (!sizes.containsKey(piece.file())) {
+          needed.add(Layout.quarantined(piece.digest()));
+        }
+      }
+    }
+    files.addAll(storage.list(Layout.QUARANTINE));
+    for (String directory : List.of(Layout.MANIFESTS, Layout.LEASES)) {
+      storage.list(directory).stream()
+          .filter(each -> Layout.isTemporary(each.name()))
+          .forEach(files::add);
+    }
+    files.removeIf(each -> needed.contains(each.name()));
+    return new Plan(decision, files);
+  }
+
+  private void delete(Plan plan, Lease lease) throws IOException {
+    for (String id : plan.decision().removed()) {
+      lease.requireHeld();
+      storage.delete(Layout.manifest(id));
+    }
+    // A manifest that came back after a power failure would lack its pieces.
+    storage.sync(Layout.MANIFESTS);
+    Set<String> kept = new HashSet<>();
+    plan.decision().kept().forEach(each -> kept.add(each.id()));
+    List<String> garbage = plan.garbage().stream().map(Stored::name).toList();
+    for (int from = 0; from < garbage.size(); from += BATCH) {
+      deleteBatch(garbage.subList(from, Math.min(from + BATCH, garbage.size())), kept, lease);
+      if (from + BATCH < garbage.size()) {
+        progress.accept(Text.format("deleted %,d of %,d files", from + BATCH, garbage.size()));
+      }
+    }
+    lease.condemnNothing();
+    lease.removeExpired();
+  }
+
+  private void deleteBatch(List<String> files, Set<String> kept, Lease lease) throws IOException {
+    lease.condemn(files);
+    try {
+      lease.requireExclusive();
+      if (!kept.containsAll(backups.ids())) {
+        throw BackupException.refused("a backup was added to " + storage.location(), "");
+      }
+      for (String file : files) {
+        lease.requireHeld();
+        storage.delete(file);
+      }
+    } catch (BackupException stopped) {
+      lease.condemnNothing();
+      throw stopped;
+    }
+  }
+}

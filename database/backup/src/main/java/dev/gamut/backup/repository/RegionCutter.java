@@ -1,0 +1,58 @@
+package dev.gamut.backup.repository;
+
+import dev.gamut.backup.repository.Manifest.Region;
+import dev.gamut.base.Bytes;
+import dev.gamut.model.Key;
+import dev.gamut.model.Token;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+
+/// Cuts the lines of a table into regions, which begin at keys that their hash chooses. So a region
+/// begins where it did in the last backup, whatever was added or removed elsewhere.
+public final class RegionCutter {
+  private static final long BYTES = 2 << 20;
+  private static final long BYTES_MIN = 256 << 10;
+  private static final long BYTES_MAX = 16 << 20;
+
+  private final PieceWriter pieces;
+  private final Map<String, Region> before;
+  private final List<Region> regions = new ArrayList<>();
+  private List<String> lines = new ArrayList<>();
+  private long bytes;
+
+  /// Of the first key.
+  private long first;
+
+  public RegionCutter(PieceWriter pieces, String table) {
+    this.pieces = pieces;
+    this.before = pieces.earlierRegions(table);
+  }
+
+  public void add(Key key, String line) throws IOException {
+    long hash = Token.of(Bytes.concat(key.partitionKey(), key.sortKey()));
+    if (bytes >= BYTES_MAX || (bytes >= BYTES_MIN && beginsRegion(hash, line.length()))) {
+      finish();
+    }
+    first = lines.isEmpty() ? hash : first;
+    lines.add(line);
+    bytes += line.length();
+  }
+
+  /// By a chance that rises with the size of the items, of which small changes make nothing else.
+  private static boolean beginsRegion(long hash, int size) {
+    return Long.remainderUnsigned(hash, BYTES) < Integer.highestOneBit(size);
+  }
+
+  /// Stores what is left.
+  public List<Region> finish() throws IOException {
+    if (!lines.isEmpty()) {
+      regions.add(pieces.store(HexFormat.of().toHexDigits(first), lines, before));
+      lines = new ArrayList<>();
+      bytes = 0;
+    }
+    return regions;
+  }
+}

@@ -1,0 +1,149 @@
+package dev.gamut.backup.repository;
+
+import dev.gamut.backup.repository.Backups.Saved;
+import dev.gamut.backup.repository.Manifest.Piece;
+import dev.gamut.backup.repository.Manifest.Status;
+import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.base.Text;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// Decides which backups `prune` deletes: those that enough newer, retained backups can replace.
+///
+/// A backup replaces an older one if it descends from it, contains all its tables completely, and
+/// is restorable. Only a complete backup of the cluster replaces a backup of the cluster.
+public final class Retention {
+  private final Pieces pieces;
+  private final Map<String, Long> sizes;
+  private final Policy policy;
+  private final Map<String, Boolean> verified = new HashMap<>();
+
+  /// @param keep how many newer backups must be able to replace a backup
+  /// @param forgottenTables tables that a replacement need not contain
+  /// @param forgottenClusters clusters whose backups those of any other cluster can replace
+  public record Policy(int keep, Set<String> forgottenTables, Set<String> forgottenClusters) {}
+
+  /// @param removed ids, the oldest first
+  /// @param kept the oldest first
+  /// @param reasons by id: why a backup is kept although it is not among the newest
+  /// @param damaged files that kept a newer backup from replacing an older one
+  public record Decision(
+      List<String> removed, List<Saved> kept, Map<String, String> reasons, List<String> damaged) {}
+
+  /// @param sizes of the pieces that exist, by file name
+  Retention(Pieces pieces, Map<String, Long> sizes, Policy policy) {
+    this.pieces = pieces;
+    this.sizes = sizes;
+    this.policy = policy;
+  }
+
+  /// @param backups the oldest first
+  /// @param committed the ids of those that their writers can no longer withdraw
+  Decision decide(List<Saved> backups, Set<String> committed) throws IOException {
+    List<String> removed = new ArrayList<>();
+    List<Saved> kept = new ArrayList<>();
+    Map<String, String> reasons = new LinkedHashMap<>();
+    Set<String> damaged = new TreeSet<>();
+    for (Saved backup : backups.reversed()) {
+      List<String> obstacles = new ArrayList<>();
+      List<Manifest> replacements = new ArrayList<>();
+      for (Saved newer : kept) {
+        String obstacle =
+            committed.contains(newer.id()) ? obstacle(backup, newer.manifest()) : "are unfinished";
+        if (obstacle.isEmpty()) {
+          replacements.add(newer.manifest());
+        } else {
+          obstacles.add(obstacle);
+        }
+      }
+      if (replacements.size() >= policy.keep()) {
+        if (areEnoughRestorable(replacements, backup.manifest(), damaged)) {
+          removed.add(backup.id());
+          continue;
+        }
+        obstacles.addFirst("are damaged");
+      }
+      if (kept.size() >= policy.keep()) {
+        String why = obstacles.stream().distinct().limit(3).collect(Collectors.joining(", or "));
+        reasons.put(backup.id(), "newer backups " + why);
+      }
+      kept.add(backup);
+    }
+    return new Decision(removed.reversed(), kept.reversed(), reasons, List.copyOf(damaged));
+  }
+
+  /// Returns why a newer manifest does not cover an older one; empty if it does.
+  private String obstacle(Saved backup, Manifest newer) {
+    Manifest older = backup.manifest();
+    if (!newer.lineage().descendsFrom(backup.id(), older)
+        && !policy.forgottenClusters().contains(older.cluster())) {
+      return "do not descend from cluster " + older.lineage().label();
+    }
+    for (TableBackup table : older.tables()) {
+      TableBackup successor = newer.table(table.name());
+      if (table.status() == Status.MISSING || policy.forgottenTables().contains(table.name())) {
+        continue;
+      }
+      if (successor == null || !successor.isComplete()) {
+        return Text.format(
+            successor == null ? "do not contain table %s" : "contain table %s incompletely",
+            table.name());
+      }
+    }
+    if (older.isOfCluster() && !(newer.isOfCluster() && isCompleteUnlessForgotten(newer))) {
+      return "are not complete backups of the cluster";
+    }
+    return "";
+  }
+
+  private boolean isCompleteUnlessForgotten(Manifest manifest) {
+    return manifest.otherMissing().isEmpty()
+        && manifest.tables().stream()
+            .allMatch(
+                table -> table.isComplete() || policy.forgottenTables().contains(table.name()));
+  }
+
+  private boolean areEnoughRestorable(
+      List<Manifest> replacements, Manifest older, Set<String> damaged) throws IOException {
+    Set<String> shared = new HashSet<>();
+    older.pieces().forEach(piece -> shared.add(piece.digest()));
+    int restorable = 0;
+    for (Manifest each : replacements) {
+      if (isRestorable(each, shared, damaged) && ++restorable == policy.keep()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Pieces that the older backup shares are not read: damage to them affects both backups, so
+  /// keeping the older one would save nothing.
+  private boolean isRestorable(Manifest manifest, Set<String> shared, Set<String> damaged)
+      throws IOException {
+    for (Piece piece : manifest.pieces()) {
+      if (!piece.matchesSize(sizes.get(piece.file()))
+          || (!shared.contains(piece.digest()) && !isIntact(piece))) {
+        damaged.add(piece.file());
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean isIntact(Piece piece) throws IOException {
+    Boolean isIntact = verified.get(piece.digest());
+    if (isIntact == null) {
+      isIntact = pieces.isIntact(piece);
+      verified.put(piece.digest(), isIntact);
+    }
+    return isIntact;
+  }
+}

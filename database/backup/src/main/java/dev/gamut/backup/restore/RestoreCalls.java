@@ -1,0 +1,86 @@
+package dev.gamut.backup.restore;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.ClusterClient;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Outcome;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.RestoreStep;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Sends the calls of a restore. All of them are idempotent, so each is retried after a transient
+/// failure or an unknown outcome.
+public record RestoreCalls(ClusterClient client) {
+  /// A call is retried for this many timeouts.
+  private static final int TIMEOUTS_MAX = 6;
+
+  private static final int IN_FLIGHT_MAX = 16;
+  private static final long PAUSE_MILLIS = 100;
+
+  public long timeoutNanos() {
+    return client.timeoutNanos();
+  }
+
+  public Catalog catalog() throws InterruptedException {
+    return client.catalog();
+  }
+
+  public void take(RestoreStep step) throws InterruptedException {
+    change(new CatalogChange.OfRestore(step));
+  }
+
+  public void change(CatalogChange change) throws InterruptedException {
+    Reply reply = ask(new Call.Change(change, timeoutNanos()));
+    if (!(reply instanceof Reply.Changed)) {
+      throw BackupException.of(reply);
+    }
+  }
+
+  Reply ask(Call call) throws InterruptedException {
+    return retried(call, client.ask(call));
+  }
+
+  /// Sends several calls concurrently. Returns their replies in order, or throws the first failure.
+  List<Reply> askAll(List<Call> calls) throws InterruptedException {
+    List<Reply> replies = new ArrayList<>();
+    ArrayDeque<CompletableFuture<Reply>> inFlight = new ArrayDeque<>();
+    while (replies.size() < calls.size()) {
+      while (inFlight.size() < IN_FLIGHT_MAX && replies.size() + inFlight.size() < calls.size()) {
+        inFlight.add(client.submit(calls.get(replies.size() + inFlight.size())));
+      }
+      Reply reply = retried(calls.get(replies.size()), inFlight.remove().join());
+      if (reply instanceof Reply.Failed || isTransient(reply)) {
+        throw BackupException.of(reply);
+      }
+      replies.add(reply);
+    }
+    return replies;
+  }
+
+  private Reply retried(Call call, Reply first) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    Reply reply = first;
+    while (isTransient(reply) && (System.nanoTime() - startNanos) / TIMEOUTS_MAX < timeoutNanos()) {
+      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+      reply = client.ask(call);
+    }
+    return reply;
+  }
+
+  private static boolean isTransient(Reply reply) {
+    return switch (reply) {
+      case Reply.Written(Outcome.Unknown _, _) -> true;
+      case Reply.Failed(Failure failure) ->
+          failure.reason() == Failure.Reason.UNAVAILABLE
+              || failure.reason() == Failure.Reason.OVERLOADED;
+      default -> false;
+    };
+  }
+}

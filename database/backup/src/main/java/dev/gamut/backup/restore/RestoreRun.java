@@ -1,0 +1,398 @@
+package dev.gamut.backup.restore;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.ProgressListener;
+import dev.gamut.backup.repository.Manifest;
+import dev.gamut.backup.repository.Manifest.SavedIndex;
+import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.backup.repository.Pieces;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.Text;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.TableBoundCall;
+import dev.gamut.client.core.index.IndexRows;
+import dev.gamut.client.core.index.IndexState;
+import dev.gamut.jobs.copy.StagedTable;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.FencingTokens;
+import dev.gamut.model.IndexSpec;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.Refusal;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableId;
+import dev.gamut.model.TableRestore;
+import dev.gamut.model.TableSpec;
+import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.RestoreStep;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Restores tables from one backup, atomically:
+///
+///     prepare   stage a hidden table for each, load it, and build its indexes
+///     publish   give all of them their names in one catalog entry
+///     finish    remove the markers by which a rerun recognizes the published tables
+///
+/// All state is in the cluster. A rerun, from any machine, skips what is done, and never writes to
+/// a published table.
+public final class RestoreRun {
+  private static final int ENTRY_BYTES = 256 << 10;
+  private static final long INDEX_POLL_MILLIS = 100;
+
+  /// The build of a global index may pause this long, while another node takes it over.
+  private static final long INDEX_STALL_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+  private final RestoreCalls calls;
+  private final Pieces pieces;
+  private final String backup;
+  private final Map<String, TableBackup> targets;
+  private final ProgressListener output;
+  private final Map<String, TableId> ids = new LinkedHashMap<>();
+  private final List<String> notes = new ArrayList<>();
+  private long items;
+
+  /// @param backup the id of the backup
+  /// @param targets what to restore, by the name that it will have
+  public RestoreRun(
+      RestoreCalls calls,
+      Pieces pieces,
+      String backup,
+      Map<String, TableBackup> targets,
+      ProgressListener output) {
+    this.calls = calls;
+    this.pieces = pieces;
+    this.backup = backup;
+    this.targets = targets;
+    this.output = output;
+  }
+
+  /// Returns the id of the backup from which a table is being restored.
+  public static String backupOf(Table unfinished) {
+    return TableRestore.source(unfinished.spec()).split("/", -1)[0];
+  }
+
+  /// Returns the name that a table which is being restored has in its backup.
+  public static String savedNameOf(Table unfinished) {
+    String source = TableRestore.source(unfinished.spec());
+    return source.substring(source.indexOf('/') + 1);
+  }
+
+  private String source(TableBackup saved) {
+    return backup + "/" + saved.name();
+  }
+
+  /// Returns whether an earlier run of this restore has published a table.
+  public boolean hasPublished(Table table) {
+    TableBackup saved = targets.get(table.name());
+    return saved != null && TableRestore.source(table.spec()).equals(source(saved));
+  }
+
+  /// Continues an earlier run that has published its tables, whatever has become of them since.
+  void continueAfterPublication(Catalog catalog) {
+    catalog.userTables().stream()
+        .filter(this::hasPublished)
+        .forEach(table -> ids.put(table.name(), table.id()));
+    items = targets.values().stream().mapToLong(TableBackup::items).sum();
+    note("the tables were published by an earlier run, and are left unchanged");
+  }
+
+  public long items() {
+    return items;
+  }
+
+  /// Returns how the result differs from the backup, and what else the operator has to know.
+  public List<String> notes() {
+    return notes;
+  }
+
+  public void note(String note) {
+    notes.add(note);
+    output.progress(note);
+  }
+
+  /// Prepares all tables that are not published yet. All are staged before any is loaded, so that a
+  /// table that the cluster cannot hold is reported at once.
+  public void prepare() throws IOException, InterruptedException {
+    removeSuperseded();
+    int partitionsMax = partitionsMax();
+    for (Map.Entry<String, TableBackup> target : targets.entrySet()) {
+      ids.put(target.getKey(), stage(target.getKey(), target.getValue(), partitionsMax));
+    }
+    for (Map.Entry<String, TableBackup> target : targets.entrySet()) {
+      TableBackup saved = target.getValue();
+      whileStaged(target.getKey(), table -> load(table, saved), () -> items += saved.items());
+    }
+    for (String name : targets.keySet()) {
+      whileStaged(name, this::awaitIndexes, () -> {});
+    }
+    output.endProgress();
+  }
+
+  /// Removes the unfinished restores of these tables from other backups.
+  private void removeSuperseded() throws InterruptedException {
+    Catalog catalog = calls.catalog();
+    for (Map.Entry<String, TableBackup> target : targets.entrySet()) {
+      String name = target.getKey();
+      Table published = catalog.table(name);
+      Table other = TableRestore.stagedFor(catalog, name);
+      if (other != null
+          && (published == null || !hasPublished(published))
+          && !TableRestore.source(other.spec()).equals(source(target.getValue()))) {
+        note(Text.format("removed the unfinished restore of %s from %s", name, backupOf(other)));
+        calls.take(new RestoreStep.End(List.of(other.id())));
+      }
+    }
+  }
+
+  /// The leader of the catalog enforces its own limit, and any node may be the leader.
+  private int partitionsMax() throws InterruptedException {
+    long replicasMax =
+        calls.client().members().stream()
+            .map(Reply.MemberStatus::status)
+            .filter(Objects::nonNull)
+            .map(status -> status.figures().get(NodeStatus.REPLICA_LIMIT))
+            .filter(Objects::nonNull)
+            .reduce((long) Integer.MAX_VALUE, Math::min);
+    Catalog catalog = calls.catalog();
+    List<TableSpec> unstaged = new ArrayList<>();
+    targets.forEach(
+        (name, saved) -> {
+          Table table = catalog.table(name);
+          if (TableRestore.stagedFor(catalog, name) == null
+              && (table == null || !hasPublished(table))) {
+            TableSpec spec = TableFit.fit(saved.spec(), catalog.replicaNodes());
+            unstaged.add(spec);
+            saved.indexes().stream().filter(SavedIndex::isGlobal).forEach(_ -> unstaged.add(spec));
+          }
+        });
+    return TableFit.partitionsMax(unstaged, catalog, replicasMax);
+  }
+
+  private TableId stage(String name, TableBackup saved, int partitionsMax)
+      throws InterruptedException {
+    Catalog catalog = calls.catalog();
+    Table published = catalog.table(name);
+    if (published != null && hasPublished(published)) {
+      note("table " + name + " was published by an earlier run, and is left unchanged");
+      return published.id();
+    }
+    TableSpec spec = saved.spec().named(name);
+    if (spec.isCutLater() && saved.items() > 0) {
+      // Its first write came while nodes of release 0.4.0 were being backed up.
+      spec = spec.cutAt(List.of());
+    }
+    if (TableRestore.stagedFor(catalog, name) == null) {
+      TableSpec fitted =
+          TableFit.withPartitionsAtMost(TableFit.fit(spec, catalog.replicaNodes()), partitionsMax);
+      calls.take(new RestoreStep.Stage(fitted, before(saved, spec, fitted), source(saved)));
+    }
+    Table staged = find(calls.catalog(), name, saved);
+    List<String> differences = TableFit.differences(spec, staged.spec());
+    if (!differences.isEmpty()) {
+      note("table " + name + " is adapted to this cluster: " + String.join(", ", differences));
+    }
+    return staged.id();
+  }
+
+  private Table find(Catalog catalog, String name, TableBackup saved) {
+    Table staged = TableRestore.stagedFor(catalog, name);
+    Table table = staged == null ? catalog.table(name) : staged;
+    if (table == null || !TableRestore.source(table.spec()).equals(source(saved))) {
+      throw removed(name);
+    }
+    return table;
+  }
+
+  /// Returns the conversion history. An adapted table counts as converted, so that applications
+  /// that specify its original options can open it.
+  private static @Nullable TableSpec before(TableBackup saved, TableSpec spec, TableSpec fitted) {
+    Manifest.Conversion conversion = saved.conversion();
+    if (conversion != null && fitted.strategy() == spec.strategy()) {
+      return conversion.from();
+    }
+    return fitted.equals(spec) ? null : spec;
+  }
+
+  private interface Step {
+    void run(Table staged) throws IOException, InterruptedException;
+  }
+
+  /// Runs a step, unless another run of the same restore has published the table or does so now.
+  private void whileStaged(String name, Step step, Runnable ifPublished)
+      throws IOException, InterruptedException {
+    try {
+      Table table = current(name);
+      if (TableRestore.isStaged(table.spec())) {
+        step.run(table);
+        return;
+      }
+    } catch (BackupException failure) {
+      if (failure.refusal() == null || isStaged(name, failure)) {
+        throw failure;
+      }
+    }
+    ifPublished.run();
+  }
+
+  private boolean isStaged(String name, BackupException failure) throws InterruptedException {
+    Refusal refusal = failure.refusal();
+    boolean mayBeGone = refusal == Refusal.NO_SUCH_TABLE || refusal == Refusal.INVALID_REQUEST;
+    return !mayBeGone || TableRestore.isStaged(current(name).spec());
+  }
+
+  private Table current(String name) throws InterruptedException {
+    Table table = calls.catalog().table(Objects.requireNonNull(ids.get(name)));
+    if (table == null) {
+      throw removed(name);
+    }
+    return table;
+  }
+
+  private static BackupException removed(String name) {
+    return BackupException.unavailable(
+        Text.format(
+            "the restore of table %s was abandoned, was superseded by one from another backup, or"
+                + " lost a replica",
+            name),
+        "");
+  }
+
+  private StagedTable staged(Table table) {
+    return new StagedTable(table, ENTRY_BYTES, calls.timeoutNanos());
+  }
+
+  /// Local indexes are written with the items. A global index is built from the loaded table, so
+  /// that it is complete once it reports being built.
+  private void load(Table table, TableBackup saved) throws IOException, InterruptedException {
+    addIndexes(table, saved, IndexSpec.Scope.LOCAL);
+    StagedTable staged = staged(withoutStoppedNodes(table));
+    long loaded = new TableLoader(calls, pieces, saved, staged, output).load();
+    addIndexes(table, saved, IndexSpec.Scope.GLOBAL);
+    items += loaded;
+  }
+
+  /// Each replica of a leaderless table is loaded separately, so those that are down are excluded.
+  private Table withoutStoppedNodes(Table table) throws InterruptedException {
+    if (table.spec().strategy().ordersWrites()) {
+      return table;
+    }
+    List<NodeId> stopped =
+        calls.client().members().stream()
+            .filter(each -> each.status() == null)
+            .map(each -> each.member().id())
+            .filter(
+                node -> table.partitions().stream().anyMatch(of -> of.replicas().contains(node)))
+            .toList();
+    if (stopped.isEmpty()) {
+      return table;
+    }
+    // A replica that first starts after an exclusion takes itself for damaged.
+    var _ = TableLoader.isOpened(calls, staged(table), stopped);
+    String name = TableRestore.target(table.spec());
+    for (NodeId node : stopped) {
+      try {
+        calls.take(new RestoreStep.Exclude(table.id(), node));
+      } catch (BackupException failure) {
+        throw BackupException.unavailable(failure.text(), "Start the nodes that are down.");
+      }
+      note(Text.format("%s is down: it rebuilds its replicas of %s when it returns", node, name));
+    }
+    return current(name);
+  }
+
+  private void addIndexes(Table table, TableBackup saved, IndexSpec.Scope scope)
+      throws InterruptedException {
+    for (SavedIndex index : saved.indexes()) {
+      if (index.isGlobal() == (scope == IndexSpec.Scope.GLOBAL)) {
+        IndexSpec spec = new IndexSpec(index.name(), index.fields()).with(scope);
+        calls.take(new RestoreStep.AddIndex(table.id(), spec));
+      }
+    }
+  }
+
+  private void awaitIndexes(Table table) throws InterruptedException {
+    if (!table.isCut()) {
+      return;
+    }
+    for (Table rows : calls.catalog().indexTables(table)) {
+      String index =
+          TableRestore.target(table.spec()) + rows.name().substring(table.name().length());
+      output.progressInPlace("building the global index " + index);
+      Item progress = null;
+      long progressedNanos = System.nanoTime();
+      while (!isBuilt(read(rows, IndexRows.STATE))) {
+        Item latest = read(rows, IndexRows.PROGRESS);
+        if (!Objects.equals(latest, progress)) {
+          progress = latest;
+          progressedNanos = System.nanoTime();
+        } else if (System.nanoTime() - progressedNanos > INDEX_STALL_NANOS) {
+          throw BackupException.unavailable(
+              "the build of the global index " + index + " makes no progress",
+              "`gamut status` shows what is unavailable.");
+        }
+        TimeUnit.MILLISECONDS.sleep(INDEX_POLL_MILLIS);
+      }
+    }
+  }
+
+  private @Nullable Item read(Table rows, Key key) throws InterruptedException {
+    Call.Get get = new Call.Get(rows.name(), key, ReadTerms.within(calls.timeoutNanos()));
+    Reply reply = calls.ask(new TableBoundCall(rows.id(), get));
+    if (reply instanceof Reply.Read read) {
+      return read.item();
+    }
+    throw BackupException.of(reply);
+  }
+
+  private static boolean isBuilt(@Nullable Item state) {
+    try {
+      return IndexState.of(state).position() != null;
+    } catch (MalformedException e) {
+      throw BackupException.refused(
+          "the nodes run a later release than this command", "Use that release: " + e.getMessage());
+    }
+  }
+
+  /// Makes the prepared tables reject the fencing tokens that they rejected when they were saved.
+  public void restoreFences() throws IOException, InterruptedException {
+    for (Map.Entry<String, TableBackup> target : targets.entrySet()) {
+      fence(target.getKey(), RestoredFences.of(target.getValue()));
+    }
+  }
+
+  /// Makes all prepared tables reject older fencing tokens.
+  void fenceAll(FencingTokens tokens) throws IOException, InterruptedException {
+    for (String name : targets.keySet()) {
+      fence(name, tokens);
+    }
+  }
+
+  /// Makes a prepared table reject older fencing tokens.
+  public void fence(String name, FencingTokens tokens) throws IOException, InterruptedException {
+    whileStaged(
+        name,
+        table -> {
+          var _ = calls.askAll(staged(table).fence(tokens));
+        },
+        () -> {});
+  }
+
+  /// @param replaces whether existing tables are renamed; otherwise they are an error
+  public void publish(boolean replaces) throws InterruptedException {
+    calls.take(new RestoreStep.Publish(List.copyOf(ids.values()), replaces));
+  }
+
+  public void finish() throws InterruptedException {
+    calls.take(new RestoreStep.End(List.copyOf(ids.values())));
+  }
+}

@@ -1,0 +1,220 @@
+package dev.gamut.backup.restore;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.ProgressListener;
+import dev.gamut.backup.item.ExportedItem;
+import dev.gamut.backup.item.KeptValue;
+import dev.gamut.backup.repository.Manifest.Region;
+import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.backup.repository.Pieces;
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.Text;
+import dev.gamut.client.core.Reply;
+import dev.gamut.jobs.copy.StagedTable;
+import dev.gamut.model.CounterTotal;
+import dev.gamut.model.Item;
+import dev.gamut.model.ItemConversion;
+import dev.gamut.model.Key;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Refusal;
+import dev.gamut.model.TableRestore;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
+import dev.gamut.wire.Result;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Loads the items of one backed-up table into its staged table. The progress is saved in the
+/// staged table, so that any later run continues from there.
+final class TableLoader {
+  /// Items are sent, and the progress is saved, once this many bytes have been read.
+  private static final long BATCH_BYTES = 8 << 20;
+
+  private static final long SHOWN_NANOS = 500_000_000L;
+
+  private final RestoreCalls calls;
+  private final Pieces pieces;
+  private final TableBackup saved;
+  private final StagedTable staged;
+  private final ProgressListener output;
+  private final TableSpec spec;
+  private long shownNanos = System.nanoTime();
+
+  /// Stored as `format u8 = 1 · regions LEB128 · items LEB128 · values LEB128`.
+  ///
+  /// @param regions how many regions are loaded
+  /// @param items how many items those had, without the expired ones
+  /// @param values the number of the last version that was assigned
+  private record Progress(int regions, long items, long values) {
+    static final Progress NONE = new Progress(0, 0, 0);
+    private static final int FORMAT = 1;
+
+    Bytes encode() {
+      return new ByteWriter().u8(FORMAT).varint(regions).varint(items).varint(values).take();
+    }
+
+    static Progress decode(Bytes encoded) throws MalformedException {
+      ByteReader in = new ByteReader(encoded);
+      if (in.u8() != FORMAT) {
+        throw new MalformedException("unknown format");
+      }
+      return new Progress(in.natural(), in.varint(), in.varint());
+    }
+  }
+
+  TableLoader(
+      RestoreCalls calls,
+      Pieces pieces,
+      TableBackup saved,
+      StagedTable staged,
+      ProgressListener output) {
+    this.calls = calls;
+    this.pieces = pieces;
+    this.saved = saved;
+    this.staged = staged;
+    this.output = output;
+    this.spec = staged.table().spec();
+  }
+
+  /// Loads what is missing and opens the partitions.
+  ///
+  /// @return the number of restored items
+  long load() throws IOException, InterruptedException {
+    if (!staged.table().isCut()) {
+      return 0;
+    }
+    try {
+      loadFrom(progress());
+    } catch (BackupException failure) {
+      // A run that has loaded everything opens the table, which then rejects items.
+      if (failure.refusal() != Refusal.INVALID_REQUEST || !isOpened(calls, staged, List.of())) {
+        throw failure;
+      }
+    }
+    open();
+    return progress().items();
+  }
+
+  /// Waits until all replicas that are loaded respond, and returns whether one has been opened.
+  static boolean isOpened(RestoreCalls calls, StagedTable staged, List<NodeId> skipped)
+      throws InterruptedException {
+    try {
+      var _ = calls.askAll(staged.probe(skipped));
+      return false;
+    } catch (BackupException failure) {
+      if (failure.refusal() == Refusal.INVALID_REQUEST) {
+        return true;
+      }
+      throw failure;
+    }
+  }
+
+  private Progress progress() throws InterruptedException {
+    Bytes encoded = state(calls.ask(staged.readProgress()));
+    try {
+      return encoded.isEmpty() ? Progress.NONE : Progress.decode(encoded);
+    } catch (MalformedException _) {
+      throw BackupException.refused(
+          "a later release started the restore of table " + name(),
+          "Continue with that release, or remove the restore: gamut restore --abandon " + name());
+    }
+  }
+
+  private void loadFrom(Progress first) throws IOException, InterruptedException {
+    List<Region> regions = saved.regions();
+    if (first.regions() > 0) {
+      output.progress(Text.format("%s: resuming after %,d items", name(), first.items()));
+    }
+    Progress progress = first;
+    while (progress.regions() < regions.size()) {
+      progress = loadBatch(progress);
+      int permille = (int) (1_000L * progress.regions() / regions.size());
+      var _ = calls.askAll(staged.saveProgress(progress.items(), permille, progress.encode()));
+      if (System.nanoTime() - shownNanos > SHOWN_NANOS) {
+        shownNanos = System.nanoTime();
+        output.progressInPlace(
+            Text.format("%s: %,d of %,d items", name(), progress.items(), saved.items()));
+      }
+    }
+  }
+
+  private Progress loadBatch(Progress from) throws IOException, InterruptedException {
+    Map<Key, Item> items = new LinkedHashMap<>();
+    long values = from.values();
+    int next = from.regions();
+    for (long bytes = 0; bytes < BATCH_BYTES && next < saved.regions().size(); next++) {
+      Region region = saved.regions().get(next);
+      bytes += region.bytes();
+      for (String line : pieces.lines(region)) {
+        ExportedItem exported = ExportedItem.parse(Bytes.utf8(line));
+        if (exported == null) {
+          throw invalid("a line that is not an item");
+        }
+        Item item = item(exported, values);
+        if (item != null) {
+          items.put(exported.key(), item);
+          values += item.siblings().size();
+        }
+      }
+    }
+    var _ = calls.askAll(staged.load(items));
+    return new Progress(next, from.items() + items.size(), values);
+  }
+
+  /// Returns null if all values have expired. The latest of concurrent values stays the latest.
+  private @Nullable Item item(ExportedItem exported, long lastNumber) {
+    List<Item.Sibling> siblings = new ArrayList<>();
+    for (KeptValue kept : exported.oldestFirst()) {
+      if (!kept.isGoneAt(staged.millis())) {
+        Value value = ItemConversion.counts(spec) ? total(exported, kept.value()) : kept.value();
+        long deadline = kept.isDated() ? kept.deadlineMillis() : Long.MAX_VALUE;
+        siblings.add(staged.sibling(value, deadline, lastNumber + siblings.size() + 1));
+      }
+    }
+    return siblings.isEmpty() ? null : new Item(siblings, Frontier.EMPTY);
+  }
+
+  private Value total(ExportedItem counter, Value sum) {
+    Value total = CounterTotal.ofSum(sum);
+    if (total == null) {
+      throw invalid("the counter " + counter.key() + ", whose value is not a valid number");
+    }
+    return total;
+  }
+
+  private void open() throws InterruptedException {
+    for (PartitionDescriptor partition : staged.table().partitions()) {
+      List<Reply> hashes = calls.askAll(staged.open(partition));
+      if (hashes.stream().map(TableLoader::state).distinct().count() > 1) {
+        throw BackupException.unavailable(
+            "the replicas of table " + name() + " differ: one has lost data during the restore",
+            "Start over: gamut restore --abandon " + name());
+      }
+    }
+  }
+
+  private static Bytes state(Reply reply) {
+    if (reply instanceof Reply.Part(Result.CopyState state)) {
+      return state.state();
+    }
+    throw BackupException.of(reply);
+  }
+
+  private String name() {
+    return TableRestore.target(spec);
+  }
+
+  private BackupException invalid(String what) {
+    return BackupException.refused(
+        "the backup of table " + saved.name() + " contains " + what, "Restore another backup.");
+  }
+}

@@ -1,0 +1,237 @@
+package dev.gamut.backup.storage;
+
+import dev.gamut.backup.BackupException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A backup repository in a directory. Only the owner can read its files.
+///
+/// While it is open, it holds an operating system lock on the file `lock`: exclusive for `prune`,
+/// otherwise shared. That protects readers, which cannot write a lease, and release 0.4.0, which
+/// knows only this lock.
+public final class FolderStorage implements BackupStorage {
+  private static final String LOCK = "lock";
+
+  /// What a new repository may contain: its own first entries, and those that file systems, file
+  /// servers and desktops create.
+  private static final Pattern TOLERATED =
+      Pattern.compile(
+          "backups|lost\\+found|\\..*|@eaDir|#recycle|#snapshot|\\$RECYCLE\\.BIN"
+              + "|System Volume Information|Thumbs\\.db|desktop\\.ini");
+
+  private static final FileAttribute<?> OWNERS_FOLDER =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+  private static final FileAttribute<?> OWNERS_FILE =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
+  private final Path root;
+  private final @Nullable FileChannel lock;
+
+  private FolderStorage(Path root, @Nullable FileChannel lock) {
+    this.root = root;
+    this.lock = lock;
+  }
+
+  public static FolderStorage open(Path root, BackupStorage.Access access) throws IOException {
+    if (Files.exists(root) && !Files.isDirectory(root)) {
+      throw BackupException.usage(root + " is a file", "Specify a directory.");
+    }
+    List<Path> entries = entries(root);
+    if (!Files.isDirectory(root.resolve(Layout.MANIFESTS))) {
+      if (access != BackupStorage.Access.BACKUP) {
+        throw BackupStorage.noBackups(root.toString());
+      }
+      if (!entries.stream().allMatch(each -> TOLERATED.matcher(nameOf(each)).matches())) {
+        throw BackupException.usage(
+            root + " is not empty and contains no backups", "Specify an empty or a new directory.");
+      }
+      createDirectory(root.resolve(Layout.MANIFESTS).toAbsolutePath());
+    }
+    return new FolderStorage(root, lock(root, access));
+  }
+
+  /// Returns null where there is no lock file to read, or the file system has no locks.
+  private static @Nullable FileChannel lock(Path root, BackupStorage.Access access)
+      throws IOException {
+    Path file = root.resolve(LOCK);
+    if (access != BackupStorage.Access.READ) {
+      try {
+        create(file).close();
+      } catch (FileAlreadyExistsException _) {
+        // The file is never deleted.
+      }
+    } else if (!Files.isReadable(file)) {
+      return null;
+    }
+    boolean isExclusive = access == BackupStorage.Access.PRUNE;
+    FileChannel channel =
+        FileChannel.open(file, isExclusive ? StandardOpenOption.WRITE : StandardOpenOption.READ);
+    boolean isBusy;
+    try {
+      if (channel.tryLock(0, Long.MAX_VALUE, !isExclusive) != null) {
+        return channel;
+      }
+      isBusy = true;
+    } catch (OverlappingFileLockException _) {
+      isBusy = isExclusive;
+    } catch (IOException _) {
+      isBusy = false;
+    }
+    channel.close();
+    if (isBusy) {
+      throw BackupException.refused(
+          (isExclusive ? "another command is using " : "`gamut backup prune` is running in ")
+              + root,
+          "Try again when it has finished.");
+    }
+    return null;
+  }
+
+  /// Creates a directory and its missing parents, and makes each new entry durable.
+  private static void createDirectory(Path directory) throws IOException {
+    if (Files.isDirectory(directory)) {
+      return;
+    }
+    Path parent = Objects.requireNonNull(directory.getParent());
+    createDirectory(parent);
+    try {
+      Files.createDirectories(directory, OWNERS_FOLDER);
+    } catch (UnsupportedOperationException _) {
+      // The file system has no POSIX permissions.
+      Files.createDirectories(directory);
+    }
+    syncDirectory(parent);
+  }
+
+  private static FileChannel create(Path file) throws IOException {
+    var options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    try {
+      return FileChannel.open(file, options, OWNERS_FILE);
+    } catch (UnsupportedOperationException _) {
+      return FileChannel.open(file, options);
+    }
+  }
+
+  @Override
+  public String location() {
+    return root.toString();
+  }
+
+  @Override
+  public byte[] read(String name) throws IOException {
+    return Files.readAllBytes(root.resolve(name));
+  }
+
+  @Override
+  public void write(String name, byte[] bytes) throws IOException {
+    Path file = root.resolve(name).toAbsolutePath();
+    createDirectory(Objects.requireNonNull(file.getParent(), name));
+    Path temporary = file.resolveSibling(Layout.temporary(UUID.randomUUID()));
+    try {
+      try (FileChannel out = create(temporary)) {
+        ByteBuffer left = ByteBuffer.wrap(bytes);
+        while (left.hasRemaining()) {
+          int _ = out.write(left);
+        }
+        out.force(true);
+      }
+      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+  }
+
+  @Override
+  public void sync(String directory) throws IOException {
+    Path top = root.resolve(directory);
+    for (Path entry : entries(top)) {
+      if (Layout.isOwnDirectory(directory + nameOf(entry) + "/")) {
+        syncDirectory(entry);
+      }
+    }
+    if (Files.isDirectory(top)) {
+      syncDirectory(top);
+    }
+    syncDirectory(root);
+  }
+
+  private static void syncDirectory(Path directory) throws IOException {
+    if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      return; // Windows cannot open a directory.
+    }
+    try (FileChannel entries = FileChannel.open(directory, StandardOpenOption.READ)) {
+      entries.force(true);
+    } catch (IOException e) {
+      // SMB and some FUSE file systems do not implement it, and return EINVAL or ENOTSUP.
+      if (!String.valueOf(e.getMessage()).matches("Invalid argument.*|.*not supported.*")) {
+        throw new IOException("cannot sync directory " + directory + ": " + e, e);
+      }
+    }
+  }
+
+  @Override
+  public List<Stored> list(String directory) throws IOException {
+    List<Stored> found = new ArrayList<>();
+    for (Path entry : entries(root.resolve(directory))) {
+      String name = directory + nameOf(entry);
+      if (Layout.isOwnFile(name)) {
+        try {
+          BasicFileAttributes file = Files.readAttributes(entry, BasicFileAttributes.class);
+          found.add(new Stored(name, file.size(), file.lastModifiedTime().toMillis()));
+        } catch (NoSuchFileException _) {
+          // Another command has just renamed or deleted it.
+        }
+      } else if (Layout.isOwnDirectory(name + "/")) {
+        found.addAll(list(name + "/"));
+      }
+    }
+    return found;
+  }
+
+  /// Returns no entries for a directory that does not exist.
+  private static List<Path> entries(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.sorted().toList();
+    } catch (NoSuchFileException _) {
+      return List.of();
+    } catch (UncheckedIOException e) {
+      throw new IOException("cannot list directory " + directory + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static String nameOf(Path entry) {
+    return String.valueOf(entry.getFileName());
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    Files.deleteIfExists(root.resolve(name));
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (lock != null) {
+      lock.close();
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package dev.gamut.backup.storage;
+
+import dev.gamut.backup.BackupException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/// A backup repository in Amazon S3 or a compatible object store.
+public final class S3Storage implements BackupStorage {
+  public static final String SCHEME = "s3://";
+  private static final Pattern LOCATION = Pattern.compile("s3://([^/]+)/?(.*?)/?");
+
+  private final S3Client client;
+  private final S3Requests requests;
+  private final String location;
+  private final String bucket;
+  private final String prefix;
+
+  private S3Storage(
+      S3Client client, S3Requests requests, String location, String bucket, String prefix) {
+    this.client = client;
+    this.requests = requests;
+    this.location = location;
+    this.bucket = bucket;
+    this.prefix = prefix.isEmpty() ? "" : prefix + "/";
+  }
+
+  public static S3Storage open(
+      String location, BackupStorage.Access access, Consumer<String> progress) throws IOException {
+    Matcher parts = LOCATION.matcher(location);
+    if (!parts.matches()) {
+      throw BackupException.usage(
+          location + " does not specify a bucket", "Specify s3://BUCKET or s3://BUCKET/PREFIX.");
+    }
+    S3Settings settings = S3Settings.load();
+    S3Requests requests =
+        new S3Requests(location, settings.limitsAttempts(), S3Requests.Timer.SYSTEM, progress);
+    S3Storage storage =
+        new S3Storage(settings.client(), requests, location, parts.group(1), parts.group(2));
+    try {
+      if (access != BackupStorage.Access.BACKUP && storage.list(Layout.MANIFESTS).isEmpty()) {
+        throw BackupStorage.noBackups(location);
+      }
+      return storage;
+    } catch (IOException | RuntimeException e) {
+      storage.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public String location() {
+    return location;
+  }
+
+  @Override
+  public byte[] read(String name) throws IOException {
+    return requests.send(
+        "read " + name,
+        () -> client.getObjectAsBytes(get -> get.bucket(bucket).key(prefix + name)).asByteArray());
+  }
+
+  /// Sends `Content-MD5`, which every store verifies and buckets with Object Lock require.
+  @Override
+  public void write(String name, byte[] bytes) throws IOException {
+    String md5 = md5(bytes);
+    var _ =
+        requests.send(
+            "write " + name,
+            () ->
+                client.putObject(
+                    put -> put.bucket(bucket).key(prefix + name).contentMD5(md5),
+                    RequestBody.fromBytes(bytes)));
+  }
+
+  private static String md5(byte[] bytes) {
+    try {
+      return Base64.getEncoder().encodeToString(MessageDigest.getInstance("MD5").digest(bytes));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has MD5", e);
+    }
+  }
+
+  @Override
+  public List<Stored> list(String directory) throws IOException {
+    List<Stored> found = new ArrayList<>();
+    String token = null;
+    do {
+      ListObjectsV2Request request =
+          ListObjectsV2Request.builder()
+              .bucket(bucket)
+              .prefix(prefix + directory)
+              .continuationToken(token)
+              .build();
+      ListObjectsV2Response page =
+          requests.send("list " + directory, () -> client.listObjectsV2(request));
+      for (S3Object each : page.contents()) {
+        String name = each.key().substring(prefix.length());
+        if (Layout.isOwnFile(name)) {
+          found.add(new Stored(name, each.size(), each.lastModified().toEpochMilli()));
+        }
+      }
+      token = page.nextContinuationToken();
+      if (Boolean.TRUE.equals(page.isTruncated()) && (token == null || token.isEmpty())) {
+        // Taking a partial list of manifests for the whole would let prune delete needed pieces.
+        throw new IOException(location + " truncates listings: it does not support ListObjectsV2");
+      }
+    } while (token != null && !token.isEmpty());
+    return found;
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    try {
+      var _ =
+          requests.send(
+              "delete " + name,
+              () -> client.deleteObject(delete -> delete.bucket(bucket).key(prefix + name)));
+    } catch (NoSuchFileException _) {
+      // Unlike Amazon S3, some stores report that the object was already deleted.
+    }
+  }
+
+  @Override
+  public void sync(String directory) {
+    // A request is durable once it has been acknowledged.
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

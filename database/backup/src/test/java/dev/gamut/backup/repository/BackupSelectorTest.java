@@ -1,0 +1,143 @@
+package dev.gamut.backup.repository;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.repository.BackupSelector.Incomplete;
+import dev.gamut.backup.repository.BackupSelector.Selection;
+import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.Layout;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class BackupSelectorTest {
+  private static final Lineage OTHER = new Lineage("other", "", List.of());
+
+  private final TestRepository repository = new TestRepository();
+  private final BackupSelector selector = selector(null, Incomplete.REJECT);
+
+  private BackupSelector selector(@Nullable String id, Incomplete incomplete) {
+    return new BackupSelector(repository.backups, id, incomplete);
+  }
+
+  @Test
+  void theNewestBackupThatIsCompleteForTheRequestIsChosen() throws IOException {
+    String complete = repository.backUp("stock=1", "orders=1");
+    String partial = repository.backUp("stock~2", "orders=2");
+    String ordersOnly = repository.backUpTables("orders=3");
+    assertEquals(complete, selector.forCluster().id());
+    assertEquals(ordersOnly, selector.forTables(List.of("orders"), null).id());
+    Selection stock = selector.forTables(List.of("stock"), null);
+    assertEquals(complete, stock.id());
+    assertEquals(2, stock.skipped().size());
+    assertTrue(stock.skipped().getFirst().contains("n3 is down"), stock.toString());
+    assertEquals(
+        List.of(),
+        selector(partial, Incomplete.REJECT).forTables(List.of("orders"), null).missing());
+  }
+
+  @Test
+  void theChoiceIsMadeFromOutlinesAndReturnsTheWholeManifest() throws IOException {
+    String id = repository.backUp("stock=1\n2", "orders~3", "carts~", "empty=");
+    Manifest whole = repository.backups.read(id);
+    Manifest outline = repository.backups.outlines().readable().getFirst().manifest();
+    assertEquals(BackupText.fields(id, whole), BackupText.fields(id, outline));
+    assertEquals(whole, selector(null, Incomplete.ALLOW).forCluster().manifest());
+  }
+
+  @Test
+  void anIncompleteBackupNeedsConsent() throws IOException {
+    String id = repository.backUp("stock~");
+    assertThrows(BackupException.class, selector::forCluster);
+    assertThrows(BackupException.class, selector(id, Incomplete.REJECT)::forCluster);
+    assertEquals(
+        List.of("table stock: n3 is down"),
+        selector(null, Incomplete.AS_LAST_RESORT).forCluster().missing());
+    String complete = repository.backUp("stock=1");
+    String partial = repository.backUp("stock~2");
+    assertEquals(complete, selector(null, Incomplete.AS_LAST_RESORT).forCluster().id());
+    assertEquals(partial, selector(null, Incomplete.ALLOW).forCluster().id());
+  }
+
+  @Test
+  void aBackupOfAnEmptyClusterDoesNotHideOneWithTables() throws IOException {
+    String real = repository.backUp("stock=1");
+    repository.backUp();
+    repository.backUp(OTHER);
+    assertEquals(real, selector.forCluster().id());
+  }
+
+  @Test
+  void betweenUnrelatedClustersTheUserChoosesUnlessOneIsTheirOwn() throws IOException {
+    String own = repository.backUp("stock=1");
+    String other = repository.backUp(OTHER, "stock=");
+    String remedy =
+        String.valueOf(assertThrows(BackupException.class, selector::forCluster).remedy());
+    assertTrue(remedy.contains(own) && remedy.contains(other), remedy);
+    assertThrows(BackupException.class, () -> selector.forTables(List.of("stock"), null));
+    assertEquals(own, selector.forTables(List.of("stock"), TestRepository.CLUSTER).id());
+    assertEquals(own, selector(own, Incomplete.REJECT).forCluster().id());
+  }
+
+  @Test
+  void aRestoredClusterContinuesTheLineageUnlessTheOriginalStillRuns() throws IOException {
+    Lineage successor = repository.restored(repository.backUp("stock=1"), "b");
+    assertEquals(1, BackupWriter.history(repository.backups, successor, false).size());
+    String newest = repository.backUp(successor, "stock=2");
+    assertEquals(newest, selector.forCluster().id());
+    repository.backUp("stock=3");
+    assertThrows(BackupException.class, selector::forCluster);
+  }
+
+  @Test
+  void anUnrelatedClusterCannotAddABackupWithoutConsent() throws IOException {
+    repository.backUp("stock=1");
+    assertThrows(
+        BackupException.class, () -> BackupWriter.history(repository.backups, OTHER, false));
+    assertEquals(List.of(), BackupWriter.history(repository.backups, OTHER, true));
+  }
+
+  @Test
+  void aClusterRebuiltWithTheSameIdIsUnrelatedUntilItIsRestored() throws IOException {
+    String lost = repository.backUp("stock=1");
+    Lineage restored = repository.restored(lost, "a");
+    assertEquals(1, BackupWriter.history(repository.backups, restored, false).size());
+    Lineage empty = new Lineage("a", "", List.of());
+    assertThrows(
+        BackupException.class, () -> BackupWriter.history(repository.backups, empty, false));
+    repository.backUp(new Lineage("a", "3", List.of()), "stock=");
+    assertThrows(BackupException.class, selector::forCluster);
+  }
+
+  @Test
+  void anUnreadableManifestHidesOnlyItsOwnBackup() throws IOException {
+    String old = Layout.manifest(repository.backUp("stock=1"));
+    String newest = repository.backUp("stock=2");
+    BackupStorage storage =
+        repository.storage(
+            (_, name) -> {
+              if (name.equals(old)) {
+                throw new IOException("Input/output error");
+              }
+            });
+    assertEquals(
+        newest,
+        new BackupSelector(new Backups(storage), null, Incomplete.REJECT).forCluster().id());
+    Retention.Policy policy = new Retention.Policy(1, Set.of(), Set.of());
+    assertThrows(BackupException.class, () -> repository.prune(storage, policy));
+  }
+
+  @Test
+  void aDamagedManifestIsNotSkippedSilently() throws IOException {
+    String first = repository.backUp("stock=1");
+    repository.flipBit(Layout.manifest(repository.backUp("stock=2")));
+    assertThrows(BackupException.class, selector::forCluster);
+    assertEquals(first, selector(first, Incomplete.REJECT).forCluster().id());
+    assertEquals(repository.backUp("stock=3"), selector.forCluster().id());
+  }
+}

@@ -1,0 +1,165 @@
+package dev.gamut.backup.repository;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.Layout;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+final class PruneTest {
+  private final TestRepository repository = new TestRepository();
+
+  private void assertKeeps(int keep, String... ids) throws IOException {
+    repository.prune(keep);
+    assertEquals(List.of(ids), repository.backups.ids());
+  }
+
+  @Test
+  void oldBackupsAreDeletedWithThePiecesThatOnlyTheyNeed() throws IOException {
+    String old = repository.firstPiece(repository.backUp("stock=1", "orders=same"));
+    String second = repository.backUp("stock=2", "orders=same");
+    String third = repository.backUp("stock=3", "orders=same");
+    assertKeeps(2, second, third);
+    assertFalse(repository.files.containsKey(old));
+    assertEquals(List.of("2", "same"), repository.lines(second));
+    assertEquals(5, repository.files.size());
+  }
+
+  @Test
+  void theNewestBackupIsKeptAfterTheClockWasSetBack() throws IOException {
+    repository.backUp("stock=1");
+    repository.advance(Duration.ofDays(-365));
+    assertKeeps(1, repository.backUp("stock=2"));
+  }
+
+  @Test
+  void backupsOfSomeTablesDoNotReplaceThoseOfTheCluster() throws IOException {
+    String cluster = repository.backUp("stock=1");
+    repository.backUpTables("stock=2");
+    assertKeeps(1, cluster, repository.backUpTables("stock=3"));
+    assertKeeps(1, repository.backUp("stock=4"));
+  }
+
+  @Test
+  void incompleteBackupsReplaceNoneAndAreReplacedByCompleteOnes() throws IOException {
+    String first = repository.backUp("stock=1");
+    assertKeeps(1, first, repository.backUp("stock~2"), repository.backUp("stock~"));
+    assertKeeps(1, repository.backUp("stock=3"));
+  }
+
+  @Test
+  void theLastBackupsOfADroppedTableAreKeptUntilItIsForgotten() throws IOException {
+    repository.backUp("stock=1", "old=1");
+    String last = repository.backUp("stock=2", "old=2");
+    repository.backUp("stock=3");
+    String newest = repository.backUp("stock=4");
+    assertEquals(
+        Map.of(last, "newer backups do not contain table old"),
+        repository.prune(1).decision().reasons());
+    assertKeeps(1, last, newest);
+    repository.prune(
+        repository.backups.storage(), new Retention.Policy(1, Set.of("old"), Set.of()));
+    assertEquals(List.of(newest), repository.backups.ids());
+  }
+
+  @Test
+  void anotherClusterReplacesNothingUntilTheFirstIsForgotten() throws IOException {
+    String own = repository.backUp("stock=1");
+    String other = repository.backUp(new Lineage("other", "", List.of()), "stock=");
+    assertKeeps(1, own, other);
+    repository.prune(repository.backups.storage(), new Retention.Policy(1, Set.of(), Set.of("a")));
+    assertEquals(List.of(other), repository.backups.ids());
+  }
+
+  @Test
+  void aRestoredClusterReplacesOnlyBackupsUpToTheOneThatItWasRestoredFrom() throws IOException {
+    Lineage successor = repository.restored(repository.backUp("stock=1"), "b");
+    assertKeeps(1, repository.backUp(successor, "stock=2"));
+    Lineage copy = repository.restored(repository.backups.ids().getLast(), "c");
+    assertKeeps(1, repository.backUp(successor, "stock=3"), repository.backUp(copy, "stock=4"));
+  }
+
+  @Test
+  void aRestoredClusterKeepsLaterBackupsOfItsAncestorAfterTheClockWasSetBack() throws IOException {
+    String restored = repository.backUp("stock=1");
+    repository.advance(Duration.ofDays(-365));
+    String later = repository.backUp("stock=2");
+    assertKeeps(1, later, repository.backUp(repository.restored(restored, "b"), "stock=1"));
+  }
+
+  @Test
+  void aBackupFromAfterTheClockWasSetBackIsReplacedByTheClusterRestoredFromIt() throws IOException {
+    String ahead = repository.backUp("stock=1");
+    repository.advance(Duration.ofDays(-365));
+    repository.backUp("stock=2");
+    Lineage successor = repository.restored(repository.backUp("stock=3"), "b");
+    assertKeeps(1, ahead, repository.backUp(successor, "stock=3"));
+  }
+
+  @Test
+  void aClusterRebuiltWithTheSameIdReplacesNothing() throws IOException {
+    String lost = repository.backUp("stock=1");
+    assertKeeps(1, lost, repository.backUp(new Lineage("a", "2", List.of()), "stock="));
+  }
+
+  @Test
+  void aClusterReplacesTheBackupsFromBeforeItHadAnInstance() throws IOException {
+    repository.backUp(new Lineage("a", "", List.of()), "stock=1");
+    assertKeeps(1, repository.backUp("stock=2"));
+  }
+
+  @Test
+  void aClusterRestoredFromAnIncompleteBackupReplacesNoneOfItsAncestors() throws IOException {
+    String complete = repository.backUp("stock=1\n2");
+    String partial = repository.backUp("stock~1");
+    Lineage successor = repository.restored(partial, "b");
+    assertFalse(BackupWriter.history(repository.backups, successor, false).isEmpty());
+    assertKeeps(1, complete, partial, repository.backUp(successor, "stock=1"));
+  }
+
+  @Test
+  void aDamagedBackupReplacesNone() throws IOException {
+    String good = repository.backUp("stock=1");
+    String flipped = repository.backUp("stock=2");
+    repository.flipBit(repository.firstPiece(flipped));
+    String lacking = repository.backUp("stock=3");
+    repository.files.remove(repository.firstPiece(lacking));
+    assertEquals(2, repository.prune(1).decision().damaged().size());
+    assertKeeps(1, good, flipped, lacking);
+  }
+
+  @Test
+  void nothingIsDeletedWhileAManifestIsUnreadable() throws IOException {
+    repository.flipBit(Layout.manifest(repository.backUp("stock=1")));
+    repository.backUp("stock=2");
+    repository.backUp("stock=3");
+    Set<String> before = Set.copyOf(repository.files.keySet());
+    assertThrows(BackupException.class, () -> repository.prune(1));
+    assertEquals(before, repository.files.keySet());
+  }
+
+  @Test
+  void theDeletionOfAManifestIsDurableBeforeItsPiecesAreDeleted() throws IOException {
+    repository.backUp("stock=1");
+    repository.backUp("stock=2");
+    List<String> steps = new ArrayList<>();
+    BackupStorage storage =
+        repository.storage(
+            (operation, name) -> {
+              if (operation.matches("delete|sync") && !name.startsWith(Layout.LEASES)) {
+                steps.add(operation + " " + name.substring(0, name.indexOf('/')));
+              }
+            });
+    repository.prune(storage, new Retention.Policy(1, Set.of(), Set.of()));
+    assertEquals(List.of("delete backups", "sync backups", "delete pieces"), steps);
+  }
+}

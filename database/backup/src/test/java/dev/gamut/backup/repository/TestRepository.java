@@ -1,0 +1,195 @@
+package dev.gamut.backup.repository;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.repository.Manifest.Region;
+import dev.gamut.backup.repository.Manifest.SavedFences;
+import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.Layout;
+import dev.gamut.model.TableSpec;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// A backup repository in memory, with a clock that only the test advances.
+public final class TestRepository {
+  public static final Lineage CLUSTER = new Lineage("a", "1", List.of());
+
+  public final TreeMap<String, byte[]> files = new TreeMap<>();
+  public final Backups backups = new Backups(storage((_, _) -> {}));
+  private final Map<String, Long> written = new HashMap<>();
+  private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+  final InstantSource clock = () -> now;
+
+  /// Runs before each operation on the storage.
+  interface Hook {
+    void before(String operation, String name) throws IOException;
+  }
+
+  void advance(Duration duration) {
+    now = now.plus(duration);
+  }
+
+  /// Adds a backup of the cluster. See [#backUp(BackupStorage, Lineage, boolean, String...)].
+  String backUp(String... tables) throws IOException {
+    return backUp(CLUSTER, tables);
+  }
+
+  String backUp(Lineage lineage, String... tables) throws IOException {
+    return backUp(backups.storage(), lineage, true, tables);
+  }
+
+  String backUpTables(String... tables) throws IOException {
+    return backUp(backups.storage(), CLUSTER, false, tables);
+  }
+
+  /// @param tables `name=line` for a complete table, `name~line` for a partial one, and `name~` for
+  ///   a missing one
+  public String backUp(
+      BackupStorage storage, Lineage lineage, boolean isOfCluster, String... tables)
+      throws IOException {
+    advance(Duration.ofSeconds(1));
+    long cut = now.toEpochMilli();
+    List<Manifest> history = BackupWriter.history(new Backups(storage), lineage, true);
+    try (BackupWriter writer =
+        BackupWriter.open(storage, history, PieceWriter.Verify.checksum, clock)) {
+      List<TableBackup> saved = new ArrayList<>();
+      for (String table : tables) {
+        saved.add(save(table, writer.pieces()));
+      }
+      Manifest.Numbers numbers = new Manifest.Numbers(1, 1);
+      return writer.commit(
+          new Manifest(
+              lineage, "0.5.0", cut, isOfCluster, numbers, List.of(), saved, List.of(), List.of()));
+    }
+  }
+
+  private static TableBackup save(String table, PieceWriter pieces) throws IOException {
+    String[] parts = table.split("[=~]", -1);
+    List<Region> regions =
+        parts[1].isEmpty()
+            ? List.of()
+            : List.of(
+                pieces.store("0", parts[1].lines().toList(), pieces.earlierRegions(parts[0])));
+    List<String> reasons = table.contains("~") ? List.of("n3 is down") : List.of();
+    TableSpec spec = TableSpec.consensus(parts[0]).forNodes(1);
+    return new TableBackup(spec, List.of(), regions, reasons, null, SavedFences.NONE);
+  }
+
+  /// Returns the lineage of a new cluster after `restore --cluster` from a backup.
+  Lineage restored(String id, String cluster) throws IOException {
+    return Lineage.parse(
+        cluster, "2".repeat(16), Lineage.flagAfterRestoring(id, backups.read(id)).value());
+  }
+
+  PruneRun.Plan prune(int keep) throws IOException {
+    return prune(backups.storage(), new Retention.Policy(keep, Set.of(), Set.of()));
+  }
+
+  PruneRun.Plan prune(BackupStorage storage, Retention.Policy policy) throws IOException {
+    return new PruneRun(new Backups(storage), policy, _ -> {}).run(clock);
+  }
+
+  /// Returns the lines of all tables of a backup.
+  ///
+  /// @throws BackupException if it is damaged
+  List<String> lines(String id) throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (TableBackup table : backups.read(id).tables()) {
+      for (Region region : table.regions()) {
+        lines.addAll(new Pieces(backups.storage()).lines(region));
+      }
+    }
+    return lines;
+  }
+
+  /// Returns the file name of the first piece of a backup.
+  String firstPiece(String id) throws IOException {
+    return backups.read(id).pieces().iterator().next().file();
+  }
+
+  public void flipBit(String name) throws IOException {
+    byte[] bytes = backups.storage().read(name);
+    bytes[bytes.length / 2] ^= 1;
+    files.put(name, bytes);
+  }
+
+  /// Returns a view of the repository for one command.
+  BackupStorage storage(Hook hook) {
+    return new Memory(hook);
+  }
+
+  private final class Memory implements BackupStorage {
+    private final Hook hook;
+
+    Memory(Hook hook) {
+      this.hook = hook;
+    }
+
+    @Override
+    public String location() {
+      return "memory";
+    }
+
+    @Override
+    public byte[] read(String name) throws IOException {
+      hook.before("read", name);
+      byte[] bytes = files.get(name);
+      if (bytes == null) {
+        throw new NoSuchFileException(name);
+      }
+      return bytes.clone();
+    }
+
+    @Override
+    public void write(String name, byte[] bytes) throws IOException {
+      hook.before("write", name);
+      byte[] stored = bytes.clone();
+      if (name.startsWith(Layout.LEASES)) {
+        // Commands appear to run on different hosts.
+        String lease = new String(bytes, StandardCharsets.UTF_8);
+        stored = lease.replace("processSpace", "elsewhere").getBytes(StandardCharsets.UTF_8);
+      }
+      files.put(name, stored);
+      // The clock of the storage is a day behind.
+      written.put(name, now.minus(Duration.ofDays(1)).toEpochMilli());
+    }
+
+    @Override
+    public List<Stored> list(String directory) throws IOException {
+      hook.before("list", directory);
+      return files.entrySet().stream()
+          .filter(each -> each.getKey().startsWith(directory) && Layout.isOwnFile(each.getKey()))
+          .map(
+              each ->
+                  new Stored(
+                      each.getKey(),
+                      each.getValue().length,
+                      written.getOrDefault(each.getKey(), 0L)))
+          .toList();
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+      hook.before("delete", name);
+      files.remove(name);
+    }
+
+    @Override
+    public void sync(String directory) throws IOException {
+      hook.before("sync", directory);
+    }
+
+    @Override
+    public void close() {}
+  }
+}

@@ -1,0 +1,46 @@
+package dev.gamut.cli.backup;
+
+import dev.gamut.backup.ClusterClient;
+import dev.gamut.backup.read.Omissions;
+import dev.gamut.backup.read.TableReader;
+import dev.gamut.cli.ConnectionOptions;
+import dev.gamut.cli.TcpClient;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Table;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+
+/// Gives the backup engine the connection of a command.
+public record CommandClient(TcpClient client, ConnectionOptions connection)
+    implements ClusterClient, TableReader.EarlierRelease {
+  @Override
+  public CompletableFuture<Reply> submit(Call call) {
+    return client.submit(call);
+  }
+
+  @Override
+  public Reply ask(Call call) throws InterruptedException {
+    return client.ask(call);
+  }
+
+  @Override
+  public long timeoutNanos() {
+    return connection.timeoutNanos();
+  }
+
+  @Override
+  public ClusterClient openForAllSites() throws IOException {
+    return new CommandClient(connection.openIn(""), connection);
+  }
+
+  @Override
+  public TableReader.Part scan(Table table, Omissions omissions) {
+    return new QuorumScan(client, connection, table, omissions)::read;
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}
