@@ -116,14 +116,17 @@ groups:
       - alert: GamutBackupTooOld
         expr: |
           time() - max by (job, namespace, cluster, exported_cluster) (
-            (gamut_last_backup_timestamp_seconds > 0)
+            (
+              gamut_last_backup_timestamp_seconds > 0
+              unless time() - gamut_last_backup_timestamp_seconds < 1.5 * gamut_backup_interval_seconds
+            )
             * on (job, namespace, instance) group_left (cluster, exported_cluster) gamut_node_info
           ) > 36 * 3600
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "Cluster {{ $labels.cluster }} has had no complete backup for 36 hours."
-          description: "Run `gamut backup` to see the cause."
+          description: "Run `gamut status` or `gamut backup` to see the cause."
 
       - alert: GamutBackupMissing
         expr: |
@@ -135,7 +138,34 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Cluster {{ $labels.cluster }} has never had a complete backup."
-          description: "Schedule `gamut backup`."
+          description: "Run `gamut backup schedule set`."
+
+      - alert: GamutBackupFailing
+        expr: |
+          min by (job, namespace, cluster, exported_cluster) (
+            gamut_backup_failing
+            * on (job, namespace, instance) group_left (cluster, exported_cluster) gamut_node_info
+          ) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup schedule of cluster {{ $labels.cluster }} is failing."
+          description: "`gamut backup schedule show` prints the error."
+
+      # A node that is cut off from the catalog overestimates the lag, so the smallest value counts.
+      - alert: GamutArchiveLagging
+        expr: |
+          min by (job, namespace, cluster, exported_cluster) (
+            gamut_archive_lag_seconds
+            * on (job, namespace, instance) group_left (cluster, exported_cluster) gamut_node_info
+          ) > 60
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Cluster {{ $labels.cluster }} has no recent restore point."
+          description: >-
+            Recent writes would be lost with the cluster. `gamut backup schedule show` prints the
+            cause. This is expected during the first backup of a large table.
 
       # The second condition covers events between the start of a node and its first scrape.
       - alert: GamutWritesLost

@@ -144,6 +144,9 @@ tests:
       - {series: 'gamut_last_backup_timestamp_seconds{job="gamut", instance="c"}', values: 60x200 60000x260}
       - {series: 'gamut_node_info{job="gamut", instance="d", cluster="3"}', values: 1x460}
       - {series: 'gamut_last_backup_timestamp_seconds{job="gamut", instance="d"}', values: 0x460}
+      - {series: 'gamut_node_info{job="gamut", instance="weekly", cluster="4"}', values: 1x460}
+      - {series: 'gamut_last_backup_timestamp_seconds{job="gamut", instance="weekly"}', values: 60x460}
+      - {series: 'gamut_backup_interval_seconds{job="gamut", instance="weekly"}', values: 604800x460}
     promql_expr_test:
       - expr: count by (cluster) (ALERTS{alertname="GamutBackupTooOld", alertstate="firing"})
         eval_time: 35h
@@ -163,6 +166,30 @@ tests:
       - expr: count by (exported_cluster) (ALERTS{alertname="GamutBackupMissing", alertstate="firing"})
         eval_time: 37h
         exp_samples: [{labels: '{exported_cluster="1"}', value: 1}]
+  - name: GamutBackupFailing
+    interval: 1m
+    input_series:
+      - {series: 'gamut_node_info{job="gamut", instance="a", cluster="1"}', values: 1x40}
+      - {series: 'gamut_backup_failing{job="gamut", instance="a"}', values: 0x10 1x30}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="GamutBackupFailing", alertstate="firing"})
+        eval_time: 20m
+      - expr: count by (cluster) (ALERTS{alertname="GamutBackupFailing", alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{cluster="1"}', value: 1}]
+  - name: GamutArchiveLagging ignores a node that is out of date
+    interval: 1m
+    input_series:
+      - {series: 'gamut_node_info{job="gamut", instance="a", cluster="1"}', values: 1x40}
+      - {series: 'gamut_archive_lag_seconds{job="gamut", instance="a"}', values: 9x20 69+60x20}
+      - {series: 'gamut_node_info{job="gamut", instance="b", cluster="1"}', values: 1x40}
+      - {series: 'gamut_archive_lag_seconds{job="gamut", instance="b"}', values: 0+60x40}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="GamutArchiveLagging", alertstate="firing"})
+        eval_time: 20m
+      - expr: count by (cluster) (ALERTS{alertname="GamutArchiveLagging", alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{cluster="1"}', value: 1}]
   - name: GamutWritesLost
     interval: 1m
     input_series:

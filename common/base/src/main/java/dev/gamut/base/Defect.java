@@ -192,6 +192,14 @@ public enum Defect {
   TRUST_UNHELD_HOMES,
   /// Client: a backup of a sloppy table does not read the handoff nodes.
   BACKUP_WITHOUT_HINTS,
+  /// Backups: tracked changes are read after a position whose successors have been trimmed.
+  TRUST_TRIMMED_KEYS,
+  /// Backups: tracked changes are read after a position from before a rollback of the disk.
+  TRUST_ROLLED_BACK_FEED,
+  /// Backups: leaderless changes that were read from too few replicas are not read again.
+  CAPTURE_WITHOUT_SAFE_POSITIONS,
+  /// Backups: a restore point builds on a base backup that was still being read at the time.
+  BASE_NEWER_THAN_POINT,
   /// A page of a view begins behind the first item that it should have.
   SKIP_FIRST_OF_VIEW_PAGE,
   /// Backups: a partition counts as unchanged whenever its log position is the same.

@@ -52,9 +52,12 @@ public final class Catalog {
   /// The format that adds [PendingReplicas].
   static final int FORMAT_PENDING = 10;
 
+  /// The format that adds [BackupState].
+  static final int FORMAT_BACKUPS = 11;
+
   /// The latest format that this release can read. A change that requires a newer format is
   /// rejected until all nodes report that they can read it.
-  public static final int LAST_FORMAT = FORMAT_PENDING;
+  public static final int LAST_FORMAT = FORMAT_BACKUPS;
 
   /// The latest format of the first releases, which do not report their supported format.
   public static final int LAST_FORMAT_OF_FIRST_RELEASES = FORMAT_SINGLE_LEADER;
@@ -71,6 +74,7 @@ public final class Catalog {
 
   private final Counters counters;
   private final PendingReplicas pending;
+  private final BackupState backups;
 
   /// The next value of each kind of id that the catalog grants and never reuses.
   ///
@@ -113,7 +117,8 @@ public final class Catalog {
       SortedMap<String, Flag> flags,
       SortedMap<String, User> users,
       Counters counters,
-      PendingReplicas pending) {
+      PendingReplicas pending,
+      BackupState backups) {
     this.cluster = cluster;
     this.version = version;
     this.members = List.copyOf(members);
@@ -123,6 +128,7 @@ public final class Catalog {
     this.users = users;
     this.counters = counters;
     this.pending = pending;
+    this.backups = backups;
   }
 
   public static Catalog first(UUID cluster, List<Member> members) {
@@ -135,7 +141,8 @@ public final class Catalog {
         new TreeMap<>(),
         new TreeMap<>(),
         Counters.FIRST,
-        PendingReplicas.UNTRACKED);
+        PendingReplicas.UNTRACKED,
+        BackupState.NONE);
   }
 
   public UUID cluster() {
@@ -273,7 +280,8 @@ public final class Catalog {
   }
 
   private Catalog withFlags(long version, SortedMap<String, Flag> flags) {
-    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters, pending);
+    return new Catalog(
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
   }
 
   /// Returns all users, sorted by name. The map is empty in the catalog that clients receive.
@@ -290,13 +298,17 @@ public final class Catalog {
     return with(version, put(users, user, null));
   }
 
-  /// Returns this catalog as clients may see it, without users, dropped tables or pending replicas.
+  /// Returns this catalog as clients may see it, without the parts that only nodes need.
   public Catalog withoutUsers() {
-    return users.isEmpty() && dropped.isEmpty() && !pending.isTracked()
+    return users.isEmpty()
+            && dropped.isEmpty()
+            && !pending.isTracked()
+            && backups.equals(BackupState.NONE)
         ? this
         : with(version, new TreeMap<>())
             .withDropped(version, new TreeMap<>())
-            .withPending(PendingReplicas.UNTRACKED);
+            .withPending(PendingReplicas.UNTRACKED)
+            .with(BackupState.NONE);
   }
 
   /// Returns this catalog as an administrator may see it, without the digests of tokens.
@@ -320,8 +332,7 @@ public final class Catalog {
   Catalog withEach(UnaryOperator<Table> change) {
     SortedMap<String, Table> changed = new TreeMap<>(tables);
     changed.replaceAll((_, table) -> change.apply(table));
-    return new Catalog(
-        cluster, version, members, changed, dropped, flags, users, counters, pending);
+    return withTables(version, changed, counters);
   }
 
   /// Returns this catalog restricted to the tables that a caller may know about.
@@ -332,11 +343,12 @@ public final class Catalog {
     shown
         .values()
         .removeIf(table -> !isShown.test(isInPlace(table) ? table.name() : ownerOf(table)));
-    return new Catalog(cluster, version, members, shown, dropped, flags, users, counters, pending);
+    return withTables(version, shown, counters);
   }
 
   private Catalog with(long version, SortedMap<String, User> users) {
-    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters, pending);
+    return new Catalog(
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
   }
 
   public Counters counters() {
@@ -349,11 +361,23 @@ public final class Catalog {
   }
 
   public Catalog withPending(PendingReplicas pending) {
-    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters, pending);
+    return new Catalog(
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
+  }
+
+  /// Returns the backup schedule and its status. They are absent from the catalog of clients.
+  public BackupState backups() {
+    return backups;
+  }
+
+  public Catalog with(BackupState backups) {
+    return new Catalog(
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
   }
 
   public Catalog withMembers(long version, List<Member> members) {
-    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters, pending);
+    return new Catalog(
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
   }
 
   /// Returns the nodes to which replicas can be assigned.
@@ -399,7 +423,7 @@ public final class Catalog {
   /// Adds or replaces a table.
   public Catalog with(long version, Table table, Counters counters) {
     SortedMap<String, Table> more = put(tables, table.name(), table);
-    return new Catalog(cluster, version, members, more, dropped, flags, users, counters, pending);
+    return withTables(version, more, counters);
   }
 
   /// Returns a catalog without the given table and its global indexes.
@@ -409,7 +433,12 @@ public final class Catalog {
     if (gone != null) {
       indexTables(gone).forEach(index -> left.remove(index.name()));
     }
-    return new Catalog(cluster, version, members, left, dropped, flags, users, counters, pending);
+    return withTables(version, left, counters);
+  }
+
+  private Catalog withTables(long version, SortedMap<String, Table> tables, Counters counters) {
+    return new Catalog(
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
   }
 
   /// Returns a catalog that retains the partitions of a dropped table. Nodes keep them until the
@@ -427,7 +456,8 @@ public final class Catalog {
   }
 
   private Catalog withDropped(long version, SortedMap<TableId, Table> dropped) {
-    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters, pending);
+    return new Catalog(
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
   }
 
   /// Returns the dropped tables that may have decided transactions that other tables have yet to
@@ -444,7 +474,7 @@ public final class Catalog {
   }
 
   public Catalog withCounters(Counters counters) {
-    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters, pending);
+    return withTables(version, tables, counters);
   }
 
   /// Returns the partitions of all tables, by id.

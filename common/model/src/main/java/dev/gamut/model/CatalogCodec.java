@@ -14,6 +14,9 @@ final class CatalogCodec {
 
   /// The first that has a place for all of it.
   static int format(Catalog catalog) {
+    if (!catalog.backups().equals(BackupState.NONE)) {
+      return Catalog.FORMAT_BACKUPS;
+    }
     if (catalog.pending().isTracked()) {
       return Catalog.FORMAT_PENDING;
     }
@@ -56,6 +59,9 @@ final class CatalogCodec {
     if (format >= Catalog.FORMAT_PENDING) {
       catalog.pending().write(out);
     }
+    if (format >= Catalog.FORMAT_BACKUPS) {
+      catalog.backups().write(out.bool(catalog.pending().isTracked()));
+    }
     out.varint(counters.table()).varint(counters.partition());
     out.varint(counters.origin()).varint(counters.client());
     return format >= Catalog.FORMAT_MEMBERS ? out.varint(counters.node()).take() : out.take();
@@ -84,6 +90,11 @@ final class CatalogCodec {
         .forEach(table -> dropped.put(table.id(), table));
     PendingReplicas pending =
         format >= Catalog.FORMAT_PENDING ? PendingReplicas.read(in) : PendingReplicas.UNTRACKED;
+    BackupState backups = BackupState.NONE;
+    if (format >= Catalog.FORMAT_BACKUPS) {
+      pending = in.bool() ? pending : PendingReplicas.UNTRACKED;
+      backups = BackupState.read(in);
+    }
     Catalog.Counters counters =
         new Catalog.Counters(
             in.natural(),
@@ -92,6 +103,7 @@ final class CatalogCodec {
             in.varint(),
             format >= Catalog.FORMAT_MEMBERS ? in.natural() : 0);
     in.finish();
-    return new Catalog(cluster, version, members, tables, dropped, flags, users, counters, pending);
+    return new Catalog(
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
   }
 }

@@ -14,6 +14,9 @@ public record LastBackup(long millis, String location) {
   /// The flag's name.
   public static final String FLAG = "gamut.backup";
 
+  /// The prefix of the flag whose name identifies a cluster instance in its backups.
+  public static final String INSTANCE_PREFIX = "gamut.instance.";
+
   /// Null if there was none.
   public static @Nullable LastBackup of(Catalog catalog) {
     Flag flag = catalog.flags().get(FLAG);

@@ -25,6 +25,9 @@ public record User(String name, Bytes digest, SortedMap<String, Right> rights, l
   /// In place of a table's name: all tables. Who may administer those may administer the cluster.
   public static final String ALL_TABLES = "*";
 
+  /// In place of a table's name: the backup role, which reads all tables and the users.
+  public static final String BACKUP_ROLE = "gamut.backup";
+
   public static final int DIGEST_SIZE = 32;
   private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_.@-]{0,63}");
 
@@ -61,7 +64,14 @@ public record User(String name, Bytes digest, SortedMap<String, Right> rights, l
 
   /// Whether it may do that with a table.
   public boolean may(Right right, String table) {
-    return has(rights.get(ALL_TABLES), right) || has(rights.get(table), right);
+    return has(rights.get(ALL_TABLES), right)
+        || has(rights.get(table), right)
+        || (right == Right.READ && rights.containsKey(BACKUP_ROLE));
+  }
+
+  /// Returns whether this user may read everything that a backup of the cluster contains.
+  public boolean mayBackUp() {
+    return mayAdministerCluster() || rights.containsKey(BACKUP_ROLE);
   }
 
   /// Whether it may change what belongs to no table: users, flags, and where replicas are.

@@ -24,7 +24,26 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A change of the catalog, which its group logs and applies.
-public sealed interface CatalogChange extends Operation {
+public sealed interface CatalogChange extends Operation
+    permits BackupChange,
+        CatalogChange.OfNodes,
+        CatalogChange.MemberChange,
+        CatalogChange.CreateTable,
+        CatalogChange.DropTable,
+        CatalogChange.RenameTable,
+        CatalogChange.OfRestore,
+        CatalogChange.CreateIndex,
+        CatalogChange.DropIndex,
+        CatalogChange.AlterTable,
+        CatalogChange.CopyTable,
+        CatalogChange.SetFlag,
+        CatalogChange.RemoveFlag,
+        CatalogChange.SetUser,
+        CatalogChange.ChangeRights,
+        CatalogChange.RemoveUser,
+        CatalogChange.CountFrom,
+        CatalogChange.GrantClient,
+        CatalogChange.PreSplitTable {
   /// The name of the table that must be there for it; null for none.
   default @Nullable String table() {
     return null;
@@ -71,6 +90,8 @@ public sealed interface CatalogChange extends Operation {
               && has(catalog, to, found -> NameGeneration.of(found.spec()) != 0);
       // A restore repeats its steps, which does no harm.
       case OfRestore _ -> false;
+      // Clients do not see the backup state.
+      case BackupChange _ -> false;
       // Clients do not see users.
       case SetUser _, ChangeRights _, RemoveUser _, GrantClient _, CountFrom _ -> false;
       case AddMember(NodeId node, String address, _, _) -> {

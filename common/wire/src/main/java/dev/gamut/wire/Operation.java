@@ -28,7 +28,7 @@ public sealed interface Operation
         Operation.OfCopy,
         Operation.KeepChanges {
   /// The number of the last operation that this release knows.
-  int LAST_NUMBER = 59;
+  int LAST_NUMBER = 64;
 
   /// The same of the first releases, which do not say it.
   int LAST_NUMBER_OF_FIRST_RELEASES = 26;
@@ -39,12 +39,13 @@ public sealed interface Operation
       case Put _ -> OperationKind.PUT;
       case Delete _ -> OperationKind.DELETE;
       case Update _ -> OperationKind.UPDATE;
-      case Scan _, ScanStored _, ScanReplica _ -> OperationKind.SCAN;
+      case Scan _, ScanStored _, ScanReplica _, ReadChangedKeys _ -> OperationKind.SCAN;
       case Query _ -> OperationKind.QUERY;
       case ReadChanges _ -> OperationKind.READ_CHANGES;
       case KeepChanges _ -> OperationKind.KEEP_CHANGES;
       case OfCut _, CloseView _ -> OperationKind.CUT;
-      case ReadView _ -> OperationKind.READ_VIEW;
+      case ReadView _, ReadViewChanges _ -> OperationKind.READ_VIEW;
+      case BackupChange _ -> OperationKind.SCHEDULE_BACKUPS;
       case CatalogChange.CreateIndex _ -> OperationKind.CREATE_INDEX;
       case CatalogChange.DropIndex _ -> OperationKind.DROP_INDEX;
       case CatalogChange.CreateTable _ -> OperationKind.CREATE_TABLE;
@@ -164,7 +165,8 @@ public sealed interface Operation
   }
 
   /// A read of many items, one page after the other.
-  sealed interface PagedRead extends Read {
+  sealed interface PagedRead extends Read
+      permits Scan, ScanStored, ScanReplica, Query, ReadChangedKeys {
     int sizeMax();
 
     @Override
@@ -174,7 +176,14 @@ public sealed interface Operation
   }
 
   /// Is for the node that gets it, which answers from what it has.
-  sealed interface NodeRead extends Operation {}
+  sealed interface NodeRead extends Operation
+      permits ReadView,
+          ReadViewChanges,
+          CloseView,
+          GetCatalog,
+          GetStatus,
+          GetConflicts,
+          ChooseLeader {}
 
   record Get(Bytes encodedKey) implements Read {
     @Override
@@ -266,8 +275,19 @@ public sealed interface Operation
   ///
   /// @param from the first encoded key
   /// @param settles whether a replica first completes the conditional writes that it has accepted
-  record ScanReplica(Bytes from, int countMax, int sizeMax, boolean settles) implements PagedRead {
+  /// @param keys if not empty, only these are read, in ascending order
+  record ScanReplica(Bytes from, int countMax, int sizeMax, boolean settles, List<Bytes> keys)
+      implements PagedRead {
     public static final int NUMBER = 55;
+    static final int KEYED_NUMBER = 63;
+
+    public ScanReplica {
+      keys = List.copyOf(keys);
+    }
+
+    public ScanReplica(Bytes from, int countMax, int sizeMax, boolean settles) {
+      this(from, countMax, sizeMax, settles, List.of());
+    }
   }
 
   /// One page of what one partition has in an index, in the order of its entries.
@@ -361,7 +381,8 @@ public sealed interface Operation
   /// as the catalog says.
   ///
   /// @param forMillis 0 for not at all
-  record KeepChanges(long forMillis) implements Operation {}
+  /// @param isKeysOnly whether only the keys are recorded, for backups
+  record KeepChanges(long forMillis, boolean isKeysOnly) implements Operation {}
 
   /// Asks something of the locks, which have a partition of their own: that of table
   /// [dev.gamut.model.lock.LocksTable].
@@ -419,6 +440,9 @@ public sealed interface Operation
     /// Asks for the digests of the users' tokens, too, in place of a known version.
     public static final long WITH_TOKENS = -1;
 
+    /// Asks for the [dev.gamut.model.BackupState] instead of the users.
+    public static final long WITH_BACKUPS = -2;
+
     public NewestCatalog(long knownVersion) {
       this(knownVersion, false);
     }
@@ -446,19 +470,7 @@ public sealed interface Operation
 
   /// Whether nodes of the first releases know it. They end the connection over any other.
   default boolean isOfFirstReleases() {
-    return this instanceof CatalogChange change
-        ? change.number() <= LAST_NUMBER_OF_FIRST_RELEASES
-        : !(this instanceof Update
-            || this instanceof ReadChanges
-            || this instanceof KeepChanges
-            || this instanceof OfCut
-            || this instanceof ReadView
-            || this instanceof CloseView
-            || this instanceof OfTransaction
-            || this instanceof OfCopy
-            || this instanceof ScanStored
-            || this instanceof ScanReplica
-            || (this instanceof NewestCatalog(_, boolean withUsers) && withUsers));
+    return OperationCodec.isOfFirstReleases(this);
   }
 
   /// Its number in the wire format.

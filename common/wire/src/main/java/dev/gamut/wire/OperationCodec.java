@@ -47,7 +47,10 @@ final class OperationCodec {
       case Operation.Scan scan -> writeScan(scan, out.u8(4));
       case Operation.Query query -> writeQuery(query, out.u8(20));
       case Operation.ReadChanges changes -> writeChanges(changes, out.u8(41));
-      case Operation.KeepChanges(long forMillis) -> out.u8(42).varint(forMillis);
+      case Operation.KeepChanges of -> out.u8(of.isKeysOnly() ? 60 : 42).varint(of.forMillis());
+      case ReadViewChanges of -> of.writeFields(out.u8(ReadViewChanges.NUMBER));
+      case ReadChangedKeys of -> of.writeFields(out.u8(ReadChangedKeys.NUMBER));
+      case BackupChange of -> of.writeFields(out.u8(BackupChange.NUMBER));
       case Operation.OfCut cut -> ViewCodec.write(cut, out);
       case Operation.ReadView view -> ViewCodec.write(view, out.u8(47));
       case Operation.ScanReplica scan -> ViewCodec.write(scan, out);
@@ -323,7 +326,7 @@ final class OperationCodec {
       }
       case 40 -> new CatalogChange.ResizePartition(readPartition(in), readNode(in));
       case 41 -> readChanges(in);
-      case 42 -> new Operation.KeepChanges(notNegative(in));
+      case 42, 60 -> new Operation.KeepChanges(notNegative(in), kind == 60);
       case 43 -> createIndex(in, IndexSpec.Scope.GLOBAL);
       case 44 -> {
         String user = in.text();
@@ -344,12 +347,7 @@ final class OperationCodec {
       case 56 -> new CatalogChange.RenameTable(in.text(), in.text());
       case 57 -> new CatalogChange.OfRestore(RestoreStep.read(in));
       case 59 -> new CatalogChange.AcceptReplicas(readNode(in), in.varint());
-      case 46 -> ViewCodec.readCut(in, false);
-      case Operation.OfCut.SCOPED_NUMBER -> ViewCodec.readCut(in, true);
-      case Operation.ScanReplica.NUMBER -> ViewCodec.readScan(in);
-      case 47 -> ViewCodec.readView(in);
-      case 48 -> new Operation.CloseView(readPartition(in), in.i64());
-      default -> throw new MalformedException("unknown operation " + kind);
+      default -> ViewCodec.read(kind, in);
     };
   }
 
@@ -471,5 +469,26 @@ final class OperationCodec {
       throw new MalformedException(
           "invalid page limits: " + countMax + " items, " + sizeMax + " bytes");
     }
+  }
+
+  static boolean isOfFirstReleases(Operation operation) {
+    return switch (operation) {
+      case CatalogChange change -> change.number() <= Operation.LAST_NUMBER_OF_FIRST_RELEASES;
+      case Operation.Update _,
+          Operation.ReadChanges _,
+          Operation.KeepChanges _,
+          Operation.OfCut _,
+          Operation.ReadView _,
+          Operation.CloseView _,
+          Operation.OfTransaction _,
+          Operation.OfCopy _,
+          Operation.ScanStored _,
+          Operation.ScanReplica _,
+          ReadViewChanges _,
+          ReadChangedKeys _ ->
+          false;
+      case Operation.NewestCatalog(_, boolean withUsers) -> !withUsers;
+      default -> true;
+    };
   }
 }

@@ -10,6 +10,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
+import dev.gamut.model.BackupState;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Item;
@@ -28,7 +29,23 @@ import org.jspecify.annotations.Nullable;
 /// What a node answers to one attempt.
 public sealed interface Result {
   /// The operation was carried out, and this is what it gave.
-  sealed interface Done extends Result {}
+  sealed interface Done extends Result
+      permits TrackedChanges,
+          Found,
+          Missing,
+          Page,
+          Matches,
+          CatalogResult,
+          Changed,
+          ClientGranted,
+          StatusResult,
+          ConflictsResult,
+          ChangesResult,
+          ViewResult,
+          ReplicaPage,
+          CopyState,
+          LockResult,
+          LocksResult {}
 
   /// What the replicated state says of a write; settles the operation unless it is unknown.
   record Written(Outcome outcome) implements Result {}
@@ -79,9 +96,12 @@ public sealed interface Result {
     ///
     /// @param knownVersion [Operation.NewestCatalog#WITH_TOKENS] for a backup
     public static CatalogResult withUsers(Catalog catalog, long knownVersion) {
-      boolean isForBackup = knownVersion == Operation.NewestCatalog.WITH_TOKENS;
       Catalog shown =
-          isForBackup ? catalog.withPending(PendingReplicas.UNTRACKED) : catalog.withoutDigests();
+          knownVersion == Operation.NewestCatalog.WITH_TOKENS
+              ? catalog.withPending(PendingReplicas.UNTRACKED).with(BackupState.NONE)
+              : knownVersion == Operation.NewestCatalog.WITH_BACKUPS
+                  ? catalog.withoutUsers().with(catalog.backups())
+                  : catalog.withoutDigests();
       return new CatalogResult(shown.encode());
     }
   }
@@ -304,6 +324,10 @@ public sealed interface Result {
         known.write(out);
         out.bool(isSettled);
       }
+      case TrackedChanges of -> {
+        writePage(of.page(), out.u8(19).u8(of.state().ordinal()));
+        out.bytes(of.position()).bool(of.isSettled());
+      }
       case CopyState(Bytes state, WriteName next, Version at) -> {
         next.write(out.u8(16).bytes(state));
         at.write(out);
@@ -373,6 +397,12 @@ public sealed interface Result {
       case 16 -> new CopyState(in.bytes(), WriteName.read(in), Version.read(in));
       case 17 -> new ViewResult(readNode(in.varint()), in.i64(), in.i64(), ViewDetails.read(in));
       case 18 -> new ReplicaPage(readPage(in), Frontier.read(in), in.bool());
+      case 19 ->
+          new TrackedChanges(
+              in.constant("state of tracked changes", TrackedChanges.State.values()),
+              readPage(in),
+              in.bytes(),
+              in.bool());
       default -> throw new MalformedException("unknown result " + kind);
     };
   }

@@ -8,12 +8,29 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.Limits;
 import java.util.List;
 
 /// Encodes the operations with which backups and reports read tables.
 /// `docs/internals/formats/frames.md` has their layout.
 final class ViewCodec {
   private ViewCodec() {}
+
+  /// Reads the fields of the operation with the given number.
+  static Operation read(int kind, ByteReader in) throws MalformedException {
+    return switch (kind) {
+      case 46 -> readCut(in, false);
+      case Operation.OfCut.SCOPED_NUMBER -> readCut(in, true);
+      case Operation.ScanReplica.NUMBER -> readScan(in, false);
+      case Operation.ScanReplica.KEYED_NUMBER -> readScan(in, true);
+      case 47 -> readView(in);
+      case 48 -> new Operation.CloseView(readPartition(in), in.i64());
+      case ReadViewChanges.NUMBER -> ReadViewChanges.readFields(in);
+      case ReadChangedKeys.NUMBER -> ReadChangedKeys.readFields(in);
+      case BackupChange.NUMBER -> BackupChange.readFields(in);
+      default -> throw new MalformedException("unknown operation " + kind);
+    };
+  }
 
   static void write(Operation.OfCut of, ByteWriter out) {
     out.u8(of.isScoped() ? Operation.OfCut.SCOPED_NUMBER : 46);
@@ -23,7 +40,8 @@ final class ViewCodec {
     }
   }
 
-  static Operation.OfCut readCut(ByteReader in, boolean isScoped) throws MalformedException {
+  private static Operation.OfCut readCut(ByteReader in, boolean isScoped)
+      throws MalformedException {
     long cut = in.i64();
     Operation.CutStep step = in.constant("step of a cut", Operation.CutStep.values());
     List<PartitionId> scope = isScoped ? in.list(1, OperationCodec::readPartition) : List.of();
@@ -38,7 +56,7 @@ final class ViewCodec {
     out.bytes(of.from()).varint(of.countMax()).varint(of.sizeMax());
   }
 
-  static Operation.ReadView readView(ByteReader in) throws MalformedException {
+  private static Operation.ReadView readView(ByteReader in) throws MalformedException {
     PartitionId partition = readPartition(in);
     long view = in.i64();
     Bytes from = in.bytes();
@@ -49,15 +67,25 @@ final class ViewCodec {
   }
 
   static void write(Operation.ScanReplica scan, ByteWriter out) {
-    out.u8(Operation.ScanReplica.NUMBER);
+    boolean isKeyed = !scan.keys().isEmpty();
+    out.u8(isKeyed ? Operation.ScanReplica.KEYED_NUMBER : Operation.ScanReplica.NUMBER);
     out.bytes(scan.from()).varint(scan.countMax()).varint(scan.sizeMax()).bool(scan.settles());
+    if (isKeyed) {
+      out.list(scan.keys(), out::bytes);
+    }
   }
 
-  static Operation.ScanReplica readScan(ByteReader in) throws MalformedException {
+  private static Operation.ScanReplica readScan(ByteReader in, boolean isKeyed)
+      throws MalformedException {
     Bytes from = in.bytes();
     long countMax = in.varint();
     long sizeMax = in.varint();
     checkPage(countMax, sizeMax);
-    return new Operation.ScanReplica(from, (int) countMax, (int) sizeMax, in.bool());
+    boolean settles = in.bool();
+    List<Bytes> keys = isKeyed ? in.list(1, ByteReader::bytes) : List.of();
+    if (isKeyed && (keys.isEmpty() || keys.size() > Limits.PAGE_COUNT_MAX)) {
+      throw new MalformedException("a read of " + keys.size() + " keys");
+    }
+    return new Operation.ScanReplica(from, (int) countMax, (int) sizeMax, settles, keys);
   }
 }

@@ -232,7 +232,20 @@ final class WireSamples {
   }
 
   private static Operation ofItems(RandomSource entropy, Bytes encodedKey) {
-    return switch (entropy.below(13)) {
+    return switch (entropy.below(16)) {
+      case 15 ->
+          new ReadChangedKeys(
+              bytes(entropy, 9), positive(entropy), positive(entropy), entropy.chance(0.5));
+      case 14 ->
+          new ReadViewChanges(
+              new PartitionId(positive(entropy)),
+              number(entropy),
+              bytes(entropy, 9),
+              encodedKey,
+              positive(entropy),
+              positive(entropy));
+      case 13 ->
+          new Operation.ScanReplica(encodedKey, 1, positive(entropy), false, List.of(encodedKey));
       case 12 ->
           new Operation.ScanReplica(
               encodedKey, positive(entropy), positive(entropy), entropy.chance(0.5));
@@ -254,7 +267,7 @@ final class WireSamples {
       case 5 ->
           new Operation.ReadChanges(
               bytes(entropy, 5), positive(entropy), positive(entropy), (int) upTo(entropy, 10_000));
-      case 6 -> new Operation.KeepChanges(natural(entropy));
+      case 6 -> new Operation.KeepChanges(natural(entropy), entropy.chance(0.5));
       case 0 -> new Operation.Get(encodedKey);
       case 1 ->
           new Operation.Put(

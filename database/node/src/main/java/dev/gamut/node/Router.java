@@ -33,6 +33,8 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
+import dev.gamut.wire.ReadChangedKeys;
+import dev.gamut.wire.ReadViewChanges;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.RequestShape;
@@ -75,6 +77,7 @@ final class Router {
             case Operation.GetConflicts of -> shards.of(of.partition());
             case Operation.ChooseLeader of -> shards.of(of.partition());
             case Operation.ReadView of -> shards.of(of.partition());
+            case ReadViewChanges of -> shards.of(of.partition());
             case Operation.CloseView of -> shards.of(of.partition());
             case Operation.GetCatalog _, Operation.GetStatus _ -> shards.first();
           };
@@ -140,6 +143,7 @@ final class Router {
       case Operation.ChooseLeader(var partition, var leader) ->
           chooseLeader(call, partition, leader);
       case Operation.ReadView of -> view(call, of.partition());
+      case ReadViewChanges of -> view(call, of.partition());
       case Operation.CloseView of -> view(call, of.partition());
     }
   }
@@ -294,7 +298,8 @@ final class Router {
     return switch (call.request().operation()) {
       case CatalogChange change -> forCatalog ? checkChange(change, call, replica) : notHere();
       case Operation.NewestCatalog _ -> forCatalog ? null : notHere();
-      case Operation.ScanReplica _ -> descriptor.isLeaderless() ? null : notHere();
+      case Operation.ScanReplica _, ReadChangedKeys _ ->
+          descriptor.isLeaderless() ? null : notHere();
       case Operation.PagedRead _ -> forCatalog ? notHere() : null;
       case Operation.OfCut _ ->
           forCatalog || replica.holdsLocks() || descriptor.isLeaderless() ? notHere() : null;

@@ -14,7 +14,7 @@ import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
 /// The native resources of one page that is being read on the scan thread.
-final class DiskScan implements AutoCloseable {
+final class DiskScan implements SlicedRead {
   /// Tombstones and old versions that one slice skips in a row: a few milliseconds of work.
   static final int SKIPPED_ENTRIES_MAX = 10_000;
 
@@ -38,8 +38,8 @@ final class DiskScan implements AutoCloseable {
     cursor = new PageCursor(iterator, range, clock);
   }
 
-  /// Reads one slice. Returns the page, or null if another slice is needed.
-  @Nullable Page advance(long untilNanos) throws RocksDBException {
+  @Override
+  public @Nullable Page advance(long untilNanos) throws RocksDBException {
     skipped = null;
     try {
       return cursor.advance(untilNanos);

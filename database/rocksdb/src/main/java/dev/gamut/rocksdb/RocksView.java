@@ -2,11 +2,14 @@ package dev.gamut.rocksdb;
 
 import static dev.gamut.base.Invariant.check;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.storage.Store.Caller;
 import dev.gamut.storage.Store.Page;
 import dev.gamut.storage.Store.Range;
 import dev.gamut.storage.Store.View;
+import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.Snapshot;
 
@@ -33,6 +36,15 @@ final class RocksView implements View {
 
   @Override
   public void scan(Range range, Caller caller, Consumer<Page> answer) {
+    read(range, null, caller, answer);
+  }
+
+  @Override
+  public void getAll(List<Bytes> keys, int bytesMax, Consumer<Page> answer) {
+    read(new Range(Bytes.EMPTY, null, Integer.MAX_VALUE, bytesMax), keys, Caller.PATIENT, answer);
+  }
+
+  private void read(Range range, @Nullable List<Bytes> keys, Caller caller, Consumer<Page> answer) {
     check(!closed, "scan of a closed view");
     Caller whileOpen =
         new Caller() {
@@ -54,7 +66,7 @@ final class RocksView implements View {
             answer.accept(page);
           }
         };
-    scans.add(new ScanQueue.Request(range, snapshot, false, whileOpen, answerIfOpen));
+    scans.add(new ScanQueue.Request(range, snapshot, false, whileOpen, answerIfOpen, keys));
   }
 
   @Override

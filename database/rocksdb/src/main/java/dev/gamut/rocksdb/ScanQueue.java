@@ -1,5 +1,8 @@
 package dev.gamut.rocksdb;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.Bytes;
 import dev.gamut.rocksdb.LostKeys.Span;
 import dev.gamut.storage.Store.Caller;
 import dev.gamut.storage.Store.Page;
@@ -26,18 +29,29 @@ final class ScanQueue {
   private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /// @param snapshot null for the latest state
+  /// @param keys the only keys to read, from a snapshot; null to scan the range
   record Request(
       Range range,
       @Nullable Snapshot snapshot,
       boolean fillCache,
       Caller caller,
-      Consumer<Page> answer) {}
+      Consumer<Page> answer,
+      @Nullable List<Bytes> keys) {
+    Request(
+        Range range,
+        @Nullable Snapshot snapshot,
+        boolean fillCache,
+        Caller caller,
+        Consumer<Page> answer) {
+      this(range, snapshot, fillCache, caller, answer, null);
+    }
+  }
 
   /// Belongs to the scan thread while it is part of the running job, and otherwise to the loop.
   private static final class Scan {
     final Request request;
     boolean abandoned;
-    @Nullable DiskScan open;
+    @Nullable SlicedRead open;
     @Nullable Page page;
     @Nullable RocksDBException failure;
 
@@ -124,9 +138,21 @@ final class ScanQueue {
     }
     Request request = scan.request;
     if (scan.open == null) {
+      List<Bytes> keys = request.keys();
       scan.open =
-          new DiskScan(
-              context.database(), request.range(), request.snapshot(), request.fillCache(), clock);
+          keys == null
+              ? new DiskScan(
+                  context.database(),
+                  request.range(),
+                  request.snapshot(),
+                  request.fillCache(),
+                  clock)
+              : new KeyListRead(
+                  context.database(),
+                  keys,
+                  request.range().bytesMax(),
+                  requireNonNull(request.snapshot()),
+                  clock);
     }
     try {
       scan.page = scan.open.advance(untilNanos);
@@ -165,7 +191,7 @@ final class ScanQueue {
 
   /// A view also skips entries that were written after it, which are not garbage.
   private void reportSkipped(Scan scan) {
-    Span span = scan.open == null ? null : scan.open.skipped();
+    Span span = scan.open instanceof DiskScan open ? open.skipped() : null;
     if (span != null && scan.request.snapshot() == null) {
       reclaimer.skipped(span, DiskScan.SKIPPED_ENTRIES_MAX);
     }

@@ -8,6 +8,7 @@ import dev.gamut.real.loop.FatalHandler;
 import dev.gamut.real.network.SiteLinks;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.RedisConfig;
+import dev.gamut.server.gateway.BackupScheduler;
 import dev.gamut.server.gateway.IndexKeeper;
 import dev.gamut.server.http.HttpGateway;
 import dev.gamut.server.http.ProbeServer;
@@ -28,7 +29,8 @@ import org.slf4j.LoggerFactory;
 /// The lifecycle of a server process: its node, gateways and background jobs.
 ///
 ///     start     recover and start the node ([ServerNode]), open the Redis port if one is
-///               configured and then the HTTP port, and start the background jobs ([IndexKeeper])
+///               configured and then the HTTP port, and start the background jobs ([IndexKeeper],
+///               [BackupScheduler])
 ///     restart   if the store fails, for example on a damaged block, stop everything and start
 ///               again in the same process, as after a crash; the store is salvaged when it opens
 ///     stop      fail the readiness check, transfer leadership, keep serving for the shutdown
@@ -67,6 +69,7 @@ final class NodeProcess {
   private @Nullable HttpGateway http;
   private @Nullable RedisGateway redis;
   private @Nullable IndexKeeper indexes;
+  private @Nullable BackupScheduler backups;
 
   /// @param halt ends the process, and does not return
   NodeProcess(NodeConfig config, NodeStorage storage, SiteLinks links, FatalHandler halt) {
@@ -98,6 +101,7 @@ final class NodeProcess {
       redis = ofRedis == null ? null : RedisGateway.open(started, ofRedis);
       http = HttpGateway.open(started);
       indexes = IndexKeeper.start(started);
+      backups = BackupScheduler.start(started);
     } finally {
       changing.unlock();
     }
@@ -237,6 +241,11 @@ final class NodeProcess {
   }
 
   private void end() throws IOException {
+    BackupScheduler scheduler = backups;
+    backups = null;
+    if (scheduler != null) {
+      scheduler.close();
+    }
     IndexKeeper keeper = indexes;
     indexes = null;
     if (keeper != null) {

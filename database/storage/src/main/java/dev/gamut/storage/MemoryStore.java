@@ -296,6 +296,18 @@ public final class MemoryStore implements Store {
     }
 
     @Override
+    public void getAll(List<Bytes> keys, int bytesMax, Consumer<Page> answer) {
+      checkOpen();
+      check(!closed, "read of a closed view");
+      later(
+          () -> {
+            if (!closed) {
+              answer.accept(new PageBuilder(bytesMax).of(keys, snapshot::get, null));
+            }
+          });
+    }
+
+    @Override
     public void close() {
       if (!closed) {
         closed = true;

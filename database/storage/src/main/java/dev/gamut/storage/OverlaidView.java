@@ -7,6 +7,8 @@ import dev.gamut.storage.Store.Entry;
 import dev.gamut.storage.Store.Page;
 import dev.gamut.storage.Store.Range;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -65,6 +67,23 @@ final class OverlaidView implements Store.View {
             Range left = new Range(next, rest.to(), rest.countMax(), rest.bytesMax());
             fill(builder, left, caller, answer);
           }
+        });
+  }
+
+  @Override
+  public void getAll(List<Bytes> keys, int bytesMax, Consumer<Page> answer) {
+    below.getAll(
+        keys.stream().filter(key -> !changes.containsKey(key)).toList(),
+        bytesMax,
+        page -> {
+          Map<Bytes, Bytes> stored = new HashMap<>();
+          page.entries().forEach(entry -> stored.put(entry.key(), entry.value()));
+          answer.accept(
+              new PageBuilder(bytesMax)
+                  .of(
+                      keys,
+                      key -> changes.containsKey(key) ? changes.get(key) : stored.get(key),
+                      page.next()));
         });
   }
 

@@ -3,6 +3,8 @@ package dev.gamut.storage;
 import dev.gamut.base.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Gathers the entries of one page until a limit of its range is reached; so that every store ends
 /// its pages at the same entry.
@@ -17,6 +19,11 @@ public final class PageBuilder {
   public PageBuilder(Store.Range range) {
     this.range = range;
     this.entries = new ArrayList<>(Math.min(range.countMax(), ROOM_MAX));
+  }
+
+  /// Creates a builder that is limited only by size.
+  public PageBuilder(int bytesMax) {
+    this(new Store.Range(Bytes.EMPTY, null, Integer.MAX_VALUE, bytesMax));
   }
 
   /// Whether an entry of this many bytes still belongs to the page. When not, its key is where the
@@ -40,5 +47,24 @@ public final class PageBuilder {
   /// The page, with which the range ends.
   public Store.Page last() {
     return new Store.Page(entries, null);
+  }
+
+  /// Adds the keys that have a value, and returns the page. It ends at the first that does not fit.
+  ///
+  /// @param next where the page ends if all fit; null if there is no next page
+  Store.Page of(List<Bytes> keys, Function<Bytes, @Nullable Bytes> values, @Nullable Bytes next) {
+    for (Bytes key : keys) {
+      if (key.equals(next)) {
+        break;
+      }
+      Bytes value = values.apply(key);
+      if (value != null) {
+        if (!fits(key.length() + value.length())) {
+          return upTo(key);
+        }
+        add(key, value);
+      }
+    }
+    return new Store.Page(entries, next);
   }
 }

@@ -211,6 +211,10 @@ public interface Store extends AutoCloseable {
       scan(range, answer);
     }
 
+    /// Reads the given keys, which are in ascending order, and returns those that exist. The page
+    /// ends early, at the first key whose entry would exceed the size limit.
+    void getAll(List<Bytes> keys, int bytesMax, Consumer<Page> answer);
+
     /// Pages not yet answered never are.
     @Override
     void close();

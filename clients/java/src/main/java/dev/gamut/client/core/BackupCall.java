@@ -6,6 +6,7 @@ import static dev.gamut.base.Invariant.requireGiven;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.TableId;
+import dev.gamut.wire.ReadChangedKeys;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,7 @@ public sealed interface BackupCall extends Call {
   /// @param skipped nodes that are not asked, because they are known not to respond
   /// @param settled replicas that have completed their conditional writes for an earlier page of
   ///   this scan; the others are asked to do so
+  /// @param keys if not empty, only these encoded keys are read, in ascending order
   record ScanReplicas(
       TableId table,
       Bytes from,
@@ -55,9 +57,23 @@ public sealed interface BackupCall extends Call {
       List<NodeId> settled,
       int countMax,
       int sizeMax,
-      long timeoutNanos)
+      long timeoutNanos,
+      List<Bytes> keys)
       implements BackupCall {
+    /// Creates a scan of all keys.
+    public ScanReplicas(
+        TableId table,
+        Bytes from,
+        List<NodeId> skipped,
+        List<NodeId> settled,
+        int countMax,
+        int sizeMax,
+        long timeoutNanos) {
+      this(table, from, skipped, settled, countMax, sizeMax, timeoutNanos, List.of());
+    }
+
     public ScanReplicas {
+      keys = requireAllGiven(keys, "keys");
       requireGiven(table, "table");
       requireGiven(from, "from");
       skipped = requireAllGiven(skipped, "skipped");
@@ -65,6 +81,29 @@ public sealed interface BackupCall extends Call {
       Call.requireTime(timeoutNanos);
     }
   }
+
+  /// Reads changed items from a view. The reply is a [Reply.Part] with [TrackedChanges].
+  ///
+  /// @see dev.gamut.wire.ReadViewChanges
+  record ReadChangedItems(
+      Reply.PartitionView view,
+      Bytes after,
+      Bytes from,
+      int countMax,
+      int sizeMax,
+      long timeoutNanos)
+      implements BackupCall {}
+
+  /// Lists the changed keys of one replica or handoff node of a leaderless partition. The reply is
+  /// a [Reply.Part] with [TrackedChanges].
+  ///
+  /// @param from an encoded key that selects the partition
+  record ListChangedKeys(
+      TableId table, Bytes from, NodeId node, ReadChangedKeys read, long timeoutNanos)
+      implements BackupCall {}
+
+  /// Reads the backup schedule and its status. The reply is a catalog that contains them.
+  record GetSchedule(long timeoutNanos) implements BackupCall {}
 
   record CloseViews(List<Reply.PartitionView> views, long timeoutNanos) implements BackupCall {
     public CloseViews {

@@ -7,7 +7,6 @@ import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.item.ItemLines;
 import dev.gamut.backup.read.TableReader.ViewLostException;
 import dev.gamut.backup.repository.KnownPartitions.Known;
-import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.SavedPartition;
@@ -15,17 +14,12 @@ import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.Manifest.Validity;
 import dev.gamut.backup.repository.PieceWriter;
 import dev.gamut.backup.repository.RegionCutter;
+import dev.gamut.backup.repository.Tracking;
 import dev.gamut.base.NameSuggestions;
-import dev.gamut.base.Release;
-import dev.gamut.client.core.BackupCall;
-import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.FencingTokens;
-import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
-import dev.gamut.model.TableSpec;
 import dev.gamut.model.TransactionTables;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,6 +38,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads tables from a cluster into backup chunks, and returns the manifest of the backup.
@@ -52,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 ///                are merged from their replicas ([TableReader])
 ///     save       read a few partitions at a time, and split their items into chunks at keys chosen
 ///                by hash, so that boundaries are stable between backups ([RegionCutter])
+///     track      for a large table whose changes are tracked, read only those ([IncrementalReads])
 ///     skip       reuse the chunks of a partition that has not changed ([KnownPartitions])
 ///     retry      read a table again if part of it was lost to a node restart, a replica move or an
 ///                online migration
@@ -70,7 +66,11 @@ public final class BackupRun {
   private final ClusterClient client;
   private final PieceWriter pieces;
   private final AtomicLong items = new AtomicLong();
-  private final List<String> missing = new ArrayList<>();
+  private final IncrementalReads incremental;
+  private final LongSupplier clock;
+
+  /// When each table's last item was determined, by its id.
+  private final Map<Integer, Long> readUntil = new TreeMap<>();
 
   /// Every table that an attempt has selected, by name.
   private final Map<String, Table> selected = new LinkedHashMap<>();
@@ -90,14 +90,19 @@ public final class BackupRun {
       List<Region> regions,
       List<SavedPartition> partitions,
       List<String> reasons,
-      FencingTokens fences) {}
+      FencingTokens fences,
+      Tracking tracking) {}
 
   /// @param loss why the part was not read to its end; null if it was
   /// @param validity null if no later backup can reuse the regions
   private record SavedPart(
       List<Region> regions, @Nullable String loss, @Nullable Validity validity) {}
 
-  public BackupRun(ClusterClient client, PieceWriter pieces) {
+  /// @param clock for [#readUntil]
+  public BackupRun(
+      ClusterClient client, PieceWriter pieces, IncrementalReads incremental, LongSupplier clock) {
+    this.incremental = incremental;
+    this.clock = clock;
     this.client = client;
     this.pieces = pieces;
   }
@@ -107,12 +112,17 @@ public final class BackupRun {
     return items.get();
   }
 
+  /// See [Manifest.ArchiveLink#readUntil].
+  Map<Integer, Long> readUntil() {
+    return readUntil;
+  }
+
   /// @param names the tables; empty for the whole cluster, with flags and users
   /// @param progress receives a line for each further attempt
   public Manifest run(List<String> names, Consumer<String> progress)
       throws IOException, InterruptedException {
     Catalog first = client.catalog();
-    requireNoRestore(first);
+    Snapshots.requireNoRestore(first);
     List<Table> all = TableReader.all(first);
     List<String> wanted = names.isEmpty() ? null : List.copyOf(new LinkedHashSet<>(names));
     List<String> known = all.stream().map(Table::name).toList();
@@ -127,7 +137,7 @@ public final class BackupRun {
     for (int attempt = 1; ; attempt++) {
       try (TableReader reader = new TableReader(client)) {
         reader.openNamed(wanted);
-        requireNoRestore(reader.catalog());
+        Snapshots.requireNoRestore(reader.catalog());
         List<Table> tables = TableReader.selected(reader.catalog(), wanted);
         tables.forEach(table -> selected.put(table.name(), table));
         String loss = read(reader, unsaved(reader, tables), attempt == ATTEMPTS_MAX);
@@ -136,14 +146,6 @@ public final class BackupRun {
         }
         progress.accept(loss + "; reading the affected tables again");
       }
-    }
-  }
-
-  private static void requireNoRestore(Catalog catalog) {
-    if (catalog.flags().containsKey(Manifest.RESTORE_FLAG)) {
-      throw BackupException.refused(
-          "a restore of this cluster is in progress, so a backup would lack its tables",
-          "Wait for `gamut restore --cluster` to finish, or run it again if it was interrupted.");
     }
   }
 
@@ -173,43 +175,32 @@ public final class BackupRun {
       throws IOException, InterruptedException {
     ExecutorService readers = Executors.newFixedThreadPool(AT_A_TIME);
     Map<Table, List<Future<SavedPart>>> parts = new LinkedHashMap<>();
+    Map<Table, Tracking> trackings = new HashMap<>();
+    long openedMillis = clock.getAsLong();
     try {
       for (Table table : tables) {
+        IncrementalReads.Outcome tracked = incremental.read(reader, table, items::incrementAndGet);
+        TableBackup base = tracked.base();
+        if (base != null) {
+          finish(
+              table,
+              new TableContents(
+                  base.regions(),
+                  base.partitions(),
+                  List.of(),
+                  reader.fences(table),
+                  tracked.tracking()),
+              openedMillis);
+          continue;
+        }
+        trackings.put(table, tracked.tracking());
         parts.put(
             table,
             reader.parts(table).stream()
                 .map(part -> readers.submit(() -> save(reader, table, part)))
                 .toList());
       }
-      String firstLoss = null;
-      for (Map.Entry<Table, List<Future<SavedPart>>> each : parts.entrySet()) {
-        Table table = each.getKey();
-        List<Region> regions = new ArrayList<>();
-        List<SavedPartition> partitions = new ArrayList<>();
-        List<String> reasons = new ArrayList<>();
-        for (Future<SavedPart> future : each.getValue()) {
-          SavedPart part = join(future);
-          int start = regions.size();
-          regions.addAll(part.regions());
-          if (part.validity() != null) {
-            partitions.add(new SavedPartition(part.validity(), start, regions.size()));
-          }
-          if (part.loss() != null) {
-            reasons.add(part.loss());
-            if (!isLast && isTransactional(table)) {
-              return part.loss();
-            }
-          }
-        }
-        if (reasons.isEmpty() || isLast) {
-          reasons.addAll(reader.missing(table.name()));
-          saved.put(
-              table.id(), new TableContents(regions, partitions, reasons, reader.fences(table)));
-        } else if (firstLoss == null) {
-          firstLoss = reasons.getFirst();
-        }
-      }
-      return firstLoss;
+      return collect(reader, parts, trackings, isLast, openedMillis);
     } finally {
       // An interrupt could close a file that another reader is writing.
       parts.values().forEach(futures -> futures.forEach(future -> future.cancel(false)));
@@ -217,6 +208,59 @@ public final class BackupRun {
       readers.close();
       isAbandoned = false;
     }
+  }
+
+  private @Nullable String collect(
+      TableReader reader,
+      Map<Table, List<Future<SavedPart>>> parts,
+      Map<Table, Tracking> trackings,
+      boolean isLast,
+      long openedMillis)
+      throws IOException, InterruptedException {
+    String firstLoss = null;
+    for (Map.Entry<Table, List<Future<SavedPart>>> each : parts.entrySet()) {
+      Table table = each.getKey();
+      List<Region> regions = new ArrayList<>();
+      List<SavedPartition> partitions = new ArrayList<>();
+      List<String> reasons = new ArrayList<>();
+      for (Future<SavedPart> future : each.getValue()) {
+        SavedPart part = join(future);
+        int start = regions.size();
+        regions.addAll(part.regions());
+        if (part.validity() != null) {
+          partitions.add(new SavedPartition(part.validity(), start, regions.size()));
+        }
+        if (part.loss() != null) {
+          reasons.add(part.loss());
+          if (!isLast && isTransactional(table)) {
+            return part.loss();
+          }
+        }
+      }
+      if (reasons.isEmpty() || isLast) {
+        reasons.addAll(reader.missing(table.name()));
+        finish(
+            table,
+            new TableContents(
+                regions,
+                partitions,
+                reasons,
+                reader.fences(table),
+                requireNonNull(trackings.get(table))),
+            openedMillis);
+      } else if (firstLoss == null) {
+        firstLoss = reasons.getFirst();
+      }
+    }
+    return firstLoss;
+  }
+
+  /// A table without a snapshot may contain any write made while it was read.
+  private void finish(Table table, TableContents contents, long openedMillis) {
+    saved.put(table.id(), contents);
+    readUntil.put(
+        table.id().value(),
+        table.spec().strategy().ordersWrites() ? openedMillis : clock.getAsLong());
   }
 
   private SavedPart save(TableReader reader, Table table, TableReader.Part part)
@@ -269,67 +313,24 @@ public final class BackupRun {
       if (catalog.table(earlier.name()) == null && !isRenamed) {
         List<String> reasons = List.of(TableReader.DROPPED);
         backups.add(
-            backup(earlier, new TableContents(List.of(), List.of(), reasons, FencingTokens.NONE)));
+            backup(
+                earlier,
+                new TableContents(
+                    List.of(), List.of(), reasons, FencingTokens.NONE, Tracking.NONE)));
       }
     }
+    List<String> missing = new ArrayList<>();
     for (String name : reader.incomplete()) {
       if (!selected.containsKey(name)) {
         reader.missing(name).forEach(reason -> missing.add("table " + name + ": " + reason));
       }
     }
-    List<Manifest.SavedUser> users = isOfCluster ? users() : List.of();
-    return new Manifest(
-        Lineage.of(catalog),
-        Release.CURRENT.toString(),
-        cutMillis,
-        isOfCluster,
-        new Manifest.Numbers(catalog.counters().table(), catalog.counters().client()),
-        missing,
-        backups,
-        isOfCluster ? flags(catalog) : List.of(),
-        users);
+    return Snapshots.manifest(client, catalog, () -> cutMillis, isOfCluster, backups, missing);
   }
 
   private static TableBackup backup(Table table, TableContents contents) {
-    TableSpec before = TableCopy.kindBefore(table.spec());
-    return new TableBackup(
-        TableCopy.forNew(table.spec()),
-        table.indexes().stream().map(BackupRun::saved).toList(),
-        contents.regions(),
-        contents.partitions(),
-        contents.reasons(),
-        before == null
-            ? null
-            : new Manifest.Conversion(before, TableCopy.switchedMillis(table.spec())),
-        new Manifest.SavedFences(contents.fences().floor(), contents.fences().tokens()));
-  }
-
-  /// Which only an administrator can read; where nobody has to say who they are, there are none.
-  private List<Manifest.SavedUser> users() throws InterruptedException {
-    Reply reply = client.ask(new BackupCall.GetUsers(client.timeoutNanos()));
-    if (!(reply instanceof Reply.CatalogIs(Catalog catalog))) {
-      missing.add("the users: " + BackupException.of(reply).text());
-      return List.of();
-    }
-    return catalog.users().values().stream()
-        .map(
-            user -> {
-              Map<String, String> rights = new TreeMap<>();
-              user.rights().forEach((table, right) -> rights.put(table, right.name()));
-              return new Manifest.SavedUser(user.name(), user.digest().toHex(), rights);
-            })
-        .toList();
-  }
-
-  private static List<Manifest.SavedFlag> flags(Catalog catalog) {
-    return catalog.flags().values().stream()
-        .map(flag -> new Manifest.SavedFlag(flag.name(), flag.share(), flag.value()))
-        .toList();
-  }
-
-  private static Manifest.SavedIndex saved(IndexSpec index) {
-    return new Manifest.SavedIndex(
-        index.name(), index.fields(), index.scope() == IndexSpec.Scope.GLOBAL);
+    return Snapshots.table(table, contents.reasons(), contents.fences())
+        .with(contents.regions(), contents.partitions(), contents.tracking());
   }
 
   private static <T> T join(Future<T> part) throws IOException, InterruptedException {

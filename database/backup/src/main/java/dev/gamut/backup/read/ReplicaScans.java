@@ -43,26 +43,22 @@ final class ReplicaScans implements AutoCloseable {
     this.client = client;
     this.timeoutNanos = client.timeoutNanos();
     this.omissions = omissions;
-    this.down = down(members);
+    this.down = Snapshots.down(members);
     this.givenUp = down;
   }
 
-  private static List<NodeId> down(List<Reply.MemberStatus> members) {
-    return members.stream()
-        .filter(each -> each.status() == null)
-        .map(each -> each.member().id())
-        .toList();
+  List<NodeId> down() {
+    return down;
   }
 
   /// A multi-leader table is read in every site, whichever site `--site` prefers.
-  private synchronized ClusterClient clientFor(Table table)
-      throws IOException, InterruptedException {
+  synchronized ClusterClient clientFor(Table table) throws IOException, InterruptedException {
     if (!table.spec().strategy().isOfSites()) {
       return client;
     }
     if (ofAllSites == null) {
       ofAllSites = client.openForAllSites();
-      down = down(ofAllSites.members());
+      down = Snapshots.down(ofAllSites.members());
     }
     return ofAllSites;
   }
@@ -87,7 +83,7 @@ final class ReplicaScans implements AutoCloseable {
         if (isGone(through, table)) {
           return;
         }
-        down = down(through.members());
+        down = Snapshots.down(through.members());
       }
       if (merged == null || !(merged.isComplete() || isIncomplete)) {
         boolean maySettle = !unsettled.isEmpty() && 2 * unread.size() < partition.replicas().size();

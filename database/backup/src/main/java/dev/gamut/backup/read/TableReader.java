@@ -10,13 +10,11 @@ import dev.gamut.base.Text;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
-import dev.gamut.client.core.LossRanges;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.FencingTokens;
-import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
-import dev.gamut.wire.LossRange;
+import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -24,6 +22,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -61,6 +60,7 @@ public final class TableReader implements AutoCloseable {
   private final ScheduledExecutorService touching = Executors.newSingleThreadScheduledExecutor();
   private List<Reply.PartitionView> views = List.of();
   private @Nullable Catalog catalog;
+  private boolean supportsTracking;
 
   /// Null if some node is too old to be read replica by replica.
   private @Nullable ReplicaScans replicas;
@@ -152,6 +152,7 @@ public final class TableReader implements AutoCloseable {
     if (allSupport(members, Operation.ScanReplica.NUMBER)) {
       replicas = new ReplicaScans(client, members, omissions);
     }
+    supportsTracking = allSupport(members, BackupChange.NUMBER);
     noteFailovers(selected(opened.catalog(), names));
     var _ =
         touching.scheduleWithFixedDelay(
@@ -187,19 +188,26 @@ public final class TableReader implements AutoCloseable {
 
   /// With asynchronous replication, a failed leader may have writes that no other replica has.
   private void noteFailovers(List<Table> tables) throws InterruptedException {
-    List<Table> async =
-        tables.stream()
-            .filter(table -> table.spec().strategy() == StrategyKind.SINGLE_LEADER)
-            .filter(table -> table.spec().acknowledgement().canLose())
-            .toList();
-    List<Reply.MemberStatus> members = async.isEmpty() ? List.of() : client.members();
-    for (Table table : async) {
-      for (LossRange range : LossRanges.byNode(table, members)) {
-        if (!range.isGone()) {
-          omissions.add(table.name(), null, LossRanges.text(range));
-        }
-      }
+    List<Reply.MemberStatus> members =
+        tables.stream().anyMatch(Snapshots::isAsynchronous) ? client.members() : List.of();
+    for (Table table : tables) {
+      Snapshots.failovers(table, members)
+          .forEach(reason -> omissions.add(table.name(), null, reason));
     }
+  }
+
+  /// Returns the tracked changes of a table since earlier positions, or null if a node is too old
+  /// to track changes.
+  @Nullable Captured changes(Table table, Map<String, Bytes> positions, ChangeCapture.Sink sink)
+      throws IOException, InterruptedException {
+    ReplicaScans scans = replicas;
+    if (!supportsTracking || scans == null) {
+      return null;
+    }
+    return new ChangeCapture(
+            scans.clientFor(table), viewsOf(table), scans.down(), ChangeCapture.PAGE_COUNT, sink)
+        .read(List.of(table), _ -> positions)
+        .get(table.id());
   }
 
   /// Returns the catalog as of the snapshot.
@@ -236,11 +244,7 @@ public final class TableReader implements AutoCloseable {
 
   /// Returns the fencing tokens of the partitions in the snapshot. Release 0.4.0 reports none.
   FencingTokens fences(Table table) {
-    return viewsOf(table).stream()
-        .map(view -> view.opened().details())
-        .filter(Objects::nonNull)
-        .map(Result.ViewDetails::fences)
-        .reduce(FencingTokens.NONE, FencingTokens::merge);
+    return Snapshots.fences(table, views);
   }
 
   private List<Reply.PartitionView> viewsOf(Table table) {

@@ -1,10 +1,14 @@
 package dev.gamut.backup.repository;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Backups.Saved;
+import dev.gamut.backup.storage.Layout;
 import dev.gamut.base.NameSuggestions;
 import dev.gamut.base.Text;
 import java.io.IOException;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -14,8 +18,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the backup that a command reads. Unless the user specifies an id, that is the newest one
-/// that is complete for the request. Where the choice would be a guess, the user has to make it.
+/// Chooses the backup or restore point that a command reads. Unless the user specifies an id or a
+/// time, that is the newest one that is complete for the request. Where the choice would be a
+/// guess, the user has to make it.
 public final class BackupSelector {
   /// How to treat a backup that lacks some of the requested data.
   public enum Incomplete {
@@ -29,15 +34,37 @@ public final class BackupSelector {
 
   /// @param missing what the backup lacks of the requested data; a command then exits with 4
   /// @param skipped for display: each newer backup that was not chosen, and why
+  /// @param startedMillis see [RestorePoint#startedMillis]; 0 for a backup
   public record Selection(
-      String id, Manifest manifest, List<String> missing, List<String> skipped) {}
+      String id,
+      Manifest manifest,
+      List<String> missing,
+      List<String> skipped,
+      long startedMillis) {
+    public boolean isPoint() {
+      return startedMillis > 0;
+    }
+  }
 
   private final Backups backups;
   private final @Nullable String id;
+  private final @Nullable ZonedDateTime at;
   private final Incomplete incomplete;
 
   /// @param id the beginning of a backup's id; null to choose one
   public BackupSelector(Backups backups, @Nullable String id, Incomplete incomplete) {
+    this(backups, id, null, incomplete);
+  }
+
+  /// @param id the beginning of a backup's id, or the id of a restore point; null to choose one
+  /// @param at the time to recover; null for the newest state
+  public BackupSelector(
+      Backups backups, @Nullable String id, @Nullable ZonedDateTime at, Incomplete incomplete) {
+    if (id != null && at != null) {
+      throw BackupException.usage(
+          "both a backup and a time are specified", "Specify only one of them.");
+    }
+    this.at = at;
     this.backups = backups;
     this.id = id;
     this.incomplete = incomplete;
@@ -45,7 +72,62 @@ public final class BackupSelector {
 
   /// Chooses a backup of a whole cluster. One without tables is chosen only if none has tables.
   public Selection forCluster() throws IOException {
+    return select(null, null);
+  }
+
+  /// Chooses a backup that contains all the named tables.
+  ///
+  /// @param reader the cluster that the command is connected to, whose own history is preferred
+  public Selection forTables(Collection<String> tables, @Nullable Lineage reader)
+      throws IOException {
+    return select(tables, reader);
+  }
+
+  /// Returns whether an id is that of a backup or a restore point.
+  public static boolean exists(Backups backups, String id) throws IOException {
+    return backups.ids().contains(id) || archiveWith(backups, id) != null;
+  }
+
+  private static @Nullable Archive archiveWith(Backups backups, String point) throws IOException {
+    if (Layout.millis(point) == 0 || backups.ids().contains(point)) {
+      return null;
+    }
+    for (Archive archive : Archive.of(backups, backups.outlines().readable())) {
+      if (archive.has(point)) {
+        return archive;
+      }
+    }
+    return null;
+  }
+
+  private Selection select(@Nullable Collection<String> tables, @Nullable Lineage reader)
+      throws IOException {
+    boolean allowsIncomplete = incomplete == Incomplete.ALLOW;
+    Archive named = id == null ? null : archiveWith(backups, id);
+    if (id != null && named != null) {
+      return new PointSelector(List.of(named), tables, reader, incomplete != Incomplete.REJECT)
+          .withId(named, id);
+    }
     Backups.Inventory inventory = inventory();
+    List<Archive> archives = id == null ? Archive.of(backups, inventory.readable()) : List.of();
+    PointSelector points = new PointSelector(archives, tables, reader, allowsIncomplete);
+    if (at != null) {
+      return points.at(at, backups);
+    }
+    boolean isInBackup =
+        tables == null
+            || inventory.readable().stream()
+                .anyMatch(each -> each.manifest().tableNames().containsAll(tables));
+    Selection renamed = isInBackup ? null : points.latest(null);
+    if (renamed != null) {
+      return renamed;
+    }
+    Selection backup =
+        tables == null ? backupOfCluster(inventory) : backupOfTables(inventory, tables, reader);
+    return requireNonNullElse(points.latest(backup.manifest()), backup);
+  }
+
+  private Selection backupOfCluster(Backups.Inventory inventory) throws IOException {
     List<Saved> candidates =
         inventory.readable().stream()
             .filter(each -> id != null || each.manifest().isOfCluster())
@@ -61,12 +143,9 @@ public final class BackupSelector {
     return choose(inventory, withTables.isEmpty() ? candidates : withTables, Manifest::missing);
   }
 
-  /// Chooses a backup that contains all the named tables.
-  ///
-  /// @param reader the cluster that the command is connected to, whose own history is preferred
-  public Selection forTables(Collection<String> tables, @Nullable Lineage reader)
+  private Selection backupOfTables(
+      Backups.Inventory inventory, Collection<String> tables, @Nullable Lineage reader)
       throws IOException {
-    Backups.Inventory inventory = inventory();
     List<Saved> candidates =
         inventory.readable().stream()
             .filter(each -> each.manifest().tableNames().containsAll(tables))
@@ -85,7 +164,22 @@ public final class BackupSelector {
 
   /// Returns the names of the tables in the backups that can be chosen.
   Set<String> tableNames() throws IOException {
-    return tableNames(inventory());
+    Archive named = id == null ? null : archiveWith(backups, id);
+    if (id != null && named != null) {
+      return new TreeSet<>(named.read(id).manifest().tableNames());
+    }
+    Backups.Inventory inventory = inventory();
+    Set<String> names = tableNames(inventory);
+    // A table may have been renamed since the last backup.
+    for (Archive archive :
+        id == null ? Archive.of(backups, inventory.readable()) : List.<Archive>of()) {
+      String last =
+          archive.lastBefore(at == null ? Long.MAX_VALUE : at.toInstant().toEpochMilli() + 1);
+      if (last != null) {
+        names.addAll(archive.read(last).manifest().tableNames());
+      }
+    }
+    return names;
   }
 
   private static Set<String> tableNames(Backups.Inventory inventory) {
@@ -133,7 +227,7 @@ public final class BackupSelector {
       }
     }
     Manifest whole = id == null ? backups.read(chosen.id()) : chosen.manifest();
-    return new Selection(chosen.id(), whole, lacks, skipped);
+    return new Selection(chosen.id(), whole, lacks, skipped, 0);
   }
 
   /// Fails if the candidates come from unrelated clusters, or from clusters that ran side by side,

@@ -37,7 +37,7 @@ public final class BackupWriter implements AutoCloseable {
       BackupStorage storage, List<Manifest> earlier, PieceWriter.Verify verify, InstantSource clock)
       throws IOException {
     long latestMillis =
-        new Backups(storage).ids().stream().mapToLong(ManifestCodec::millis).max().orElse(0);
+        new Backups(storage).ids().stream().mapToLong(Layout::millis).max().orElse(0);
     Lease lease = Lease.forBackup(storage, clock);
     try {
       return new BackupWriter(

@@ -3,9 +3,11 @@ package dev.gamut.backup.repository;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.BackupStorage.Access;
+import dev.gamut.backup.storage.EncryptedStorage;
 import dev.gamut.backup.storage.FolderStorage;
 import dev.gamut.backup.storage.Layout;
 import dev.gamut.backup.storage.S3Storage;
+import dev.gamut.backup.storage.Secret;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// A backup repository: the manifests in a [BackupStorage].
 public final class Backups implements AutoCloseable {
@@ -33,24 +36,44 @@ public final class Backups implements AutoCloseable {
   public record Inventory(
       List<String> ids, List<Saved> readable, Map<String, BackupException> unreadable) {}
 
-  Backups(BackupStorage storage) {
+  public Backups(BackupStorage storage) {
     this.storage = storage;
   }
 
   /// @param location a directory or an `s3://` URL
+  /// @param secret null for a repository without encryption
   /// @param progress is told when the storage fails and requests are retried
-  public static Backups open(String location, Access access, Consumer<String> progress)
+  public static Backups open(
+      String location, Access access, @Nullable Secret secret, Consumer<String> progress)
       throws IOException {
-    if (location.startsWith(S3Storage.SCHEME)) {
-      return new Backups(S3Storage.open(location, access, progress));
+    BackupStorage plain = openStorage(location, access, progress);
+    try {
+      return new Backups(EncryptedStorage.open(plain, access, secret));
+    } catch (IOException | RuntimeException e) {
+      plain.close();
+      throw e;
     }
-    if (BackupStorage.looksRemote(location)) {
+  }
+
+  /// Opens the files of a repository without decrypting them.
+  public static BackupStorage openStorage(String location, Access access, Consumer<String> progress)
+      throws IOException {
+    return isS3(location)
+        ? S3Storage.open(location, access, progress)
+        : FolderStorage.open(Path.of(location), access);
+  }
+
+  /// Returns whether a location is in S3 rather than a directory.
+  ///
+  /// @throws BackupException if it is another kind of URL
+  public static boolean isS3(String location) {
+    if (!location.startsWith(S3Storage.SCHEME) && BackupStorage.looksRemote(location)) {
       throw BackupException.usage(
           "unsupported backup location " + location,
           "Specify a directory or s3://BUCKET/PREFIX; AWS_ENDPOINT_URL selects an S3-compatible"
               + " store. For a local directory with this name, start it with ./");
     }
-    return new Backups(FolderStorage.open(Path.of(location), access));
+    return location.startsWith(S3Storage.SCHEME);
   }
 
   /// Returns a location in a form that does not depend on the working directory.

@@ -8,7 +8,7 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
 /// Compresses pieces with gzip. Compression is most of the CPU time of a backup.
-final class Compression {
+public final class Compression {
   private static final int SAMPLE_BYTES = 32 << 10;
   private static final int BUFFER_BYTES = 64 << 10;
 
@@ -19,7 +19,7 @@ final class Compression {
 
   /// Uses the fastest level. For data with few repeated strings, such as encrypted or compressed
   /// values, it uses only Huffman coding, which takes a third of that time.
-  static byte[] fast(byte[] text) throws IOException {
+  public static byte[] fast(byte[] text) throws IOException {
     int strategy = hasFewRepeats(text) ? Deflater.HUFFMAN_ONLY : Deflater.DEFAULT_STRATEGY;
     return gzip(text, Deflater.BEST_SPEED, strategy);
   }

@@ -90,7 +90,7 @@ public final class Lease implements AutoCloseable {
     this.renewed = clock.instant();
   }
 
-  static Lease forBackup(BackupStorage storage, InstantSource clock) throws IOException {
+  public static Lease forBackup(BackupStorage storage, InstantSource clock) throws IOException {
     return new Lease(storage, "backup", clock).start();
   }
 

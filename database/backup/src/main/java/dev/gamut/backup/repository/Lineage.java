@@ -1,10 +1,14 @@
 package dev.gamut.backup.repository;
 
 import dev.gamut.backup.BackupException;
+import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.Layout;
 import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Flag;
+import dev.gamut.model.LastBackup;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -34,7 +38,7 @@ public record Lineage(String cluster, String instance, List<Ancestor> ancestors)
 
   /// The instance is the rest of the name of the oldest flag with this prefix. Flags cannot be set
   /// conditionally, so concurrent first backups would overwrite each other's value in a single one.
-  static final String INSTANCE_PREFIX = "gamut.instance.";
+  static final String INSTANCE_PREFIX = LastBackup.INSTANCE_PREFIX;
 
   /// The number that fits into the value of a flag.
   private static final int ANCESTORS_MAX = 6;
@@ -53,7 +57,7 @@ public record Lineage(String cluster, String instance, List<Ancestor> ancestors)
 
     /// Concurrent backups can have the same time in their ids, and then have no known order.
     private boolean isBefore(String id) {
-      return !backup.isEmpty() && ManifestCodec.millis(id) < ManifestCodec.millis(backup);
+      return !backup.isEmpty() && Layout.millis(id) < Layout.millis(backup);
     }
 
     /// A backup without an instance may have been made before the cluster was given one.
@@ -119,6 +123,22 @@ public record Lineage(String cluster, String instance, List<Ancestor> ancestors)
     return ancestors.isEmpty()
         ? this
         : new Lineage(ancestors.getFirst().cluster(), ancestors.getFirst().instance(), List.of());
+  }
+
+  /// Returns the name of this cluster's continuous archive.
+  public String archive() {
+    return BackupStorage.sha256((cluster + " " + instance).getBytes(StandardCharsets.UTF_8))
+        .substring(0, 16);
+  }
+
+  /// Returns the time up to which the history of another cluster is that of this one, or
+  /// [Long#MAX_VALUE] unless it is an ancestor.
+  public long forkMillis(Lineage other) {
+    return ancestors.stream()
+        .filter(each -> each.wrote(other) && each.cut() > 0)
+        .mapToLong(Ancestor::cut)
+        .max()
+        .orElse(Long.MAX_VALUE);
   }
 
   /// Returns the cluster for display.

@@ -6,12 +6,9 @@ import dev.gamut.base.Invariant;
 import dev.gamut.model.LastBackup;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -28,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param numbers the last table and client ids that the cluster had assigned
 /// @param otherMissing what could not be read apart from tables, such as the users
 /// @param flags, users as in the catalog; empty in a backup of named tables
+/// @param link null unless restore points build on this backup
 public record Manifest(
     Lineage lineage,
     String release,
@@ -37,7 +35,8 @@ public record Manifest(
     List<String> otherMissing,
     List<TableBackup> tables,
     List<SavedFlag> flags,
-    List<SavedUser> users) {
+    List<SavedUser> users,
+    @Nullable ArchiveLink link) {
 
   /// The flag that is set while `gamut restore --cluster` is unfinished.
   public static final String RESTORE_FLAG = TableRestore.CLUSTER_FLAG;
@@ -57,7 +56,42 @@ public record Manifest(
     users = List.copyOf(users);
   }
 
+  /// Creates a manifest on which no restore point builds.
+  public Manifest(
+      Lineage lineage,
+      String release,
+      long cut,
+      boolean isOfCluster,
+      Numbers numbers,
+      List<String> otherMissing,
+      List<TableBackup> tables,
+      List<SavedFlag> flags,
+      List<SavedUser> users) {
+    this(lineage, release, cut, isOfCluster, numbers, otherMissing, tables, flags, users, null);
+  }
+
+  public Manifest with(List<TableBackup> other) {
+    return new Manifest(
+        lineage, release, cut, isOfCluster, numbers, otherMissing, other, flags, users, link);
+  }
+
+  public Manifest with(ArchiveLink other) {
+    return new Manifest(
+        lineage, release, cut, isOfCluster, numbers, otherMissing, tables, flags, users, other);
+  }
+
   public record Numbers(int table, long client) {}
+
+  /// The place of a base backup in a continuous archive.
+  ///
+  /// @param follows the id of a restore point that was complete before the backup started
+  /// @param readUntil by table id: a restore point that started later has everything that the
+  ///   backup has of the table
+  public record ArchiveLink(String follows, Map<Integer, Long> readUntil) {
+    public ArchiveLink {
+      readUntil = Collections.unmodifiableMap(new TreeMap<>(readUntil));
+    }
+  }
 
   /// How much of a table a backup contains.
   public enum Status {
@@ -69,8 +103,8 @@ public record Manifest(
     MISSING;
 
     /// Returns the status of a table from what was read and what was not.
-    static Status of(List<Region> regions, List<String> reasons) {
-      return reasons.isEmpty() ? COMPLETE : regions.isEmpty() ? MISSING : PARTIAL;
+    static Status of(boolean isEmpty, List<String> reasons) {
+      return reasons.isEmpty() ? COMPLETE : isEmpty ? MISSING : PARTIAL;
     }
 
     public String text() {
@@ -91,7 +125,8 @@ public record Manifest(
       List<SavedPartition> partitions,
       List<String> reasons,
       @Nullable Conversion conversion,
-      SavedFences fences) {
+      SavedFences fences,
+      Tracking tracking) {
     public TableBackup {
       for (SavedPartition each : partitions) {
         Invariant.require(
@@ -105,14 +140,19 @@ public record Manifest(
     }
 
     /// Creates a table of which no partition can be reused.
-    TableBackup(
+    public TableBackup(
         TableSpec spec,
         List<SavedIndex> indexes,
         List<Region> regions,
         List<String> reasons,
         @Nullable Conversion conversion,
         SavedFences fences) {
-      this(spec, indexes, regions, List.of(), reasons, conversion, fences);
+      this(spec, indexes, regions, List.of(), reasons, conversion, fences, Tracking.NONE);
+    }
+
+    /// Returns this table with other items.
+    public TableBackup with(List<Region> items, List<SavedPartition> reusable, Tracking changes) {
+      return new TableBackup(spec, indexes, items, reusable, reasons, conversion, fences, changes);
     }
 
     public String name() {
@@ -120,7 +160,7 @@ public record Manifest(
     }
 
     public Status status() {
-      return Status.of(regions, reasons);
+      return Status.of(regions.isEmpty() && tracking.changes().isEmpty(), reasons);
     }
 
     public boolean isComplete() {
@@ -133,7 +173,8 @@ public record Manifest(
     }
 
     TableBackup withReasons(List<String> other) {
-      return new TableBackup(spec, indexes, regions, partitions, other, conversion, fences);
+      return new TableBackup(
+          spec, indexes, regions, partitions, other, conversion, fences, tracking);
     }
 
     private TableBackup outline() {
@@ -141,14 +182,23 @@ public record Manifest(
           regions.isEmpty()
               ? regions
               : List.of(new Region("", "", items(), bytes(), regions.getFirst().pieces()));
-      return new TableBackup(spec, indexes, total, reasons, conversion, SavedFences.NONE);
+      return new TableBackup(
+          spec,
+          indexes,
+          total,
+          List.of(),
+          reasons,
+          conversion,
+          SavedFences.NONE,
+          tracking.withoutPositions());
     }
 
+    /// Returns the number of items before the [Tracking#changes].
     public long items() {
       return regions.stream().mapToLong(Region::items).sum();
     }
 
-    long bytes() {
+    public long bytes() {
       return regions.stream().mapToLong(Region::bytes).sum();
     }
   }
@@ -212,16 +262,25 @@ public record Manifest(
   ///
   /// @param digest the SHA-256 of the file, in hexadecimal
   /// @param bytes the size of the file, or [#UNKNOWN_SIZE]
-  public record Piece(String digest, long bytes) {
+  /// @param archived for a chunk of a restore point, see [Layout#archived]; otherwise empty
+  public record Piece(String digest, long bytes, String archived) {
     /// Format 1 does not record sizes.
     static final long UNKNOWN_SIZE = -1;
 
     public Piece {
       Invariant.require(Layout.isDigest(digest), "'%s' is not a valid chunk name", digest);
+      Invariant.require(
+          archived.isEmpty() || Layout.isOwnFile(Layout.archivedChanges(archived, digest)),
+          "'%s' is not in an archive",
+          archived);
+    }
+
+    public Piece(String digest, long bytes) {
+      this(digest, bytes, "");
     }
 
     public String file() {
-      return Layout.piece(digest);
+      return archived.isEmpty() ? Layout.piece(digest) : Layout.archivedChanges(archived, digest);
     }
 
     /// Returns whether a file of the given size can be this piece; null stands for no file.
@@ -232,10 +291,19 @@ public record Manifest(
 
   /// Returns a small copy for listing and choosing backups. It has the same tables, statuses and
   /// totals, but no fences, flags or users, and its regions cannot be read.
-  Manifest outline() {
+  public Manifest outline() {
     List<TableBackup> outlines = tables.stream().map(TableBackup::outline).toList();
     return new Manifest(
-        lineage, release, cut, isOfCluster, numbers, otherMissing, outlines, List.of(), List.of());
+        lineage,
+        release,
+        cut,
+        isOfCluster,
+        numbers,
+        otherMissing,
+        outlines,
+        List.of(),
+        List.of(),
+        link);
   }
 
   /// Returns the UUID of the cluster that was backed up.
@@ -274,6 +342,7 @@ public record Manifest(
   public Set<Piece> pieces() {
     Set<Piece> pieces = new LinkedHashSet<>();
     tables.forEach(table -> table.regions().forEach(region -> pieces.addAll(region.pieces())));
+    tables.forEach(table -> table.tracking().changes().forEach(each -> pieces.add(each.piece())));
     return pieces;
   }
 
@@ -281,15 +350,12 @@ public record Manifest(
     return tables.stream().mapToLong(TableBackup::items).sum();
   }
 
-  public long bytes() {
-    return tables.stream().mapToLong(TableBackup::bytes).sum();
+  /// Returns the number of changes that are stored on top of the [#items].
+  public long changeCount() {
+    return tables.stream().mapToLong(table -> table.tracking().count()).sum();
   }
 
-  static String sha256(byte[] bytes) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+  public long bytes() {
+    return tables.stream().mapToLong(TableBackup::bytes).sum();
   }
 }

@@ -10,6 +10,7 @@ import dev.gamut.backup.repository.Manifest.SavedIndex;
 import dev.gamut.backup.repository.Manifest.SavedPartition;
 import dev.gamut.backup.repository.Manifest.SavedUser;
 import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Layout;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
@@ -25,12 +26,9 @@ import dev.gamut.wire.Operation;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -39,55 +37,64 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Writes manifests in format 2, and reads formats 1 and 2. See `docs/internals/formats/backup.md`.
+/// Writes manifests in format 2, or 3 if they contain changes, and reads formats 1 to 3. See
+/// `docs/internals/formats/backup.md`.
 public final class ManifestCodec {
   private static final int FORMAT = 2;
+  private static final int FORMAT_CHANGES = 3;
   private static final int DIGEST_DIGITS = 12;
-  private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm-ss.SSS'Z'", Locale.ROOT)
-          .withZone(ZoneOffset.UTC);
 
   private ManifestCodec() {}
 
   /// Returns an id such as `2026-12-23T02-55-12.345Z-1f2e3d4c5b6a`. Ids sort by time.
   public static String id(long millis, byte[] encoded) {
-    return TIME.format(Instant.ofEpochMilli(millis)) + checksum(encoded);
+    return Layout.time(millis) + checksum(encoded);
   }
 
-  /// Returns the time in an id, in milliseconds since 1970, or 0 if it is not a valid time.
-  public static long millis(String id) {
-    try {
-      return TIME.parse(id.substring(0, id.lastIndexOf('-')), Instant::from).toEpochMilli();
-    } catch (DateTimeException _) {
-      return 0;
-    }
-  }
-
-  static boolean matchesChecksum(String id, byte[] encoded) {
+  public static boolean matchesChecksum(String id, byte[] encoded) {
     return id.endsWith(checksum(encoded));
   }
 
   private static String checksum(byte[] encoded) {
-    return "-" + Manifest.sha256(encoded).substring(0, DIGEST_DIGITS);
+    return "-" + BackupStorage.sha256(encoded).substring(0, DIGEST_DIGITS);
   }
 
   public static byte[] encode(Manifest manifest) {
+    return Json.write(fields(manifest)).getBytes(StandardCharsets.UTF_8);
+  }
+
+  public static Map<String, Object> fields(Manifest manifest) {
     Manifest.Numbers numbers = manifest.numbers();
-    Map<String, Object> fields =
-        JsonFields.of(
-            "format", FORMAT,
-            "release", manifest.release(),
-            "cluster", manifest.cluster(),
-            "instance", manifest.lineage().instance(),
-            "lineage", Lineage.encode(manifest.lineage().ancestors()),
-            "cut", Instant.ofEpochMilli(manifest.cut()).toString(),
-            "all", manifest.isOfCluster(),
-            "numbers", JsonFields.of("table", numbers.table(), "client", numbers.client()),
-            "missing", manifest.otherMissing(),
-            "tables", manifest.tables().stream().map(ManifestCodec::tableFields).toList(),
-            "flags", manifest.flags().stream().map(ManifestCodec::flagFields).toList(),
-            "users", manifest.users().stream().map(ManifestCodec::userFields).toList());
-    return Json.write(fields).getBytes(StandardCharsets.UTF_8);
+    Manifest.ArchiveLink link = manifest.link();
+    return JsonFields.of(
+        "format",
+        manifest.changeCount() > 0 ? FORMAT_CHANGES : FORMAT,
+        "release",
+        manifest.release(),
+        "cluster",
+        manifest.cluster(),
+        "instance",
+        manifest.lineage().instance(),
+        "lineage",
+        Lineage.encode(manifest.lineage().ancestors()),
+        "cut",
+        Instant.ofEpochMilli(manifest.cut()).toString(),
+        "all",
+        manifest.isOfCluster(),
+        "numbers",
+        JsonFields.of("table", numbers.table(), "client", numbers.client()),
+        "missing",
+        manifest.otherMissing(),
+        "tables",
+        manifest.tables().stream().map(ManifestCodec::tableFields).toList(),
+        "flags",
+        manifest.flags().stream().map(ManifestCodec::flagFields).toList(),
+        "users",
+        manifest.users().stream().map(ManifestCodec::userFields).toList(),
+        "archive",
+        link == null
+            ? JsonFields.NONE
+            : JsonFields.of("follows", link.follows(), "readUntil", link.readUntil()));
   }
 
   private static Map<String, Object> tableFields(TableBackup table) {
@@ -96,16 +103,28 @@ public final class ManifestCodec {
     Conversion conversion = table.conversion();
     SavedFences fences = table.fences();
     return JsonFields.of(
-        "name", table.name(),
-        "status", table.status().text(),
-        "reasons", table.reasons(),
-        "create", create.take().toHex(),
-        "options", TableOptions.fields(table.spec()),
-        "converted", conversion == null ? JsonFields.NONE : conversionFields(conversion),
-        "fences", JsonFields.of("floor", fences.floor(), "tokens", fences.tokens()),
-        "indexes", table.indexes().stream().map(ManifestCodec::indexFields).toList(),
-        "regions", table.regions().stream().map(ManifestCodec::regionFields).toList(),
-        "partitions", table.partitions().stream().map(ManifestCodec::partitionFields).toList());
+        "name",
+        table.name(),
+        "status",
+        table.status().text(),
+        "reasons",
+        table.reasons(),
+        "create",
+        create.take().toHex(),
+        "options",
+        TableOptions.fields(table.spec()),
+        "converted",
+        conversion == null ? JsonFields.NONE : conversionFields(conversion),
+        "fences",
+        JsonFields.of("floor", fences.floor(), "tokens", fences.tokens()),
+        "indexes",
+        table.indexes().stream().map(ManifestCodec::indexFields).toList(),
+        "regions",
+        table.regions().stream().map(ManifestCodec::regionFields).toList(),
+        "partitions",
+        table.partitions().stream().map(ManifestCodec::partitionFields).toList(),
+        "tracking",
+        table.tracking().equals(Tracking.NONE) ? JsonFields.NONE : table.tracking().fields());
   }
 
   private static Map<String, Object> partitionFields(SavedPartition partition) {
@@ -154,13 +173,21 @@ public final class ManifestCodec {
       throw Backups.damaged(file, "SHA-256 checksum mismatch");
     }
     try {
-      JsonNode root = JsonMapper.shared().readTree(encoded);
+      return decode(file, JsonMapper.shared().readTree(encoded));
+    } catch (JacksonException e) {
+      throw Backups.damaged(file, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// @throws BackupException if the value is not a manifest of a known format
+  public static Manifest decode(String file, JsonNode root) {
+    try {
       int format = root.path("format").asInt();
-      if (format < 1 || format > FORMAT) {
+      if (format < 1 || format > FORMAT_CHANGES) {
         throw BackupException.refused(
             Text.format(
                 "%s has format %d, but this release reads only formats 1 to %d",
-                file, format, FORMAT),
+                file, format, FORMAT_CHANGES),
             "Use the release that wrote it: " + text(root, "release"));
       }
       Manifest manifest = manifest(root);
@@ -190,7 +217,18 @@ public final class ManifestCodec {
         list(root, "missing", JsonNode::asString),
         tables,
         flags(root),
-        list(root, "users", ManifestCodec::user));
+        list(root, "users", ManifestCodec::user),
+        link(root.path("archive")));
+  }
+
+  private static Manifest.@Nullable ArchiveLink link(JsonNode link) {
+    if (!link.isObject()) {
+      return null;
+    }
+    Map<Integer, Long> readUntil = new TreeMap<>();
+    link.path("readUntil")
+        .forEachEntry((table, millis) -> readUntil.put(Integer.valueOf(table), millis.asLong()));
+    return new Manifest.ArchiveLink(text(link, "follows"), readUntil);
   }
 
   private static List<SavedFlag> flags(JsonNode root) {
@@ -217,7 +255,8 @@ public final class ManifestCodec {
         list(table, "partitions", ManifestCodec::partition),
         list(table, "reasons", JsonNode::asString),
         conversion(table.path("converted")),
-        fences(table.path("fences")));
+        fences(table.path("fences")),
+        Tracking.read(table.path("tracking")));
   }
 
   private static SavedPartition partition(JsonNode partition) {

@@ -4,6 +4,7 @@ import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Manifest.Piece;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.Concurrently;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -96,13 +97,22 @@ public final class PieceWriter {
     return true;
   }
 
+  /// Verifies the chunks of a table on which an incremental backup is to build.
+  public boolean areIntact(Manifest.TableBackup table, Verify how) throws IOException {
+    List<Piece> pieces = new ArrayList<>();
+    table.regions().forEach(region -> pieces.addAll(region.pieces()));
+    table.tracking().changes().forEach(changes -> pieces.add(changes.piece()));
+    return areListed(pieces)
+        && (how == Verify.size || !Concurrently.map(pieces, this::isIntact).contains(false));
+  }
+
   /// Stores consecutive lines.
   ///
   /// @param first their first key, as in [Region#first]
   /// @param before the result of [#earlierRegions]
   Region store(String first, List<String> lines, Map<String, Region> before) throws IOException {
     byte[] text = Pieces.join(lines);
-    String content = Manifest.sha256(text);
+    String content = BackupStorage.sha256(text);
     Region known = before.get(first);
     List<Piece> pieces = null;
     if (known != null && areListed(known.pieces())) {
@@ -118,7 +128,7 @@ public final class PieceWriter {
   private byte[] compress(byte[] text, @Nullable Region known) throws IOException {
     if (known != null && damaged.contains(known.pieces().getFirst().file())) {
       byte[] original = Compression.ofFirstRelease(text);
-      if (Manifest.sha256(original).equals(known.pieces().getFirst().digest())) {
+      if (BackupStorage.sha256(original).equals(known.pieces().getFirst().digest())) {
         return original;
       }
     }
@@ -200,12 +210,12 @@ public final class PieceWriter {
   }
 
   /// Overwriting a damaged piece of the same name also repairs the earlier backups that use it.
-  private Piece write(byte[] bytes) throws IOException {
-    Piece piece = new Piece(Manifest.sha256(bytes), bytes.length);
+  public Piece write(byte[] bytes) throws IOException {
+    Piece piece = new Piece(storage.digest(bytes), bytes.length);
     for (int salt = 1; condemned.contains(piece.file()); salt++) {
       // Another modification time in the gzip header gives the same content another name.
       ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putInt(GZIP_TIME_OFFSET, salt);
-      piece = new Piece(Manifest.sha256(bytes), bytes.length);
+      piece = new Piece(storage.digest(bytes), bytes.length);
     }
     if (!sizes.containsKey(piece.file()) || !isIntact(piece)) {
       storage.write(piece.file(), bytes);

@@ -56,7 +56,7 @@ public final class Pieces {
         throw Backups.damaged(piece.file(), String.valueOf(e.getMessage()));
       }
     }
-    if (!Manifest.sha256(join(lines)).equals(region.content())) {
+    if (!BackupStorage.sha256(join(lines)).equals(region.content())) {
       throw Backups.damaged(
           region.pieces().getLast().file(), "the items of its region do not match their checksum");
     }
@@ -64,11 +64,11 @@ public final class Pieces {
   }
 
   /// Returns whether a piece exists and has the right checksum.
-  boolean isIntact(Piece piece) throws IOException {
+  public boolean isIntact(Piece piece) throws IOException {
     return matches(piece, read(piece.file(), piece));
   }
 
-  private String text(Piece piece) throws IOException {
+  String text(Piece piece) throws IOException {
     byte[] stored = read(piece.file(), piece);
     byte[] bytes = stored != null ? stored : read(Layout.quarantined(piece.digest()), piece);
     if (bytes == null) {
@@ -80,11 +80,11 @@ public final class Pieces {
     if (!matches(piece, bytes)) {
       throw Backups.damaged(piece.file(), "SHA-256 checksum mismatch");
     }
-    return new String(decompress(piece, bytes), StandardCharsets.UTF_8);
+    return new String(decompress(piece.file(), bytes), StandardCharsets.UTF_8);
   }
 
   /// Decompresses no more than the size in the gzip trailer (RFC 1952, ISIZE).
-  private static byte[] decompress(Piece piece, byte[] bytes) {
+  public static byte[] decompress(String file, byte[] bytes) {
     try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
       int size =
           ByteBuffer.wrap(bytes)
@@ -92,16 +92,15 @@ public final class Pieces {
               .getInt(bytes.length - Integer.BYTES);
       if (size < 0 || size > TEXT_BYTES_MAX) {
         throw Backups.damaged(
-            piece.file(),
-            "its decompressed size exceeds the limit of " + (TEXT_BYTES_MAX >> 20) + " MiB");
+            file, "its decompressed size exceeds the limit of " + (TEXT_BYTES_MAX >> 20) + " MiB");
       }
       byte[] text = in.readNBytes(size);
       if (in.read() >= 0) {
-        throw Backups.damaged(piece.file(), "it contains more data than it declares");
+        throw Backups.damaged(file, "it contains more data than it declares");
       }
       return text;
     } catch (IOException _) {
-      throw Backups.damaged(piece.file(), "it is not a valid gzip file");
+      throw Backups.damaged(file, "it is not a valid gzip file");
     }
   }
 
@@ -114,8 +113,8 @@ public final class Pieces {
     }
   }
 
-  private static boolean matches(Piece piece, byte @Nullable [] bytes) {
-    return bytes != null && Manifest.sha256(bytes).equals(piece.digest());
+  private boolean matches(Piece piece, byte @Nullable [] bytes) {
+    return bytes != null && storage.hasDigest(bytes, piece.digest());
   }
 
   /// Returns the size of each piece in a storage, by file name.

@@ -1,26 +1,34 @@
 package dev.gamut.backup.repository;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Backups.Saved;
 import dev.gamut.backup.repository.Manifest.Piece;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.BackupStorage.Stored;
+import dev.gamut.backup.storage.Concurrently;
 import dev.gamut.backup.storage.Layout;
 import dev.gamut.base.Text;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Deletes the backups that [Retention] selects, and then the files that no remaining backup needs.
 ///
 ///     lease       announce the run, and stop if another backup or prune holds a live lease
 ///     plan        read all manifests, and select the backups and files to delete
+///     archives    delete the restore points that precede the remaining base backups
 ///     manifests   delete the selected manifests, and sync their directory
 ///     chunks      for each batch of files: condemn them by listing them in the lease, check that
 ///                 no backup has started or been added, and delete them
@@ -40,9 +48,10 @@ public final class PruneRun {
   private final Consumer<String> progress;
 
   /// @param garbage the files that no remaining backup needs
-  public record Plan(Retention.Decision decision, List<Stored> garbage) {
+  /// @param archived the files of restore points whose base backups are deleted
+  public record Plan(Retention.Decision decision, List<Stored> garbage, List<Stored> archived) {
     public long freedBytes() {
-      return garbage.stream().mapToLong(Stored::bytes).sum();
+      return Stream.concat(garbage.stream(), archived.stream()).mapToLong(Stored::bytes).sum();
     }
   }
 
@@ -94,8 +103,16 @@ public final class PruneRun {
     // Listed again, because a manifest is no longer condemned once it has been withdrawn.
     Set<String> committed = new HashSet<>(backups.ids());
     committed.removeIf(id -> condemnedByOthers.contains(Layout.manifest(id)));
+    List<Archive> archives = Archive.of(backups, inventory.readable());
+    Map<String, Long> archiveEnds = new HashMap<>();
+    for (Archive archive : archives) {
+      archiveEnds.put(
+          archive.name(),
+          Layout.millis(requireNonNullElse(archive.lastBefore(Long.MAX_VALUE), "")));
+    }
     Retention.Decision decision =
-        new Retention(new Pieces(storage), sizes, policy).decide(inventory.readable(), committed);
+        new Retention(new Pieces(storage), sizes, archiveEnds, policy)
+            .decide(inventory.readable(), committed);
 
     Set<String> needed = new HashSet<>();
     for (Saved backup : decision.kept()) {
@@ -113,10 +130,72 @@ public final class PruneRun {
           .forEach(files::add);
     }
     files.removeIf(each -> needed.contains(each.name()));
-    return new Plan(decision, files);
+    List<Stored> archived = new ArrayList<>();
+    for (Archive archive : archives) {
+      archived.addAll(expired(archive, decision));
+    }
+    return new Plan(decision, files, archived);
+  }
+
+  /// Returns the files of an archive that precede the first base backup after the deleted ones. An
+  /// older base that is retained for another reason loses its restore points.
+  private static List<Stored> expired(Archive archive, Retention.Decision decision)
+      throws IOException {
+    String lastRemoved =
+        archive.bases().stream()
+            .map(Saved::id)
+            .filter(decision.removed()::contains)
+            .reduce("", (_, last) -> last);
+    if (lastRemoved.isEmpty()) {
+      return List.of();
+    }
+    long replacedMillis =
+        decision.kept().stream()
+            .map(Saved::id)
+            .filter(id -> id.compareTo(lastRemoved) > 0)
+            .mapToLong(Layout::millis)
+            .min()
+            .orElse(0);
+    long floor =
+        archive.bases().stream()
+            .filter(base -> base.id().compareTo(lastRemoved) > 0)
+            .mapToLong(base -> Layout.millis(Archive.follows(base)))
+            .min()
+            .orElse(replacedMillis);
+    // A base whose first point is missing is not listed as recoverable, so those go first.
+    Set<String> first =
+        archive.bases().stream()
+            .map(base -> Layout.point(archive.name(), Archive.follows(base)))
+            .collect(Collectors.toSet());
+    return archive.files(0, floor).stream()
+        .sorted(Comparator.comparing(file -> !first.contains(file.name())))
+        .toList();
+  }
+
+  private void deleteArchived(List<Stored> files, Lease lease) throws IOException {
+    Set<String> days = new TreeSet<>();
+    for (int from = 0; from < files.size(); from += BATCH) {
+      lease.requireHeld();
+      List<String> names =
+          files.subList(from, Math.min(from + BATCH, files.size())).stream()
+              .map(Stored::name)
+              .toList();
+      var _ =
+          Concurrently.map(
+              names,
+              name -> {
+                storage.delete(name);
+                return name;
+              });
+      names.forEach(name -> days.add(name.substring(0, name.lastIndexOf('/') + 1)));
+    }
+    for (String day : days) {
+      storage.delete(day);
+    }
   }
 
   private void delete(Plan plan, Lease lease) throws IOException {
+    deleteArchived(plan.archived(), lease);
     for (String id : plan.decision().removed()) {
       lease.requireHeld();
       storage.delete(Layout.manifest(id));

@@ -21,15 +21,31 @@ import java.util.stream.Collectors;
 /// A backup replaces an older one if it descends from it, contains all its tables completely, and
 /// is restorable. Only a complete backup of the cluster replaces a backup of the cluster.
 public final class Retention {
+  /// An archive with a restore point this long before a backup may still be in use.
+  private static final long ARCHIVE_IDLE_MILLIS = 3_600_000;
+
   private final Pieces pieces;
   private final Map<String, Long> sizes;
   private final Policy policy;
+  private final Map<String, Long> archiveEnds;
   private final Map<String, Boolean> verified = new HashMap<>();
 
   /// @param keep how many newer backups must be able to replace a backup
   /// @param forgottenTables tables that a replacement need not contain
   /// @param forgottenClusters clusters whose backups those of any other cluster can replace
-  public record Policy(int keep, Set<String> forgottenTables, Set<String> forgottenClusters) {}
+  /// @param horizonMillis if not [Long#MAX_VALUE], the time back to which the cluster must stay
+  ///   restorable. Only backups up to then replace others, also those with tables dropped since
+  public record Policy(
+      int keep, Set<String> forgottenTables, Set<String> forgottenClusters, long horizonMillis) {
+    public Policy(int keep, Set<String> forgottenTables, Set<String> forgottenClusters) {
+      this(keep, forgottenTables, forgottenClusters, Long.MAX_VALUE);
+    }
+
+    /// Returns the policy that retains what is needed to restore any time since the given one.
+    public static Policy since(long millis) {
+      return new Policy(1, Set.of(), Set.of(), millis);
+    }
+  }
 
   /// @param removed ids, the oldest first
   /// @param kept the oldest first
@@ -39,7 +55,9 @@ public final class Retention {
       List<String> removed, List<Saved> kept, Map<String, String> reasons, List<String> damaged) {}
 
   /// @param sizes of the pieces that exist, by file name
-  Retention(Pieces pieces, Map<String, Long> sizes, Policy policy) {
+  /// @param archiveEnds the time of the last restore point, by archive
+  Retention(Pieces pieces, Map<String, Long> sizes, Map<String, Long> archiveEnds, Policy policy) {
+    this.archiveEnds = archiveEnds;
     this.pieces = pieces;
     this.sizes = sizes;
     this.policy = policy;
@@ -87,6 +105,19 @@ public final class Retention {
         && !policy.forgottenClusters().contains(older.cluster())) {
       return "do not descend from cluster " + older.lineage().label();
     }
+    if (Math.max(newer.cut(), lastReadMillis(newer)) > policy.horizonMillis()) {
+      return "are within the retention period";
+    }
+    if (older.link() != null
+        && newer.link() == null
+        && newer.lineage().continues(older.lineage())
+        && archiveEnds.getOrDefault(older.lineage().archive(), 0L)
+            > newer.cut() - ARCHIVE_IDLE_MILLIS) {
+      return "are not base backups of its restore points";
+    }
+    if (policy.horizonMillis() != Long.MAX_VALUE && newer.isOfCluster() && newer.isComplete()) {
+      return "";
+    }
     for (TableBackup table : older.tables()) {
       TableBackup successor = newer.table(table.name());
       if (table.status() == Status.MISSING || policy.forgottenTables().contains(table.name())) {
@@ -102,6 +133,11 @@ public final class Retention {
       return "are not complete backups of the cluster";
     }
     return "";
+  }
+
+  private static long lastReadMillis(Manifest manifest) {
+    Manifest.ArchiveLink link = manifest.link();
+    return link == null ? 0 : link.readUntil().values().stream().reduce(0L, Math::max);
   }
 
   private boolean isCompleteUnlessForgotten(Manifest manifest) {

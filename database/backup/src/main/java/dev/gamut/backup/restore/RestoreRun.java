@@ -78,7 +78,7 @@ public final class RestoreRun {
 
   /// Returns the id of the backup from which a table is being restored.
   public static String backupOf(Table unfinished) {
-    return TableRestore.source(unfinished.spec()).split("/", -1)[0];
+    return TableRestore.source(unfinished.spec()).split("[/@]", -1)[0];
   }
 
   /// Returns the name that a table which is being restored has in its backup.
@@ -88,7 +88,12 @@ public final class RestoreRun {
   }
 
   private String source(TableBackup saved) {
-    return backup + "/" + saved.name();
+    // A restore point can be reached from several base backups, whose progress is not comparable.
+    long base = saved.tracking().readMillis();
+    return backup
+        + (base == 0 ? "" : "@" + base + "+" + saved.tracking().count())
+        + "/"
+        + saved.name();
   }
 
   /// Returns whether an earlier run of this restore has published a table.

@@ -4,9 +4,9 @@ import dev.gamut.backup.BackupException;
 import dev.gamut.backup.ProgressListener;
 import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.backup.item.KeptValue;
-import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.repository.SavedItems;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -49,17 +49,17 @@ final class TableLoader {
   private final TableSpec spec;
   private long shownNanos = System.nanoTime();
 
-  /// Stored as `format u8 = 1 · regions LEB128 · items LEB128 · values LEB128`.
+  /// Stored as `format u8 = 1 · batches LEB128 · items LEB128 · values LEB128`.
   ///
-  /// @param regions how many regions are loaded
+  /// @param batches how many batches of [SavedItems] are loaded
   /// @param items how many items those had, without the expired ones
   /// @param values the number of the last version that was assigned
-  private record Progress(int regions, long items, long values) {
+  private record Progress(int batches, long items, long values) {
     static final Progress NONE = new Progress(0, 0, 0);
     private static final int FORMAT = 1;
 
     Bytes encode() {
-      return new ByteWriter().u8(FORMAT).varint(regions).varint(items).varint(values).take();
+      return new ByteWriter().u8(FORMAT).varint(batches).varint(items).varint(values).take();
     }
 
     static Progress decode(Bytes encoded) throws MalformedException {
@@ -130,35 +130,50 @@ final class TableLoader {
   }
 
   private void loadFrom(Progress first) throws IOException, InterruptedException {
-    List<Region> regions = saved.regions();
-    if (first.regions() > 0) {
+    if (first.batches() > 0) {
       output.progress(Text.format("%s: resuming after %,d items", name(), first.items()));
     }
-    Progress progress = first;
-    while (progress.regions() < regions.size()) {
-      progress = loadBatch(progress);
-      int permille = (int) (1_000L * progress.regions() / regions.size());
-      var _ = calls.askAll(staged.saveProgress(progress.items(), permille, progress.encode()));
-      if (System.nanoTime() - shownNanos > SHOWN_NANOS) {
-        shownNanos = System.nanoTime();
-        output.progressInPlace(
-            Text.format("%s: %,d of %,d items", name(), progress.items(), saved.items()));
+    long changes = saved.tracking().count();
+    try (SavedItems items =
+        SavedItems.open(
+            pieces,
+            saved,
+            read -> show(Text.format("sorting %,d of %,d changes", read, changes)))) {
+      items.skip(first.batches());
+      for (Progress progress = load(items, first);
+          progress != null;
+          progress = load(items, progress)) {
+        var _ =
+            calls.askAll(
+                staged.saveProgress(progress.items(), items.permille(), progress.encode()));
+        show(
+            changes == 0
+                ? Text.format("%,d of %,d items", progress.items(), saved.items())
+                : Text.format("%,d items, %d%%", progress.items(), items.permille() / 10));
       }
     }
   }
 
-  private Progress loadBatch(Progress from) throws IOException, InterruptedException {
+  private void show(String progress) {
+    if (System.nanoTime() - shownNanos > SHOWN_NANOS) {
+      shownNanos = System.nanoTime();
+      output.progressInPlace(name() + ": " + progress);
+    }
+  }
+
+  /// Loads the next batches. Returns null if there are none.
+  private @Nullable Progress load(SavedItems source, Progress from)
+      throws IOException, InterruptedException {
     Map<Key, Item> items = new LinkedHashMap<>();
     long values = from.values();
-    int next = from.regions();
-    for (long bytes = 0; bytes < BATCH_BYTES && next < saved.regions().size(); next++) {
-      Region region = saved.regions().get(next);
-      bytes += region.bytes();
-      for (String line : pieces.lines(region)) {
-        ExportedItem exported = ExportedItem.parse(Bytes.utf8(line));
-        if (exported == null) {
-          throw invalid("a line that is not an item");
-        }
+    int next = from.batches();
+    for (long bytes = 0; bytes < BATCH_BYTES; next++) {
+      SavedItems.Batch batch = source.next();
+      if (batch == null) {
+        break;
+      }
+      bytes += batch.bytes();
+      for (ExportedItem exported : batch.items()) {
         Item item = item(exported, values);
         if (item != null) {
           items.put(exported.key(), item);
@@ -167,7 +182,7 @@ final class TableLoader {
       }
     }
     var _ = calls.askAll(staged.load(items));
-    return new Progress(next, from.items() + items.size(), values);
+    return next == from.batches() ? null : new Progress(next, from.items() + items.size(), values);
   }
 
   /// Returns null if all values have expired. The latest of concurrent values stays the latest.

@@ -2,6 +2,9 @@ package dev.gamut.backup.storage;
 
 import dev.gamut.backup.BackupException;
 import java.io.IOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.List;
 
 /// The files of a backup repository, by the names of [Layout]. Thread-safe.
@@ -9,14 +12,23 @@ import java.util.List;
 /// Leases rely on two properties: a write is atomic, and a read or listing sees every write and
 /// deletion that has completed.
 public interface BackupStorage extends AutoCloseable {
+  /// Sorts after every file name.
+  String LAST = "~";
+
   /// What a command is going to do with a repository.
   public enum Access {
     /// Neither writes nor deletes anything.
     READ,
     /// Adds a backup, and creates the repository if necessary.
     BACKUP,
+    /// Adds restore points for as long as it is open, and creates the repository if necessary.
+    ARCHIVE,
     /// Deletes backups.
-    PRUNE
+    PRUNE;
+
+    public boolean creates() {
+      return this == BACKUP || this == ARCHIVE;
+    }
   }
 
   /// @param millis the time of the last write, by the clock of the storage
@@ -32,9 +44,24 @@ public interface BackupStorage extends AutoCloseable {
   void write(String name, byte[] bytes) throws IOException;
 
   /// Lists the files below a directory such as `pieces/`, omitting those that Gamut did not write.
-  List<Stored> list(String directory) throws IOException;
+  default List<Stored> list(String directory) throws IOException {
+    return list(directory, "", LAST);
+  }
 
-  /// Deletes a file if it exists.
+  /// Lists the files below a directory whose names are from `from` up to, but excluding, `to`.
+  List<Stored> list(String directory, String from, String to) throws IOException;
+
+  /// Returns the digest by which a chunk is named, in hexadecimal.
+  default String digest(byte[] bytes) {
+    return sha256(bytes);
+  }
+
+  /// Returns whether a chunk with these bytes can have this digest.
+  default boolean hasDigest(byte[] bytes, String digest) {
+    return digest(bytes).equals(digest);
+  }
+
+  /// Deletes a file if it exists, or a directory, whose name ends with a slash, if it is empty.
   void delete(String name) throws IOException;
 
   /// Makes completed writes and deletions below a directory durable, also those of other processes.
@@ -52,5 +79,13 @@ public interface BackupStorage extends AutoCloseable {
   static BackupException noBackups(String location) {
     return BackupException.refused(
         "there are no backups in " + location, "Create one with `gamut backup " + location + "`.");
+  }
+
+  static String sha256(byte[] bytes) {
+    try {
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
   }
 }

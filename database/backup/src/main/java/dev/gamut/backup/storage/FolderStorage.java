@@ -1,11 +1,13 @@
 package dev.gamut.backup.storage;
 
 import dev.gamut.backup.BackupException;
+import dev.gamut.node.request.Access;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -58,7 +60,7 @@ public final class FolderStorage implements BackupStorage {
     }
     List<Path> entries = entries(root);
     if (!Files.isDirectory(root.resolve(Layout.MANIFESTS))) {
-      if (access != BackupStorage.Access.BACKUP) {
+      if (!access.creates()) {
         throw BackupStorage.noBackups(root.toString());
       }
       if (!entries.stream().allMatch(each -> TOLERATED.matcher(nameOf(each)).matches())) {
@@ -67,7 +69,8 @@ public final class FolderStorage implements BackupStorage {
       }
       createDirectory(root.resolve(Layout.MANIFESTS).toAbsolutePath());
     }
-    return new FolderStorage(root, lock(root, access));
+    // Prune never deletes what an archiver still needs, and must be able to run beside it.
+    return new FolderStorage(root, access == Access.ARCHIVE ? null : lock(root, access));
   }
 
   /// Returns null where there is no lock file to read, or the file system has no locks.
@@ -164,7 +167,7 @@ public final class FolderStorage implements BackupStorage {
   @Override
   public void sync(String directory) throws IOException {
     Path top = root.resolve(directory);
-    for (Path entry : entries(top)) {
+    for (Path entry : Layout.isOwnDirectory(directory) ? List.<Path>of() : entries(top)) {
       if (Layout.isOwnDirectory(directory + nameOf(entry) + "/")) {
         syncDirectory(entry);
       }
@@ -190,10 +193,13 @@ public final class FolderStorage implements BackupStorage {
   }
 
   @Override
-  public List<Stored> list(String directory) throws IOException {
+  public List<Stored> list(String directory, String from, String to) throws IOException {
     List<Stored> found = new ArrayList<>();
     for (Path entry : entries(root.resolve(directory))) {
       String name = directory + nameOf(entry);
+      if (name.compareTo(to) >= 0 || (name.compareTo(from) < 0 && !from.startsWith(name + "/"))) {
+        continue;
+      }
       if (Layout.isOwnFile(name)) {
         try {
           BasicFileAttributes file = Files.readAttributes(entry, BasicFileAttributes.class);
@@ -202,7 +208,7 @@ public final class FolderStorage implements BackupStorage {
           // Another command has just renamed or deleted it.
         }
       } else if (Layout.isOwnDirectory(name + "/")) {
-        found.addAll(list(name + "/"));
+        found.addAll(list(name + "/", from, to));
       }
     }
     return found;
@@ -225,7 +231,11 @@ public final class FolderStorage implements BackupStorage {
 
   @Override
   public void delete(String name) throws IOException {
-    Files.deleteIfExists(root.resolve(name));
+    try {
+      Files.deleteIfExists(root.resolve(name));
+    } catch (DirectoryNotEmptyException _) {
+      // It contains someone else's files.
+    }
   }
 
   @Override

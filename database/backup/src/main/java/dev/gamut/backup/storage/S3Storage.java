@@ -1,6 +1,7 @@
 package dev.gamut.backup.storage;
 
 import dev.gamut.backup.BackupException;
+import dev.gamut.node.request.Access;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.security.MessageDigest;
@@ -46,11 +47,16 @@ public final class S3Storage implements BackupStorage {
     }
     S3Settings settings = S3Settings.load();
     S3Requests requests =
-        new S3Requests(location, settings.limitsAttempts(), S3Requests.Timer.SYSTEM, progress);
+        // An archiver retries with its next restore point.
+        new S3Requests(
+            location,
+            settings.limitsAttempts() || access == Access.ARCHIVE,
+            S3Requests.Timer.SYSTEM,
+            progress);
     S3Storage storage =
         new S3Storage(settings.client(), requests, location, parts.group(1), parts.group(2));
     try {
-      if (access != BackupStorage.Access.BACKUP && storage.list(Layout.MANIFESTS).isEmpty()) {
+      if (!access.creates() && storage.list(Layout.MANIFESTS).isEmpty()) {
         throw BackupStorage.noBackups(location);
       }
       return storage;
@@ -94,7 +100,7 @@ public final class S3Storage implements BackupStorage {
   }
 
   @Override
-  public List<Stored> list(String directory) throws IOException {
+  public List<Stored> list(String directory, String from, String to) throws IOException {
     List<Stored> found = new ArrayList<>();
     String token = null;
     do {
@@ -102,13 +108,20 @@ public final class S3Storage implements BackupStorage {
           ListObjectsV2Request.builder()
               .bucket(bucket)
               .prefix(prefix + directory)
+              .startAfter(
+                  token == null && !from.isEmpty()
+                      ? prefix + from.substring(0, from.length() - 1)
+                      : null)
               .continuationToken(token)
               .build();
       ListObjectsV2Response page =
           requests.send("list " + directory, () -> client.listObjectsV2(request));
       for (S3Object each : page.contents()) {
         String name = each.key().substring(prefix.length());
-        if (Layout.isOwnFile(name)) {
+        if (name.compareTo(to) >= 0 && !to.equals(LAST)) {
+          return found;
+        }
+        if (Layout.isOwnFile(name) && name.compareTo(from) >= 0) {
           found.add(new Stored(name, each.size(), each.lastModified().toEpochMilli()));
         }
       }
@@ -123,6 +136,9 @@ public final class S3Storage implements BackupStorage {
 
   @Override
   public void delete(String name) throws IOException {
+    if (name.endsWith("/")) {
+      return;
+    }
     try {
       var _ =
           requests.send(

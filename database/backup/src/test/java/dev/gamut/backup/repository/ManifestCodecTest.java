@@ -17,6 +17,7 @@ import dev.gamut.backup.repository.Manifest.SavedUser;
 import dev.gamut.backup.repository.Manifest.Status;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.Manifest.Validity;
+import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Layout;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
@@ -63,7 +64,8 @@ final class ManifestCodecTest {
                 List.of(new SavedPartition(new Validity("7-1f", 1_800, Long.MAX_VALUE), 0, 1)),
                 List.of(),
                 new Conversion(TableSpec.local("orders").forNodes(3), 1_750_000_000_000L),
-                new SavedFences(5, Map.of("mailer", Long.MAX_VALUE, "billing", 17L))),
+                new SavedFences(5, Map.of("mailer", Long.MAX_VALUE, "billing", 17L)),
+                Tracking.NONE),
             new TableBackup(spec("stock"), List.of(), regions, down, null, SavedFences.NONE),
             new TableBackup(spec("thumbs"), List.of(), List.of(), down, null, SavedFences.NONE)),
         List.of(new SavedFlag("sale", 5_000, "{\"percent\":10}")),
@@ -89,10 +91,12 @@ final class ManifestCodecTest {
 
   @Test
   void aRepositoryOfFormat1CanBeRead() throws IOException {
-    try (SavedTables saved = SavedTables.open(FORMAT_1, null, _ -> {})) {
-      SavedTables.Backup backup = saved.select(List.of("converted"));
+    try (SavedTables saved =
+        new SavedTables(
+            Backups.open(FORMAT_1, BackupStorage.Access.READ, null, _ -> {}), null, null)) {
+      BackupSelector.Selection backup = saved.select(List.of("converted"));
       AtomicInteger items = new AtomicInteger();
-      backup.read("converted", _ -> items.incrementAndGet());
+      saved.read(backup, "converted", _ -> items.incrementAndGet());
       assertEquals(114, items.get());
       assertEquals(List.of(), backup.missing());
     }

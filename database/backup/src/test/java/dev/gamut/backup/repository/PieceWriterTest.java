@@ -61,8 +61,8 @@ final class PieceWriterTest {
     try (GZIPOutputStream out = new GZIPOutputStream(original)) {
       out.write(text);
     }
-    Piece piece = new Piece(Manifest.sha256(original.toByteArray()), original.size());
-    Region lost = new Region("0", Manifest.sha256(text), 5_000, text.length, List.of(piece));
+    Piece piece = new Piece(BackupStorage.sha256(original.toByteArray()), original.size());
+    Region lost = new Region("0", BackupStorage.sha256(text), 5_000, text.length, List.of(piece));
     new PieceWriter(repository.backups.storage(), PieceWriter.Verify.size, Set.of(), List.of())
         .store("0", LINES.repeat(50).lines().toList(), Map.of("0", lost));
     assertArrayEquals(original.toByteArray(), repository.files.get(piece.file()));

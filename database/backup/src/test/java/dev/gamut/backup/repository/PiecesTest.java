@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.BackupException;
+import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.RandomSource;
 import java.io.ByteArrayOutputStream;
@@ -54,7 +55,7 @@ final class PiecesTest {
 
   private static void assertRejected(byte[] chunk, String reason) {
     TestRepository repository = new TestRepository();
-    Manifest.Piece piece = new Manifest.Piece(Manifest.sha256(chunk), chunk.length);
+    Manifest.Piece piece = new Manifest.Piece(BackupStorage.sha256(chunk), chunk.length);
     repository.files.put(piece.file(), chunk);
     Pieces pieces = new Pieces(repository.storage((_, _) -> {}));
     Manifest.Region region = new Manifest.Region("", "", 1, 1, List.of(piece));

@@ -165,9 +165,9 @@ public final class TestRepository {
     }
 
     @Override
-    public List<Stored> list(String directory) throws IOException {
+    public List<Stored> list(String directory, String from, String to) throws IOException {
       hook.before("list", directory);
-      return files.entrySet().stream()
+      return files.subMap(from, to).entrySet().stream()
           .filter(each -> each.getKey().startsWith(directory) && Layout.isOwnFile(each.getKey()))
           .map(
               each ->

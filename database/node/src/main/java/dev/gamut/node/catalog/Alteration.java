@@ -26,6 +26,7 @@ import dev.gamut.model.User;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.SetUser;
 import dev.gamut.wire.RestoreStep;
@@ -91,6 +92,8 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
                     .withOrigin(Math.max(origin, last.origin()))
                     .withClient(Math.max(client, last.client()))));
       }
+      case BackupChange of ->
+          made(catalog.with(of.applyTo(catalog.backups(), entry.time().millis())));
       case CatalogChange.GrantClient _ -> {
         Catalog.Counters last = catalog.counters();
         yield made(catalog.withCounters(last.withClient(last.client() + 1)));

@@ -5,6 +5,7 @@ import dev.gamut.base.LogLine;
 import dev.gamut.base.RepeatFilter;
 import dev.gamut.model.User;
 import dev.gamut.node.request.Access;
+import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
@@ -145,13 +146,19 @@ final class Audit {
       case CatalogChange.SetMemberState(var node, var state) -> node + " " + state.label();
       case CatalogChange.RemoveMember(var node) -> node.toString();
       case CatalogChange.CountFrom _ -> "cluster";
+      case BackupChange.SetSchedule set ->
+          set.schedule() == null ? "no schedule" : "schedule to " + set.schedule().location();
+      case BackupChange.TrackChanges(boolean isOn) -> isOn ? "tracking on" : "tracking off";
       case CatalogChange.RenameTable(String from, String to) -> from + " to " + to;
       case CatalogChange.OfRestore(RestoreStep step) -> nameOf(step);
       case CatalogChange.CopyTable(var wanted) -> wanted.name();
       case CatalogChange.ProceedCopy(var table, CatalogChange.CopyStep step, _)
           when step.isOfOperator() ->
           table.toString();
-      case CatalogChange.PreSplitTable _, CatalogChange.GrantClient _, CatalogChange.OfNodes _ ->
+      case CatalogChange.PreSplitTable _,
+          BackupChange.Report _,
+          CatalogChange.GrantClient _,
+          CatalogChange.OfNodes _ ->
           null;
     };
   }

@@ -5,8 +5,10 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Flag;
 import dev.gamut.model.FollowedTables;
 import dev.gamut.model.GlobalIndex;
+import dev.gamut.model.LastBackup;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Right;
@@ -17,11 +19,14 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
 import dev.gamut.model.lock.LockRequest;
 import dev.gamut.model.lock.LocksTable;
+import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.ReadChangedKeys;
+import dev.gamut.wire.ReadViewChanges;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.RestoreStep;
 import dev.gamut.wire.Result;
@@ -68,6 +73,7 @@ public final class Access {
       forbidden("only cluster nodes may send this request");
 
   private final boolean isOpen;
+  private final boolean hasInstance;
   private final Map<String, User> users;
   private final Map<Bytes, User> byToken = new HashMap<>();
   private final Map<TableId, String> tables = new HashMap<>();
@@ -81,6 +87,9 @@ public final class Access {
     this.isOpen = isOpen;
     this.ofPartitions = ofPartitions;
     users = catalog.users();
+    hasInstance =
+        catalog.flags().keySet().stream()
+            .anyMatch(name -> name.startsWith(LastBackup.INSTANCE_PREFIX));
     users.values().forEach(user -> byToken.put(user.digest(), user));
     for (Table table : catalog.tables().values()) {
       tables.put(table.id(), catalog.isInPlace(table) ? table.name() : catalog.ownerOf(table));
@@ -139,6 +148,12 @@ public final class Access {
   public boolean mayAdministerCluster(String principal) {
     User user = users.get(principal);
     return isTrusted(principal) || (user != null && user.mayAdministerCluster());
+  }
+
+  /// Returns whether a caller may read the backup schedule and its status.
+  public boolean mayBackUp(String principal) {
+    User user = users.get(principal);
+    return isTrusted(principal) || (user != null && user.mayBackUp());
   }
 
   private static boolean isTrusted(String principal) {
@@ -243,9 +258,10 @@ public final class Access {
     return switch (request.operation()) {
       case Operation.Get _, Operation.Scan _, Operation.Query _, Operation.ReadChanges _ ->
           of(user, Right.READ, partition);
-      case Operation.ScanReplica _ -> of(user, Right.READ, partition);
+      case Operation.ScanReplica _, ReadChangedKeys _ -> of(user, Right.READ, partition);
       case Operation.OfCut step -> ofCut(user, partition, step);
       case Operation.ReadView of -> of(user, Right.READ, of.partition());
+      case ReadViewChanges of -> of(user, Right.READ, of.partition());
       case Operation.CloseView of -> of(user, Right.READ, of.partition());
       case Operation.KeepChanges _, Operation.ScanStored _ -> NODES_ONLY;
       case Operation.OfCopy(CopyRequest step) -> ofLoad(user, partition, step);
@@ -273,8 +289,10 @@ public final class Access {
       // Whoever writes to a table first has it split, and a reader asks whether somebody has.
       case CatalogChange.PreSplitTable(TableId table, var splitAt) ->
           of(user, splitAt == null ? Right.READ : Right.WRITE, table);
-      case CatalogChange.SetFlag _,
-          CatalogChange.RemoveFlag _,
+      case CatalogChange.SetFlag(Flag flag) -> recordsBackup(user, flag) ? null : ofCluster(user);
+      case CatalogChange.RemoveFlag _,
+          BackupChange.SetSchedule _,
+          BackupChange.TrackChanges _,
           CatalogChange.SetUser _,
           CatalogChange.ChangeRights _,
           CatalogChange.RemoveUser _,
@@ -287,15 +305,24 @@ public final class Access {
           CatalogChange.RemoveMember _ ->
           ofCluster(user);
       case CatalogChange.Rebuilt _,
+          BackupChange.Report _,
           CatalogChange.ForgetTable _,
           CatalogChange.ResizePartition _,
           CatalogChange.AnnounceMember _,
           CatalogChange.AcceptReplicas _,
           CatalogChange.MemberJoined _ ->
           NODES_ONLY;
-      case Operation.NewestCatalog(_, boolean withUsers) -> withUsers ? ofCluster(user) : null;
+      case Operation.NewestCatalog(_, boolean withUsers) ->
+          withUsers && !user.mayBackUp() ? ofCluster(user) : null;
       case Operation.GetCatalog _, Operation.GetStatus _, CatalogChange.GrantClient _ -> null;
     };
+  }
+
+  /// The backup role may record when it has made a backup, and give the cluster its instance id.
+  private boolean recordsBackup(User user, Flag flag) {
+    return user.mayBackUp()
+        && (flag.name().equals(LastBackup.FLAG)
+            || (!hasInstance && flag.name().startsWith(LastBackup.INSTANCE_PREFIX)));
   }
 
   /// A hold with a scope reveals nothing of the partition that it is sent to, and delays only

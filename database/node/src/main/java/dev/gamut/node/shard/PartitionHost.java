@@ -8,6 +8,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableId;
 import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.statemachine.LocalIndexes;
@@ -314,6 +315,11 @@ public final class PartitionHost implements ReplicaHost {
           }
         };
     node.shards().first().run(() -> surroundings.newest().accept(answer));
+  }
+
+  @Override
+  public long trackingMillis(TableId table) {
+    return shard.trackingMillis(table);
   }
 
   @Override

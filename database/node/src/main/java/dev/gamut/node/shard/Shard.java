@@ -10,6 +10,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.PartitionBy;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.admission.Backpressure;
@@ -40,8 +41,10 @@ import dev.gamut.world.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// An event loop with its replicas and connections. During a turn everything gathers; at its end
@@ -68,6 +71,8 @@ public final class Shard implements ConnectionHost {
   private List<PartitionHost> touched = new ArrayList<>();
   private List<ClientConnection> unflushed = new ArrayList<>();
   private Map<TableId, TableSpec> tables = Map.of();
+  private Set<TableId> tracked = Set.of();
+  private long trackingMillis;
   private final ResourcePressure pressure;
   private final RecoveryMonitor recovery;
 
@@ -225,9 +230,18 @@ public final class Shard implements ConnectionHost {
     chain.access(access);
     releases.follow(catalog);
     tables = changed;
+    trackingMillis = catalog.backups().trackingMillis();
+    tracked =
+        trackingMillis == 0
+            ? Set.of()
+            : catalog.userTables().stream().map(Table::id).collect(Collectors.toSet());
     counters.keep(changed);
     load.admission().apply(ofPartitions);
     load.degradations().apply(catalog);
+  }
+
+  long trackingMillis(TableId table) {
+    return tracked.contains(table) ? trackingMillis : 0;
   }
 
   public PartitionBy orderOf(TableId table) {

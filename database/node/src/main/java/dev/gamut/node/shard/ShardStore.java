@@ -120,6 +120,11 @@ final class ShardStore implements Store {
       }
 
       @Override
+      public void getAll(List<Bytes> keys, int bytesMax, Consumer<Page> answer) {
+        view.getAll(keys, bytesMax, page -> here(() -> answer.accept(page)));
+      }
+
+      @Override
       public void close() {
         view.close();
       }

@@ -6,6 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
+import dev.gamut.model.BackupState;
 import dev.gamut.model.ChangeRecord;
 import dev.gamut.model.ChangeRecord.ItemChange;
 import dev.gamut.model.Item;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 ///     trim        records expire by log time, a whole stretch at once, so some remain an eighth
 ///                 longer and none expire while nothing is written; a size limit also applies
 ///
+/// While backups track changes, a table without a change feed records only the changed keys, which
+/// consumers cannot read.
+///
 /// If one log orders the writes, all replicas have the same feed, snapshots include it, and a
 /// consumer can resume at any replica. Otherwise each replica has its own feed, and records with
 /// each change what it had seen before, from which a consumer of another replica finds its
@@ -35,11 +39,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The state, format 1: `format u8 = 1 · kept millis LEB128 · from LEB128 · stretches LEB128 ·
 /// (last index LEB128 · bytes LEB128 · first millis LEB128 · last millis LEB128)…`. Format 2 adds
-/// `since millis LEB128` after the format. See `docs/internals/formats/store.md`.
+/// `since millis LEB128` after the format, and format 3 adds `keys only u8 · values from LEB128`
+/// after that. See `docs/internals/formats/store.md`.
 public final class ChangeFeed {
   private static final int FORMAT = 1;
   private static final int FORMAT_SINCE = 2;
+  private static final int FORMAT_KEYS = 3;
   private static final int STRETCHES = 8;
+
+  /// Records without values may take this fraction of the size limit, as a power of two.
+  private static final int KEYS_PARTS_BITS = 3;
 
   /// A record has up to this part of the bytes that are kept, as a power of two: 1 MiB.
   private static final int RECORD_PARTS_BITS = 10;
@@ -67,6 +76,11 @@ public final class ChangeFeed {
   /// much.
   private long sinceMillis;
 
+  private boolean isKeysOnly;
+
+  /// Records up to this index may lack values.
+  private long valuesFrom;
+
   private long from;
   private long bytes;
   private boolean changed;
@@ -76,6 +90,9 @@ public final class ChangeFeed {
 
   /// For how long changes are to be kept, as the catalog says. Not part of the state.
   private long wantedMillis;
+
+  /// How long backups need changes to be tracked. Not part of the state.
+  private long trackingMillis;
 
   /// @param bytesMax of records, beyond which the oldest go earlier
   public ChangeFeed(Store store, PartitionDescriptor descriptor, long bytesMax) {
@@ -89,8 +106,31 @@ public final class ChangeFeed {
     wantedMillis = millis;
   }
 
+  /// Sets how long backups need changes to be tracked; 0 for not at all.
+  public void track(long millis) {
+    trackingMillis = millis;
+  }
+
+  /// Returns the retention that the catalog asks for. Backups extend that of a table's own feed
+  /// only to their minimum, because its records are large.
   public long wantedMillis() {
-    return wantedMillis;
+    return wantedMillis == 0
+        ? trackingMillis
+        : Math.max(wantedMillis, Math.min(trackingMillis, BackupState.TRACKING_MILLIS_MIN));
+  }
+
+  public boolean wantsKeysOnly() {
+    return wantedMillis == 0 && trackingMillis > 0;
+  }
+
+  /// Returns whether the log has yet to apply what the catalog asks for.
+  public boolean isAltered() {
+    return wantedMillis() != keptMillis || wantsKeysOnly() != isKeysOnly;
+  }
+
+  /// Returns whether applying what the catalog asks for would lose changes.
+  public boolean wantsLess() {
+    return wantedMillis() < keptMillis || (isKept() && wantsKeysOnly());
   }
 
   /// For how long changes are kept; 0 for not at all.
@@ -98,9 +138,19 @@ public final class ChangeFeed {
     return keptMillis;
   }
 
-  /// The index behind which every change is here.
+  /// The index behind which every change is here with its values.
   public long from() {
+    return Math.max(from, valuesFrom);
+  }
+
+  /// Returns the index after which the key of every change is here.
+  public long keysFrom() {
     return from;
+  }
+
+  /// Returns the time of the [#last] change, or 0 if there is none.
+  public long lastMillis() {
+    return stretches.isEmpty() ? 0 : stretches.getLast().lastMillis();
   }
 
   /// Has readers from the start begin behind an entry.
@@ -115,7 +165,7 @@ public final class ChangeFeed {
 
   /// The index behind which a reader begins who wants all changes.
   public long start() {
-    return Math.max(from, begin());
+    return Math.max(from(), begin());
   }
 
   /// The index of the last change that is here; 0 for none.
@@ -123,7 +173,13 @@ public final class ChangeFeed {
     return stretches.isEmpty() ? 0 : stretches.getLast().last();
   }
 
+  /// Returns whether changes are recorded with their values.
   public boolean isKept() {
+    return isTracked() && !isKeysOnly;
+  }
+
+  /// Returns whether at least the keys of changes are recorded.
+  public boolean isTracked() {
     return keptMillis > 0;
   }
 
@@ -140,21 +196,26 @@ public final class ChangeFeed {
   }
 
   /// An entry of the log says for how long changes are kept from now on.
-  void keep(long millis, LogEntry entry, Store.Batch batch) {
-    keep(millis, Frontier.EMPTY, entry, batch);
+  void keep(long millis, boolean keysOnly, LogEntry entry, Store.Batch batch) {
+    keep(millis, keysOnly, Frontier.EMPTY, entry, batch);
   }
 
   /// The same of a replica with a log of its own.
   ///
   /// @param seen by it before
-  public void keep(long millis, Frontier seen, LogEntry entry, Store.Batch batch) {
-    if (millis == keptMillis) {
+  public void keep(
+      long millis, boolean keysOnly, Frontier seen, LogEntry entry, Store.Batch batch) {
+    if (millis == keptMillis && keysOnly == isKeysOnly) {
       return;
     }
-    if (keptMillis == 0) {
-      from = entry.index();
+    if (!isKept()) {
       sinceMillis = seen.isEmpty() ? 0 : entry.time().millis();
+      valuesFrom = entry.index();
     }
+    if (!isTracked()) {
+      from = entry.index();
+    }
+    isKeysOnly = keysOnly;
     if (millis == 0) {
       stretches.clear();
       bytes = 0;
@@ -169,7 +230,14 @@ public final class ChangeFeed {
   public void changed(Bytes encodedKey, @Nullable Item before, @Nullable Item after) {
     if (isKept() && (before != null || after != null)) {
       pending.add(new ItemChange(encodedKey, before, after));
+    } else if (isKeysOnly && !isLastPending(encodedKey)) {
+      // Only some replicas know the old value, so the record must not depend on it.
+      pending.add(new ItemChange(encodedKey, null, null));
     }
+  }
+
+  private boolean isLastPending(Bytes encodedKey) {
+    return !pending.isEmpty() && pending.getLast().encodedKey().equals(encodedKey);
   }
 
   /// Everything that an entry does is in its batch.
@@ -181,7 +249,7 @@ public final class ChangeFeed {
   ///
   /// @param seen by it before
   public void applied(LogEntry entry, @Nullable Frontier seen, Store.Batch batch) {
-    if (!isKept()) {
+    if (!isTracked()) {
       return;
     }
     long millis = entry.time().millis();
@@ -194,9 +262,13 @@ public final class ChangeFeed {
       changed = true;
     }
     while (!stretches.isEmpty()
-        && (bytes > bytesMax || millis - stretches.getFirst().lastMillis() > keptMillis)) {
+        && (bytes > sizeLimit() || millis - stretches.getFirst().lastMillis() > keptMillis)) {
       drop(batch);
     }
+  }
+
+  private long sizeLimit() {
+    return isKeysOnly ? bytesMax >> KEYS_PARTS_BITS : bytesMax;
   }
 
   /// In records that travel in one piece, unless one change is larger; returns their size.
@@ -204,7 +276,7 @@ public final class ChangeFeed {
     long size = 0;
     int number = 0;
     for (int from = 0, to; from < pending.size(); from = to) {
-      long left = bytesMax >> RECORD_PARTS_BITS;
+      long left = sizeLimit() >> RECORD_PARTS_BITS;
       to = from;
       do {
         left -= pending.get(to++).sizeBytes();
@@ -222,7 +294,7 @@ public final class ChangeFeed {
     Stretch open = stretches.peekLast();
     boolean isFull =
         open == null
-            || open.bytes() + size > bytesMax / STRETCHES
+            || open.bytes() + size > sizeLimit() / STRETCHES
             || millis - open.firstMillis() > keptMillis / STRETCHES;
     if (!isFull) {
       stretches.removeLast();
@@ -267,9 +339,13 @@ public final class ChangeFeed {
   }
 
   private Bytes encode() {
-    ByteWriter out = new ByteWriter(64).u8(isYoung() ? FORMAT_SINCE : FORMAT);
-    if (isYoung()) {
+    int format = isKeysOnly || valuesFrom > from ? FORMAT_KEYS : isYoung() ? FORMAT_SINCE : FORMAT;
+    ByteWriter out = new ByteWriter(64).u8(format);
+    if (format >= FORMAT_SINCE) {
       out.varint(sinceMillis);
+    }
+    if (format == FORMAT_KEYS) {
+      out.bool(isKeysOnly).varint(valuesFrom);
     }
     out.varint(keptMillis).varint(from).varint(stretches.size());
     for (Stretch stretch : stretches) {
@@ -286,16 +362,22 @@ public final class ChangeFeed {
     keptMillis = 0;
     sinceMillis = 0;
     from = 0;
+    isKeysOnly = false;
+    valuesFrom = 0;
     changed = false;
     if (state.isEmpty()) {
       return;
     }
     ByteReader in = new ByteReader(state);
     int format = in.u8();
-    if (format != FORMAT && format != FORMAT_SINCE) {
+    if (format < FORMAT || format > FORMAT_KEYS) {
       throw new MalformedException("change feed format " + format + " is not known here");
     }
-    sinceMillis = format == FORMAT_SINCE ? in.varint() : 0;
+    sinceMillis = format >= FORMAT_SINCE ? in.varint() : 0;
+    if (format == FORMAT_KEYS) {
+      isKeysOnly = in.bool();
+      valuesFrom = in.varint();
+    }
     keptMillis = in.varint();
     from = in.varint();
     int count = in.count(4);

@@ -84,12 +84,12 @@ public final class TableStateMachine implements StateMachine {
     }
     Command command = Command.of(entry);
     transactions.noteFormat(command, batch);
-    if (command.operation() instanceof Operation.KeepChanges(long millis)) {
-      if (millis > 0 && transactions.locks().isMuchReplaced()) {
+    if (command.operation() instanceof Operation.KeepChanges(long millis, boolean isKeysOnly)) {
+      if (millis > 0 && !isKeysOnly && transactions.locks().isMuchReplaced()) {
         done.result(TransactionLocks.LOCKED);
         return;
       }
-      changes.keep(millis, entry, batch);
+      changes.keep(millis, isKeysOnly, entry, batch);
       done.result(new Result.Missing());
       return;
     }

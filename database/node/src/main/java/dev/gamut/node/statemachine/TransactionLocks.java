@@ -5,6 +5,7 @@ import dev.gamut.base.Defect;
 import dev.gamut.model.Key;
 import dev.gamut.node.apply.JudgedStep;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.TransactionId;
@@ -233,7 +234,8 @@ public final class TransactionLocks {
       case Operation.ReadChanges _,
           Operation.Query _,
           Operation.ScanStored _,
-          Operation.ScanReplica _ ->
+          Operation.ScanReplica _,
+          ReadChangedKeys _ ->
           keys.values().forEach(locks -> find(locks, found));
     }
     return found;
@@ -264,7 +266,8 @@ public final class TransactionLocks {
 
   /// The same of the change after which a table keeps its changes.
   public Set<TransactionId> inTheWayOf(Operation.KeepChanges keep) {
-    Set<TransactionId> found = new TreeSet<>(keep.forMillis() > 0 ? replacingMuch : Set.of());
+    Set<TransactionId> found =
+        new TreeSet<>(keep.forMillis() > 0 && !keep.isKeysOnly() ? replacingMuch : Set.of());
     found.removeAll(gone);
     return found;
   }

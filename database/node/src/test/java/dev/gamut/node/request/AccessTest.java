@@ -9,12 +9,14 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.BackupStatus;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Flag;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
+import dev.gamut.model.LastBackup;
 import dev.gamut.model.Member;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
@@ -30,6 +32,7 @@ import dev.gamut.model.Value;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockRequest;
 import dev.gamut.model.lock.LocksTable;
+import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.CopyStep;
 import dev.gamut.wire.CopyRequest;
@@ -38,6 +41,8 @@ import dev.gamut.wire.KeyLoad;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
+import dev.gamut.wire.ReadChangedKeys;
+import dev.gamut.wire.ReadViewChanges;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.RestoreStep;
 import dev.gamut.wire.Result;
@@ -79,6 +84,8 @@ final class AccessTest {
     /// A right on the locks.
     READ_LOCKS,
     WRITE_LOCKS,
+    /// The backup role.
+    BACKUP,
     CLUSTER,
     /// To be a node.
     NODE
@@ -117,7 +124,9 @@ final class AccessTest {
         Need.ADMINISTER,
         Need.READ_LOCKS,
         Need.WRITE_LOCKS,
+        Need.BACKUP,
         Need.CLUSTER);
+    user("backup", Map.of(User.BACKUP_ROLE, Right.READ), Need.READ, Need.READ_LOCKS, Need.BACKUP);
   }
 
   private record Sample(Operation operation, Need need) {}
@@ -126,7 +135,23 @@ final class AccessTest {
     List<Sample> all = new ArrayList<>(ofItems());
     all.addAll(ofTheCatalog());
     all.addAll(ofRestores());
+    all.addAll(ofBackups());
     return all;
+  }
+
+  private static List<Sample> ofBackups() {
+    return List.of(
+        new Sample(new ReadChangedKeys(Bytes.EMPTY, 1, 1, true), Need.READ),
+        new Sample(new ReadViewChanges(PARTITION, 1, Bytes.EMPTY, Bytes.EMPTY, 1, 1), Need.READ),
+        new Sample(
+            new Operation.NewestCatalog(Operation.NewestCatalog.WITH_BACKUPS, true), Need.BACKUP),
+        new Sample(new CatalogChange.SetFlag(LastBackup.flag("\"/backups\"")), Need.BACKUP),
+        new Sample(
+            new CatalogChange.SetFlag(Flag.on(LastBackup.INSTANCE_PREFIX + "a")), Need.BACKUP),
+        new Sample(new CatalogChange.RemoveFlag(LastBackup.FLAG), Need.CLUSTER),
+        new Sample(new BackupChange.SetSchedule(null), Need.CLUSTER),
+        new Sample(new BackupChange.TrackChanges(true), Need.BACKUP),
+        new Sample(new BackupChange.Report(1, BackupStatus.NONE), Need.NODE));
   }
 
   private static List<Sample> ofRestores() {
@@ -152,7 +177,7 @@ final class AccessTest {
     all.add(new Sample(new Operation.ScanReplica(KEY, 1, 1, true), Need.READ));
     all.add(new Sample(new Operation.Query(1, KEY, null, Bytes.EMPTY, 1, 1), Need.READ));
     all.add(new Sample(new Operation.ReadChanges(Bytes.EMPTY, 1, 1, 0), Need.READ));
-    all.add(new Sample(new Operation.KeepChanges(1), Need.NODE));
+    all.add(new Sample(new Operation.KeepChanges(1, false), Need.NODE));
     all.add(new Sample(new Operation.GetConflicts(PARTITION, null, 1, 1, 1), Need.READ));
     all.add(new Sample(put, Need.WRITE));
     all.add(new Sample(new Operation.Delete(KEY, ALWAYS), Need.WRITE));
@@ -229,7 +254,7 @@ final class AccessTest {
     all.add(new Sample(new CatalogChange.AcceptReplicas(NODE, 2), Need.NODE));
     all.add(new Sample(new CatalogChange.MemberJoined(NODE), Need.NODE));
     all.add(new Sample(new CatalogChange.ResizePartition(PARTITION, NODE), Need.NODE));
-    all.add(new Sample(new Operation.NewestCatalog(1, true), Need.CLUSTER));
+    all.add(new Sample(new Operation.NewestCatalog(1, true), Need.BACKUP));
     all.add(new Sample(new Operation.NewestCatalog(1, false), Need.USER));
     all.add(new Sample(new Operation.GetCatalog(1), Need.USER));
     all.add(new Sample(new Operation.GetStatus(), Need.USER));

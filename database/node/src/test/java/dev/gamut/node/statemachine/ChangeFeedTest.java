@@ -89,7 +89,7 @@ final class ChangeFeedTest {
   @Test
   void anExpiryIsAChangeOfItsOwn() throws MalformedException {
     Bytes seat = Key.of("seat").place(PartitionBy.RANGE);
-    apply(10, new Operation.KeepChanges(1_000));
+    apply(10, new Operation.KeepChanges(1_000, false));
     Condition free = new Condition.Absent();
     apply(20, new Operation.Put(seat, free, Value.text("ann").withTtl(10)));
     apply(25, new Operation.Put(seat, new Condition.Always(), Value.text("bob").withTtl(10)));
@@ -102,7 +102,7 @@ final class ChangeFeedTest {
   @Test
   void changesAreKeptFromTheEntryThatSaysSo() throws MalformedException {
     put(1, "a", "1");
-    apply(2, new Operation.KeepChanges(1_000));
+    apply(2, new Operation.KeepChanges(1_000, false));
     put(3, "a", "2");
     put(4, "b", "3");
     delete(5, "a");
@@ -114,7 +114,7 @@ final class ChangeFeedTest {
 
   @Test
   void theyGoWhenTheLogHasPassedTheirTime() throws MalformedException {
-    apply(1, new Operation.KeepChanges(800));
+    apply(1, new Operation.KeepChanges(800, false));
     for (int i = 1; i <= 20; i++) {
       put(100L * i, "a", "" + i);
     }
@@ -126,7 +126,7 @@ final class ChangeFeedTest {
     loop.settle();
     assertEquals(11, machine.changes().from());
     assertEquals(800, machine.changes().keptMillis());
-    apply(3_000, new Operation.KeepChanges(0));
+    apply(3_000, new Operation.KeepChanges(0, false));
     assertEquals(List.of(), kept());
   }
 }

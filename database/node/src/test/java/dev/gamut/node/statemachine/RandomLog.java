@@ -73,7 +73,9 @@ final class RandomLog {
                   new TransactionRequest.Abort(request(), Outcome.Aborted.COLLISION)));
       default ->
           new Command(
-              1, OperationId.NONE, new Operation.KeepChanges(entropy.chance(0.3) ? 0 : 500));
+              1,
+              OperationId.NONE,
+              new Operation.KeepChanges(entropy.chance(0.3) ? 0 : 500, entropy.chance(0.4)));
     };
   }
 
@@ -96,7 +98,7 @@ final class RandomLog {
 
   private Command finish() {
     if (transactions.isEmpty()) {
-      return new Command(1, OperationId.NONE, new Operation.KeepChanges(500));
+      return new Command(1, OperationId.NONE, new Operation.KeepChanges(500, false));
     }
     TransactionId id = transactions.remove(entropy.below(transactions.size()));
     TransactionRequest request =

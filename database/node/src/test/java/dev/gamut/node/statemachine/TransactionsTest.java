@@ -468,7 +468,7 @@ final class TransactionsTest {
       steps.add(new Step(i, DESCRIPTOR.table(), place, ALWAYS, delete));
     }
     write();
-    Operation.KeepChanges keep = new Operation.KeepChanges(86_400_000);
+    Operation.KeepChanges keep = new Operation.KeepChanges(86_400_000, false);
     assertEquals(apply(name(20), prepare(steps.toArray(Step[]::new))), applied());
     assertEquals(1, machine.transactions().locks().inTheWayOf(keep).size());
     assertEquals(TransactionLocks.LOCKED, apply(OperationId.NONE, keep));

@@ -13,6 +13,7 @@ import dev.gamut.server.NodeStorage;
 import dev.gamut.server.ServerNode;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
+import dev.gamut.server.gateway.BackupScheduler;
 import dev.gamut.server.gateway.IndexKeeper;
 import dev.gamut.server.http.HttpGateway;
 import dev.gamut.storage.MemoryStore;
@@ -47,6 +48,7 @@ final class EmbeddedNode {
   private @Nullable ServerNode node;
   private @Nullable HttpGateway door;
   private @Nullable IndexKeeper indexes;
+  private @Nullable BackupScheduler backups;
   private volatile @Nullable Throwable brokenBy;
 
   private EmbeddedNode(NodeConfig config, NodeStorage storage, boolean http) {
@@ -88,6 +90,7 @@ final class EmbeddedNode {
       door = HttpGateway.open(started);
     }
     indexes = IndexKeeper.start(started);
+    backups = BackupScheduler.start(started);
   }
 
   /// Nodes in one process are near each other, so a dead leader is missed, and a commit told of,
@@ -128,6 +131,11 @@ final class EmbeddedNode {
   }
 
   void stop() {
+    BackupScheduler scheduler = backups;
+    backups = null;
+    if (scheduler != null) {
+      scheduler.close();
+    }
     IndexKeeper keeper = indexes;
     if (keeper != null) {
       keeper.close();

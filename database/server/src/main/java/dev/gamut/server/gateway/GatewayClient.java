@@ -38,6 +38,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The interfaces' own client of the cluster, in the node that has the interfaces: it follows
@@ -85,6 +86,20 @@ public final class GatewayClient implements AutoCloseable {
 
   /// Connects through `world`, which is closed with the client.
   static Gamut connect(ServerNode node, ClientWorld world, Priority priority, ClientApi api) {
+    return connect(node, world, api, config -> config.withPriority(priority));
+  }
+
+  /// Connects with all privileges, and to the nodes of all sites alike.
+  static Gamut connectAsNode(ServerNode node, Priority priority) {
+    return connect(
+        node,
+        openWorld(node),
+        ClientApi.NODE,
+        config -> config.withPriority(priority).withPrincipal(Principal.NODE).withSite(""));
+  }
+
+  private static Gamut connect(
+      ServerNode node, ClientWorld world, ClientApi api, UnaryOperator<ClientConfig> adjust) {
     NodeConfig config = node.config();
     TlsEndpoint tls = node.tls();
     List<String> seeds = new ArrayList<>();
@@ -99,7 +114,7 @@ public final class GatewayClient implements AutoCloseable {
             .withLimits(new ClientConfig.LimitConfig(IN_FLIGHT_BYTES_MAX, PENDING_BYTES_MAX));
     Connection.Dialer dialer = node.internalDialer(world.dialer());
     return Gamut.connect(
-        ClientOptions.of(client.withPriority(priority), api),
+        ClientOptions.of(adjust.apply(client), api),
         new ClientWorld(
             world.loop(),
             world.clock(),

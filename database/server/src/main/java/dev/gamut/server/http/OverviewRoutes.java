@@ -12,6 +12,7 @@ import dev.gamut.model.Refusal;
 import dev.gamut.model.User;
 import dev.gamut.node.request.Access;
 import dev.gamut.server.ServerNode;
+import dev.gamut.server.diagnosis.BackupScheduleView;
 import dev.gamut.server.diagnosis.ClusterHealth;
 import dev.gamut.server.diagnosis.ClusterHealth.Cut;
 import dev.gamut.server.diagnosis.ClusterOverview;
@@ -225,6 +226,10 @@ final class OverviewRoutes {
     boolean isWhole = access.mayRead(principal, User.ALL_TABLES);
     fields.putAll(new ClusterOverview(facts, health, isWhole, now).toMap(asked.listed()));
     facts.consumers().put(fields);
+    BackupScheduleView backups = BackupScheduleView.of(node.catalog().backups(), now);
+    if (backups != null && access.mayBackUp(principal)) {
+      fields.put(BackupScheduleView.FIELD, backups.toMap());
+    }
     fields.put("events", history.toList());
     return fields;
   }

@@ -1,6 +1,8 @@
 package dev.gamut.server.metrics;
 
 import dev.gamut.base.DurationHistogram;
+import dev.gamut.model.BackupSchedule;
+import dev.gamut.model.BackupState;
 import dev.gamut.model.Cutover;
 import dev.gamut.model.LastBackup;
 import dev.gamut.model.Priority;
@@ -44,6 +46,7 @@ final class NodeMetricsExporter {
     to.gauge("gamut_tables", node.catalog().tables().size());
     LastBackup backup = LastBackup.of(node.catalog());
     to.gauge("gamut_last_backup_timestamp_seconds", backup == null ? 0 : backup.millis() / 1000);
+    backups(node.catalog().backups(), to);
     to.state("gamut_node_mode", mode(node.shards()), Mode.values());
     requests(node, to);
     refusals(node, to);
@@ -314,5 +317,14 @@ final class NodeMetricsExporter {
             cause);
       }
     }
+  }
+
+  private static void backups(BackupState state, MetricFamilies to) {
+    BackupSchedule schedule = state.schedule();
+    to.gauge("gamut_backup_interval_seconds", schedule == null ? 0 : schedule.everyMillis() / 1000);
+    to.gauge("gamut_backup_failing", state.status().error().isEmpty() ? 0 : 1);
+    to.fraction(
+        "gamut_archive_lag_seconds",
+        Math.max(0, state.lagMillis(System.currentTimeMillis())) / MILLIS_A_SECOND);
   }
 }

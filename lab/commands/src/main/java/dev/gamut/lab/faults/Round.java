@@ -98,6 +98,8 @@ public final class Round {
   void run(List<Action> actions, SplittableRandom random)
       throws IOException, InterruptedException, HistoryFormatException {
     prepare();
+    PointInTimeRecovery archive = new PointInTimeRecovery(this, findings, directory);
+    archive.start();
     List<Workload.User> users = workloads.stream().flatMap(each -> each.users().stream()).toList();
     try (Load load = new Load(users, findings, random)) {
       load.requireProgress(PROGRESS_TIMEOUT);
@@ -115,7 +117,9 @@ public final class Round {
     verify(contents);
     // After a violation the tables are evidence, and must not be replaced.
     if (findings.violationCount() == 0) {
+      archive.stop();
       new Recovery(this, findings).run(contents);
+      archive.verify(contents, random);
     }
   }
 

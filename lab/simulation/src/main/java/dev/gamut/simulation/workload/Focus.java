@@ -12,7 +12,7 @@ public enum Focus {
   WORKLOAD(List.of(), ""),
   TRANSACTIONS(List.of(Workload.TRANSACTIONS), "Transaction."),
   BACKUPS(
-      List.of(Workload.BACKUPS, Workload.TRANSACTIONS, Workload.SETS),
+      List.of(Workload.BACKUPS, Workload.RESTORE_POINTS, Workload.TRANSACTIONS, Workload.SETS),
       "Cut. Request.ReadView Request.ScanReplica Transaction.Decide Transaction.Finish"),
   MIGRATION(
       List.of(Workload.CONVERTED_TABLES),

@@ -24,6 +24,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Counters that all replicas of a leaderless table add to.
@@ -157,16 +158,14 @@ final class LeaderlessCounters {
 
   /// Returns a reader that finds each acknowledged amount exactly once.
   MergedReader backups(LogicalProcess.Seat seat, RandomSource entropy) {
-    return new MergedReader(
-        seat,
-        entropy,
-        TABLE,
-        () -> {
-          List<Add> known =
-              counters.stream().flatMap(counter -> counter.acknowledged().stream()).toList();
-          return items ->
-              counters.forEach(each -> check(each.fault(sum(items.get(each.key)), known)));
-        });
+    return new MergedReader(seat, entropy, TABLE, this::backupCheck);
+  }
+
+  /// Returns the check of a backup that starts now.
+  Consumer<Map<Key, Item>> backupCheck() {
+    List<Add> known =
+        counters.stream().flatMap(counter -> counter.acknowledged().stream()).toList();
+    return items -> counters.forEach(each -> check(each.fault(sum(items.get(each.key)), known)));
   }
 
   /// One client's part.

@@ -22,6 +22,7 @@ import dev.gamut.simulation.invariant.LeaderlessWrites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Sets of another leaderless table, whose adds win: all clients add and remove the same elements.
@@ -145,14 +146,13 @@ final class LeaderlessSets {
 
   /// Returns a reader that finds each element that was added and not removed.
   MergedReader backups(LogicalProcess.Seat seat, RandomSource entropy) {
-    return new MergedReader(
-        seat,
-        entropy,
-        TABLE,
-        () -> {
-          long begun = ++events;
-          return items -> elements.forEach(each -> checkSaved(each, items.get(each.key), begun));
-        });
+    return new MergedReader(seat, entropy, TABLE, this::backupCheck);
+  }
+
+  /// Returns the check of a backup that starts now.
+  Consumer<Map<Key, Item>> backupCheck() {
+    long begun = ++events;
+    return items -> elements.forEach(each -> checkSaved(each, items.get(each.key), begun));
   }
 
   /// A removed element may still be saved: the duplicate of a retried add is removed only later.

@@ -12,6 +12,8 @@ import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -128,6 +130,9 @@ final class SideWorkloads {
     if (shape.hasBackups(world)) {
       beginBackups(seat);
     }
+    if (shape.has(world, Workload.RESTORE_POINTS)) {
+      beginArchiving(seat);
+    }
     if (shape.hasFlags(world)) {
       flags.new Setter(seat, world.entropy("flags")).begin();
       if (shape.strategy() == StrategyKind.CONSENSUS) {
@@ -146,6 +151,17 @@ final class SideWorkloads {
     if (sets != null) {
       sets.backups(seat, world.entropy("backups of sets")).begin();
     }
+  }
+
+  private void beginArchiving(Seat seat) {
+    Map<String, Supplier<Consumer<Map<Key, Item>>>> checks = new TreeMap<>();
+    if (likes != null) {
+      checks.put(likes.table().name(), likes::backupCheck);
+    }
+    if (sets != null) {
+      checks.put(sets.table().name(), sets::backupCheck);
+    }
+    new ContinuousArchiver(seat, world.entropy("restore points"), checks).begin();
   }
 
   private void follow(Seat seat, TableSpec table) {

@@ -51,8 +51,9 @@ public enum Workload {
   TYPED_LOCKS,
 
   /// Applications process a change feed with a consumer group of the Java API.
-  TYPED_CONSUMERS;
-
+  TYPED_CONSUMERS,
+  /// A process archives restore points and replays each of them.
+  RESTORE_POINTS;
   private static final long SALT = 0x30b10adL;
   private static final int PAIR_ONE_IN = 10;
 

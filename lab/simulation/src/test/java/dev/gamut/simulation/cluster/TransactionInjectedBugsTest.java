@@ -17,6 +17,7 @@ import static dev.gamut.simulation.workload.Workload.TRANSACTIONS;
 import dev.gamut.base.Defect;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Quorums;
+import dev.gamut.simulation.workload.Workload;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -73,6 +74,14 @@ final class TransactionInjectedBugsTest {
             .with(TRANSACTIONS)
             .cluster(1, 1)
             .clients(5)
+            .seconds(8));
+  }
+
+  @TestFactory
+  Stream<DynamicTest> restorePointBugsAreDetected() {
+    return tests(
+        detect(Defect.BASE_NEWER_THAN_POINT, "a restore point equals its snapshot")
+            .with(Workload.RESTORE_POINTS, TRANSACTIONS)
             .seconds(8));
   }
 

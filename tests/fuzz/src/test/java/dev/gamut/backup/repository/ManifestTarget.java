@@ -3,6 +3,7 @@ package dev.gamut.backup.repository;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.backup.BackupException;
+import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.fuzz.FuzzTarget;
@@ -28,7 +29,7 @@ public final class ManifestTarget implements FuzzTarget {
   }
 
   private static Manifest manifest(RandomSource random) {
-    String digest = Manifest.sha256(new byte[0]);
+    String digest = BackupStorage.sha256(new byte[0]);
     TableSpec spec = ModelSamples.spec(random);
     var table =
         new Manifest.TableBackup(

@@ -111,7 +111,7 @@ public final class PiecesTarget implements FuzzTarget {
     MemoryStorage storage = new MemoryStorage();
     List<Manifest.Piece> pieces = new ArrayList<>();
     for (Bytes file : files) {
-      pieces.add(new Manifest.Piece(Manifest.sha256(file.toByteArray()), file.length()));
+      pieces.add(new Manifest.Piece(BackupStorage.sha256(file.toByteArray()), file.length()));
       storage.write(pieces.getLast().file(), file.toByteArray());
     }
     byte[] joined = Pieces.join(content);
@@ -119,7 +119,7 @@ public final class PiecesTarget implements FuzzTarget {
       return new Pieces(storage)
           .lines(
               new Manifest.Region(
-                  "", Manifest.sha256(joined), content.size(), joined.length, pieces));
+                  "", BackupStorage.sha256(joined), content.size(), joined.length, pieces));
     } catch (BackupException _) {
       return null;
     }

@@ -1,12 +1,18 @@
 package dev.gamut.cli.backup;
 
 import dev.gamut.backup.BackupException;
+import dev.gamut.backup.repository.Archive;
+import dev.gamut.backup.repository.ArchiveCheck;
+import dev.gamut.backup.repository.BackupSelector;
+import dev.gamut.backup.repository.BackupSelector.Selection;
 import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.repository.Tracking;
 import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.Concurrently;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -16,10 +22,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -29,7 +38,7 @@ import picocli.CommandLine.Option;
       "",
       "Reads every file of the backup and compares its SHA-256 checksum. With --trial, also"
           + " restores the backup into a temporary cluster on this machine and compares every item."
-          + " The location is never modified."
+          + " The restore points after the backup are verified too. The location is never modified."
     },
     footer = {
       "",
@@ -37,6 +46,7 @@ import picocli.CommandLine.Option;
       "  gamut backup check /backups/gamut            the newest backup",
       "  gamut backup check /backups/gamut --all",
       "  gamut backup check /backups/gamut --trial",
+      "  gamut backup check /backups/gamut --trial --at now     the latest restore point",
       "",
       "Exit codes: 0 intact and complete; 1 a file is damaged or missing; 4 intact, but the backup"
           + " could not read all tables when it was made, or the location cannot be read."
@@ -62,23 +72,28 @@ final class BackupCheckCommand extends RepositoryCommand {
               + " temporary directory.")
   private @Nullable Path trialDirectory;
 
+  @Mixin private TimeOption at = new TimeOption();
+
   /// The fault of each region that has been read; empty for an intact one.
   private final Map<Region, String> checked = new HashMap<>();
 
+  private final Set<Manifest.Piece> checkedChanges = new HashSet<>();
   private final List<String> faults = new ArrayList<>();
   private final List<String> missing = new ArrayList<>();
   private final List<String> damaged = new ArrayList<>();
   private long items;
+  private int points;
 
   @Override
   ExitCode run(Backups backups) throws IOException, InterruptedException {
-    List<String> ids = ids(backups);
+    Selection point = at.isGiven() ? point(backups) : null;
+    List<String> ids = point == null ? ids(backups) : List.of(point.id());
     Pieces pieces = new Pieces(backups.storage());
     for (String each : ids) {
       String prefix = all ? each + ": " : "";
       List<String> found = new ArrayList<>();
       try {
-        Manifest manifest = backups.read(each);
+        Manifest manifest = point == null ? backups.read(each) : point.manifest();
         manifest.missing().forEach(what -> missing.add(prefix + what));
         for (TableBackup table : manifest.tables()) {
           check(table, pieces, found);
@@ -94,8 +109,43 @@ final class BackupCheckCommand extends RepositoryCommand {
         damaged.add(each);
       }
     }
+    if (id == null && point == null) {
+      checkArchives(backups);
+    }
     output.endProgress();
     return report(ids);
+  }
+
+  private Selection point(Backups backups) throws IOException {
+    if (all) {
+      throw CommandException.usage("--at and --all are mutually exclusive", "Specify one of them.");
+    }
+    Selection point =
+        new BackupSelector(backups, id, at.time(), BackupSelector.Incomplete.REJECT).forCluster();
+    output.progress("checking " + at.describe(point));
+    return point;
+  }
+
+  /// Verifies the restore points after the newest base backup, or with `--all` all that are usable.
+  private void checkArchives(Backups backups) throws IOException {
+    List<Archive> archives = Archive.of(backups, backups.outlines().readable());
+    for (Archive archive : all || archives.isEmpty() ? archives : List.of(archives.getLast())) {
+      Backups.Saved base = archive.bases().getLast();
+      for (Backups.Saved older : all ? archive.bases().reversed() : List.<Backups.Saved>of()) {
+        base = archive.has(Archive.follows(older)) ? older : base;
+      }
+      ArchiveCheck.Result result =
+          ArchiveCheck.after(
+              archive, base, count -> show(Text.format("%,d restore points", count)));
+      points += result.points();
+      faults.addAll(result.faults());
+    }
+  }
+
+  private void show(String progress) {
+    if (Terminal.Stream.ERROR.isTerminal()) {
+      output.progressInPlace(progress);
+    }
   }
 
   private List<String> ids(Backups backups) throws IOException {
@@ -121,12 +171,23 @@ final class BackupCheckCommand extends RepositoryCommand {
           fault = failure.text();
         }
         checked.put(region, fault);
-        if (Terminal.Stream.ERROR.isTerminal()) {
-          output.progressInPlace(Text.format("%,d items", items));
-        }
+        show(Text.format("%,d items", items));
       }
       if (!fault.isEmpty()) {
         found.add("table " + table.name() + ": " + fault);
+      }
+    }
+    List<Manifest.Piece> changes =
+        table.tracking().changes().stream()
+            .map(Tracking.Changes::piece)
+            .filter(checkedChanges::add)
+            .toList();
+    List<Boolean> areIntact = Concurrently.map(changes, pieces::isIntact);
+    for (int i = 0; i < changes.size(); i++) {
+      if (!areIntact.get(i)) {
+        checkedChanges.remove(changes.get(i));
+        found.add(
+            "table " + table.name() + ": " + changes.get(i).file() + " is missing or damaged");
       }
     }
   }
@@ -142,13 +203,25 @@ final class BackupCheckCommand extends RepositoryCommand {
                 ? Text.format("all %,d items are intact%s", items, restored)
                 : Text.format("not complete; the %,d saved items are intact%s", items, restored);
     output.say(
-        (all ? Text.count(ids.size(), "backup") : ids.getFirst()) + ": " + verdict,
+        (all ? Text.count(ids.size(), "backup") : ids.getFirst())
+            + ": "
+            + verdict
+            + (points > 0 && faults.isEmpty()
+                ? Text.format("; %,d restore points are intact", points)
+                : ""),
         JsonFields.of(
-            "backups", ids,
-            "items", items,
-            "faults", faults,
-            "damaged", damaged,
-            "missing", missing));
+            "backups",
+            ids,
+            "items",
+            items,
+            "restorePoints",
+            points,
+            "faults",
+            faults,
+            "damaged",
+            damaged,
+            "missing",
+            missing));
     return !faults.isEmpty()
         ? ExitCode.REFUSED
         : missing.isEmpty() ? ExitCode.DONE : ExitCode.UNAVAILABLE;

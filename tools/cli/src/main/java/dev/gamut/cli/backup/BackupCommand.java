@@ -1,42 +1,41 @@
 package dev.gamut.cli.backup;
 
-import dev.gamut.backup.read.BackupRun;
+import dev.gamut.backup.read.BackupJob;
 import dev.gamut.backup.repository.BackupText;
-import dev.gamut.backup.repository.BackupWriter;
 import dev.gamut.backup.repository.Backups;
-import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.PieceWriter;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.base.Json;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.Terminal;
 import dev.gamut.cli.data.DataCommand;
-import dev.gamut.cli.data.Replies;
-import dev.gamut.client.core.Call;
-import dev.gamut.client.core.Reply;
-import dev.gamut.model.Catalog;
-import dev.gamut.model.Flag;
-import dev.gamut.model.LastBackup;
-import dev.gamut.wire.CatalogChange;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
     name = "backup",
-    subcommands = {BackupListCommand.class, BackupCheckCommand.class, BackupPruneCommand.class},
+    subcommands = {
+      BackupListCommand.class,
+      BackupCheckCommand.class,
+      BackupPruneCommand.class,
+      BackupCatCommand.class,
+      ScheduleCommand.class,
+      TrackCommand.class,
+      KeyCommand.class
+    },
     description = {
       "Back up tables while the cluster is online, or manage existing backups.",
       "",
@@ -47,13 +46,17 @@ import picocli.CommandLine.Parameters;
           + " flags, and the users with their token hashes.",
       "",
       "Backups in one location share unchanged data, but each can be restored on its own. Only the"
-          + " owner can read the files."
+          + " owner can read the files. With a key, a new location is encrypted.",
+      "",
+      "While changes are tracked, a backup of a large table reads only the items that have changed."
+          + " `gamut backup schedule` and `gamut backup track` turn tracking on."
     },
     footer = {
       "",
       "Examples:",
       "  gamut backup /backups/gamut                  all tables, flags and users",
       "  gamut backup s3://bucket/gamut orders stock  one snapshot of two tables",
+      "  gamut backup schedule set --to s3://bucket/gamut --every 24h --keep 30d --continuous",
       "  gamut backup list /backups/gamut",
       "  gamut backup check /backups/gamut",
       "  gamut backup prune /backups/gamut --keep 30",
@@ -64,6 +67,8 @@ import picocli.CommandLine.Parameters;
           + " incomplete."
     })
 public final class BackupCommand extends DataCommand {
+  private static final long LARGE_ITEMS = 1_000_000;
+
   @Parameters(
       index = "0",
       arity = "0..1",
@@ -92,8 +97,14 @@ public final class BackupCommand extends DataCommand {
       paramLabel = "checksum|size",
       description =
           "How to verify stored data before reusing it. size avoids downloading it, but does not"
-              + " detect corruption. Default: checksum.")
-  private PieceWriter.Verify verify = PieceWriter.Verify.checksum;
+              + " detect corruption. Default: size for the tables of which only the changes are read,"
+              + " otherwise checksum.")
+  private PieceWriter.@Nullable Verify verify;
+
+  @Option(names = "--full", description = "Read all items, even if changes are tracked.")
+  private boolean isFull;
+
+  @Mixin private KeyOptions key = new KeyOptions();
 
   @Override
   public ExitCode run(TcpClient client) throws IOException, InterruptedException {
@@ -102,98 +113,68 @@ public final class BackupCommand extends DataCommand {
           "no backup location is specified", "Specify one: gamut backup /backups/gamut");
     }
     long begun = System.nanoTime();
-    Catalog catalog = client.catalog(connection.timeoutNanos());
-    try (Backups backups = Backups.open(location, BackupStorage.Access.BACKUP, output::progress);
-        BackupWriter writer =
-            BackupWriter.open(
-                backups.storage(), history(backups, catalog), verify, InstantSource.system())) {
-      if (Lineage.of(catalog).instance().isEmpty()) {
-        // Only an administrator can set it. Without it, the backup is made all the same.
-        Reply _ = setFlag(client, Lineage.newInstanceFlag());
-      }
-      Manifest saved = save(client, writer.pieces());
-      String id = writer.commit(saved);
+    // An unreachable cluster must not leave a new, empty repository behind.
+    var _ = client.catalog(connection.timeoutNanos());
+    try (Backups backups = key.open(location, BackupStorage.Access.BACKUP, output::progress)) {
+      var options = new BackupJob.Options(names, isNewLineage, isFull, verify);
+      BackupJob.Done done =
+          run(
+              new BackupJob(
+                  new CommandClient(client, connection), backups, options, output::progress));
       output.endProgress();
-      if (names.isEmpty() && saved.isComplete()) {
-        note(client);
-      }
-      say(id, saved, writer.pieces(), (System.nanoTime() - begun) / 1e9);
-      return saved.isComplete() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
+      say(done, (System.nanoTime() - begun) / 1e9);
+      return done.manifest().isComplete() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
     }
   }
 
-  private List<Manifest> history(Backups backups, Catalog catalog) throws IOException {
-    Lineage lineage = Lineage.of(catalog);
-    List<Manifest> history = BackupWriter.history(backups, lineage, isNewLineage);
-    // Backups of 0.4.0 have no instance, but a complete one leaves a flag in its cluster.
-    boolean hasNoPast =
-        lineage.instance().isEmpty()
-            && lineage.ancestors().isEmpty()
-            && LastBackup.of(catalog) == null;
-    for (Manifest each : history) {
-      if (hasNoPast && !isNewLineage && each.isOfCluster() && each.isComplete()) {
-        throw BackupWriter.unrelated(location, each.lineage().label(), lineage);
-      }
-    }
-    return history;
-  }
-
-  private Reply setFlag(TcpClient client, Flag flag) throws InterruptedException {
-    return client.ask(new Call.Change(new CatalogChange.SetFlag(flag), connection.timeoutNanos()));
-  }
-
-  /// Tells the cluster, so that its status and metrics show it. Whoever may not do that has a
-  /// backup all the same.
-  private void note(TcpClient client) throws InterruptedException {
-    Reply reply = setFlag(client, LastBackup.flag(Json.write(Backups.absolute(location))));
-    if (!(reply instanceof Reply.Changed)) {
-      output.progress(
-          "cannot record the backup for `gamut status`: " + Replies.unexpected(reply).text());
-    }
-  }
-
-  private Manifest save(TcpClient client, PieceWriter pieces)
-      throws IOException, InterruptedException {
-    BackupRun run = new BackupRun(new CommandClient(client, connection), pieces);
+  private BackupJob.Done run(BackupJob job) throws IOException, InterruptedException {
     try (ScheduledExecutorService progress = Executors.newSingleThreadScheduledExecutor()) {
       if (Terminal.Stream.ERROR.isTerminal()) {
         var _ =
             progress.scheduleWithFixedDelay(
-                () -> output.progressInPlace(Text.format("%,d items", run.items())),
+                () -> output.progressInPlace(Text.format("%,d items", job.items())),
                 1,
                 1,
                 TimeUnit.SECONDS);
       }
       try {
-        return run.run(names, output::progress);
+        return job.run(BackupJob.Owner.NONE);
       } finally {
         progress.shutdownNow();
       }
     }
   }
 
-  private void say(String id, Manifest saved, PieceWriter pieces, double seconds) {
+  private void say(BackupJob.Done done, double seconds) {
+    Manifest saved = done.manifest();
+    String id = done.id();
     Map<String, Object> fields = BackupText.fields(id, saved);
-    fields.put("storedBytes", pieces.storedBytes());
-    fields.put("damagedPieces", pieces.damaged());
+    fields.put("storedBytes", done.storedBytes());
+    fields.put("damagedPieces", done.damaged());
+    fields.put("readItems", done.readItems());
     fields.put("seconds", seconds);
     output.sayDone(
         Text.format(
-            "saved %,d items of %s, %s, in %.1f s; wrote %s of compressed files to %s%n%s",
-            saved.items(),
+            "saved %s of %s, %s, in %.1f s; wrote %s of compressed files to %s%n%s",
+            BackupText.items(saved),
             Text.count(saved.tables().size(), "table"),
             BackupText.size(saved.bytes()),
             seconds,
-            BackupText.size(pieces.storedBytes()),
+            BackupText.size(done.storedBytes()),
             location,
             id),
         fields);
-    if (!pieces.damaged().isEmpty()) {
+    if (!done.damaged().isEmpty()) {
       output.progress(
           Text.format(
               "warning: found %s of earlier backups missing or damaged, and stored the items again;"
                   + " `gamut backup check %s --all` shows which backups are still affected",
-              Text.count(pieces.damaged().size(), "chunk"), location));
+              Text.count(done.damaged().size(), "chunk"), location));
+    }
+    if (saved.tables().stream()
+        .anyMatch(table -> table.items() > LARGE_ITEMS && table.tracking().positions().isEmpty())) {
+      output.progress(
+          "(later backups read only what has changed if you run `gamut backup track on`)");
     }
     saved.missing().forEach(each -> output.progress("missing: " + each));
   }

@@ -13,6 +13,8 @@ import picocli.CommandLine.Parameters;
 abstract class RepositoryCommand implements Callable<Integer> {
   @Mixin OutputOptions output = new OutputOptions();
 
+  @Mixin KeyOptions key = new KeyOptions();
+
   @Parameters(
       index = "0",
       paramLabel = "LOCATION",
@@ -27,7 +29,7 @@ abstract class RepositoryCommand implements Callable<Integer> {
 
   @Override
   public final Integer call() throws IOException, InterruptedException {
-    try (Backups backups = Backups.open(location, access(), output::progress)) {
+    try (Backups backups = key.open(location, access(), output::progress)) {
       return run(backups).code();
     }
   }

@@ -35,6 +35,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.RestoreStep;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +43,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -49,7 +51,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "restore",
     description = {
-      "Restore tables, or a whole cluster, from a backup.",
+      "Restore tables, or a whole cluster, from a backup or to a point in time.",
       "",
       "The tables stay hidden until all of them are loaded, and then appear together. If a restore"
           + " is interrupted, run the same command again: it continues where it stopped. Expired"
@@ -60,6 +62,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  gamut restore /backups/gamut stock --as stock-yesterday",
       "  gamut restore /backups/gamut orders payments --replace --backup 2026-12-22",
+      "  gamut restore s3://bucket/gamut orders payments --replace --at '2026-12-26 14:02'",
       "  gamut restore /backups/gamut --cluster",
       "  gamut restore --list",
       "  gamut restore --abandon orders",
@@ -69,9 +72,6 @@ import picocli.CommandLine.Parameters;
           + " backup is incomplete."
     })
 public final class RestoreCommand extends DataCommand {
-  private static final String RESUME =
-      "Run the same command again to continue. `gamut restore --list` shows the progress,"
-          + " and `gamut restore --abandon` removes what was loaded.";
 
   @Parameters(
       index = "0",
@@ -94,9 +94,13 @@ public final class RestoreCommand extends DataCommand {
       names = "--backup",
       paramLabel = "ID",
       description =
-          "The backup's id, or a prefix of it. Default: the backup of an interrupted"
-              + " restore of these tables, otherwise the newest backup that is complete for them.")
+          "The backup's id or a prefix of it, or the id of a restore point. Default: the backup of an"
+              + " interrupted restore of these tables, otherwise the newest backup or restore point"
+              + " that is complete for them.")
   private @Nullable String id;
+
+  @Mixin private TimeOption at = new TimeOption();
+  @Mixin private KeyOptions key = new KeyOptions();
 
   @Option(
       names = "--cluster",
@@ -144,16 +148,30 @@ public final class RestoreCommand extends DataCommand {
       UnfinishedRestores.list(calls.catalog(), output);
       return ExitCode.DONE;
     }
-    try (Backups backups = Backups.open(location, BackupStorage.Access.READ, output::progress)) {
+    try (Backups backups = key.open(location, BackupStorage.Access.READ, output::progress)) {
       return restore(calls, backups);
     } finally {
       output.endProgress();
     }
   }
 
+  /// A relative time would select another restore point in the next run.
+  private String resume() {
+    return (at.isGiven()
+            ? "Run the command again without --at to continue."
+            : "Run the same command again to continue.")
+        + " `gamut restore --list` shows the progress, and `gamut restore --abandon` removes what was loaded.";
+  }
+
   private void checkUsage() {
+    var _ = at.time();
     boolean hasOptions =
-        newName != null || id != null || replaces || allowsIncomplete || skipsFences;
+        newName != null
+            || id != null
+            || at.isGiven()
+            || replaces
+            || allowsIncomplete
+            || skipsFences;
     if (lists || abandoned != null) {
       if (location != null || isOfCluster || hasOptions || (lists && abandoned != null)) {
         throw CommandException.usage(
@@ -190,6 +208,9 @@ public final class RestoreCommand extends DataCommand {
     Catalog catalog = calls.catalog();
     Selection backup = select(backups, catalog);
     backup.skipped().forEach(output::progress);
+    if (backup.isPoint()) {
+      output.progress("using " + at.describe(backup));
+    }
     Map<String, TableBackup> targets = targets(backup.manifest());
     RestoreRun run =
         new RestoreRun(calls, new Pieces(backups.storage()), backup.id(), targets, output);
@@ -209,13 +230,17 @@ public final class RestoreCommand extends DataCommand {
     try {
       if (isOfCluster) {
         cluster.restore();
+        if (backup.isPoint() || backup.manifest().link() != null) {
+          run.note(
+              "the backup schedule is not restored: set it again with `gamut backup schedule set`");
+        }
       } else {
         kept = restoreTables(calls, run, targets, hasFences);
       }
     } catch (BackupException failure) {
-      throw failure.refusal() == Refusal.FORBIDDEN ? failure : failure.adding(RESUME);
+      throw failure.refusal() == Refusal.FORBIDDEN ? failure : failure.adding(resume());
     } catch (IOException failure) {
-      output.progress("The restore is unfinished. " + RESUME);
+      output.progress("The restore is unfinished. " + resume());
       throw failure;
     }
     report(backup, run, targets, kept);
@@ -223,10 +248,10 @@ public final class RestoreCommand extends DataCommand {
   }
 
   private Selection select(Backups backups, Catalog catalog) throws IOException {
-    String chosen = id == null ? unfinishedBackup(backups, catalog) : id;
+    String chosen = id == null && !at.isGiven() ? unfinishedBackup(backups, catalog) : id;
     BackupSelector selector =
         new BackupSelector(
-            backups, chosen, allowsIncomplete ? Incomplete.ALLOW : Incomplete.REJECT);
+            backups, chosen, at.time(), allowsIncomplete ? Incomplete.ALLOW : Incomplete.REJECT);
     return isOfCluster ? selector.forCluster() : selector.forTables(names, Lineage.of(catalog));
   }
 
@@ -236,7 +261,7 @@ public final class RestoreCommand extends DataCommand {
     List<String> ids = backups.ids();
     for (Table table : TableRestore.unfinished(catalog)) {
       String backup = RestoreRun.backupOf(table);
-      if (isOurs(table, catalog) && ids.contains(backup)) {
+      if (isOurs(table, catalog) && BackupSelector.exists(backups, backup)) {
         if (!backup.equals(ids.getLast())) {
           output.progress(
               Text.format(
@@ -392,12 +417,17 @@ public final class RestoreCommand extends DataCommand {
                 targets.isEmpty()
                     ? "no tables"
                     : String.join(", ", targets.values().stream().map(TableBackup::name).toList()),
-                backup.id()));
+                at.describe(backup)));
     kept.forEach((name, as) -> text.append("\nthe previous table " + name + " is now " + as));
     backup.missing().forEach(each -> text.append("\nthe backup is incomplete: " + each));
     Map<String, Object> fields =
         JsonFields.of(
             "backup", backup.id(), "tables", List.copyOf(targets.keySet()), "items", run.items());
+    fields.put("time", Instant.ofEpochMilli(backup.manifest().cut()).toString());
+    fields.put("restorePoint", backup.isPoint());
+    if (backup.isPoint()) {
+      fields.put("started", Instant.ofEpochMilli(backup.startedMillis()).toString());
+    }
     fields.put("complete", backup.missing().isEmpty());
     fields.put("missing", backup.missing());
     fields.put("skipped", backup.skipped());

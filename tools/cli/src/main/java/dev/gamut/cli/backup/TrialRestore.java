@@ -3,9 +3,9 @@ package dev.gamut.cli.backup;
 import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.backup.item.KeptValue;
 import dev.gamut.backup.repository.Manifest;
-import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.repository.SavedItems;
 import dev.gamut.backup.restore.RestoreCalls;
 import dev.gamut.backup.restore.RestoreRun;
 import dev.gamut.base.Bytes;
@@ -78,8 +78,10 @@ final class TrialRestore {
       List<String> faults = new ArrayList<>();
       for (TableBackup table : manifest.tables()) {
         TableFaults ofTable = new TableFaults(table.name());
-        for (Region region : table.regions()) {
-          compare(client, table, pieces.lines(region), ofTable);
+        try (SavedItems items = SavedItems.open(pieces, table, _ -> {})) {
+          for (SavedItems.Batch batch = items.next(); batch != null; batch = items.next()) {
+            compare(client, table, batch.items(), ofTable);
+          }
         }
         faults.addAll(ofTable.messages());
       }
@@ -95,15 +97,12 @@ final class TrialRestore {
   }
 
   private static void compare(
-      TcpClient client, TableBackup table, List<String> lines, TableFaults faults)
+      TcpClient client, TableBackup table, List<ExportedItem> saved, TableFaults faults)
       throws InterruptedException {
-    for (int i = 0; i < lines.size(); i += BATCH) {
+    for (int i = 0; i < saved.size(); i += BATCH) {
       List<ExportedItem> items = new ArrayList<>();
-      for (String line : lines.subList(i, Math.min(i + BATCH, lines.size()))) {
-        ExportedItem item = ExportedItem.parse(Bytes.utf8(line));
-        if (item == null) {
-          faults.add("a line is not a valid item: " + line);
-        } else if (Limit.fault(item.key()) == null) {
+      for (ExportedItem item : saved.subList(i, Math.min(i + BATCH, saved.size()))) {
+        if (Limit.fault(item.key()) == null) {
           items.add(item);
         } else if (!isSame(item, scan(client, table.name(), item.key()))) {
           faults.add(item.key() + " differs from the backup");

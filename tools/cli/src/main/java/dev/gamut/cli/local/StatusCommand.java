@@ -7,6 +7,7 @@ import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.Terminal;
+import dev.gamut.cli.backup.ScheduleCommand;
 import dev.gamut.cli.data.BalanceView;
 import dev.gamut.cli.diagnosis.ClusterObserver;
 import dev.gamut.model.Catalog;
@@ -15,6 +16,7 @@ import dev.gamut.model.LastBackup;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableRestore;
 import dev.gamut.server.config.SiteLinksFile;
+import dev.gamut.server.diagnosis.BackupScheduleView;
 import dev.gamut.server.diagnosis.ClusterHealth;
 import dev.gamut.server.diagnosis.ClusterHealth.Cut;
 import dev.gamut.server.diagnosis.CopyView;
@@ -29,6 +31,7 @@ import dev.gamut.wire.NodeStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -84,6 +87,7 @@ import picocli.CommandLine.Spec;
     })
 public final class StatusCommand implements Callable<Integer> {
   private static final long WATCH_MILLIS = 1000;
+  private static final long SCHEDULE_NANOS = 2_000_000_000L;
 
   /// An election that is under way ends within this time.
   private static final int LOOKS_MAX = 4;
@@ -150,7 +154,7 @@ public final class StatusCommand implements Callable<Integer> {
         Thread.sleep(WATCH_MILLIS);
         view = look(cluster, client);
       }
-      say(view, before, null);
+      say(client, view, before, null);
       return (view.isServed() ? ExitCode.DONE : ExitCode.UNAVAILABLE).code();
     }
   }
@@ -182,14 +186,14 @@ public final class StatusCommand implements Callable<Integer> {
     ClusterView before = null;
     while (!Thread.currentThread().isInterrupted()) {
       ClusterView view = look(cluster, client);
-      say(view, before == null ? view : before, screen);
+      say(client, view, before == null ? view : before, screen);
       before = view;
       Thread.sleep(WATCH_MILLIS);
     }
   }
 
   /// @param before how the cluster was a moment ago
-  private void say(ClusterView view, ClusterView before, @Nullable Screen screen)
+  private void say(TcpClient client, ClusterView view, ClusterView before, @Nullable Screen screen)
       throws InterruptedException {
     BalanceView shares = balance ? view.balance(before) : null;
     Catalog catalog = slow ? view.facts().catalog() : null;
@@ -206,8 +210,17 @@ public final class StatusCommand implements Callable<Integer> {
           "table " + table + " does not exist, or no node returned the list of tables",
           "Run `gamut status` to see the tables and nodes.");
     }
+    boolean isOverview = table == null && !balance && !slow && view.facts().catalog() != null;
+    BackupScheduleView backups =
+        isOverview ? ScheduleCommand.view(client, view.facts().members(), SCHEDULE_NANOS) : null;
+    if (backups != null) {
+      lines.addAll(backups.toLines(ZoneId.systemDefault()));
+    }
     if (output.isJson()) {
       Map<String, Object> fields = view.toMap(table);
+      if (backups != null) {
+        fields.put(BackupScheduleView.FIELD, backups.toMap());
+      }
       if (shares != null) {
         fields.put("balance", shares.toMap());
       }

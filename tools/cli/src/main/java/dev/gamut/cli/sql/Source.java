@@ -3,14 +3,19 @@ package dev.gamut.cli.sql;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.read.TableReader;
+import dev.gamut.backup.repository.BackupSelector;
 import dev.gamut.backup.repository.SavedTables;
+import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.backup.CommandClient;
+import dev.gamut.cli.backup.KeyOptions;
+import dev.gamut.cli.backup.TimeOption;
 import dev.gamut.model.Item;
 import dev.gamut.model.Table;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -75,9 +80,16 @@ interface Source extends AutoCloseable {
   }
 
   /// @param id the start of a backup's id; null to choose the backup for each query
-  static Source ofBackup(String location, @Nullable String id, Consumer<String> progress)
+  static Source ofBackup(
+      String location,
+      KeyOptions key,
+      @Nullable String id,
+      TimeOption at,
+      Consumer<String> progress)
       throws IOException {
-    SavedTables saved = SavedTables.open(location, id, progress);
+    ZonedDateTime time = at.time();
+    SavedTables saved =
+        new SavedTables(key.open(location, BackupStorage.Access.READ, progress), id, time);
     return new Source() {
       @Override
       public List<String> tables() {
@@ -86,13 +98,15 @@ interface Source extends AutoCloseable {
 
       @Override
       public List<String> read(Map<String, TableFile> files) throws IOException {
-        SavedTables.Backup backup = saved.select(files.keySet());
+        BackupSelector.Selection backup = saved.select(files.keySet());
         backup.skipped().forEach(progress);
-        if (!backup.skipped().isEmpty()) {
+        if (backup.isPoint()) {
+          progress.accept("reading " + at.describe(backup));
+        } else if (!backup.skipped().isEmpty()) {
           progress.accept("reading backup " + backup.id() + "; --id selects another");
         }
         for (Map.Entry<String, TableFile> each : files.entrySet()) {
-          backup.read(each.getKey(), each.getValue()::add);
+          saved.read(backup, each.getKey(), each.getValue()::add);
         }
         return backup.missing();
       }

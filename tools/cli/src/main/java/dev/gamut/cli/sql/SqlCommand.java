@@ -8,6 +8,8 @@ import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.Terminal;
+import dev.gamut.cli.backup.KeyOptions;
+import dev.gamut.cli.backup.TimeOption;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,6 +43,7 @@ import picocli.CommandLine.Parameters;
           + " 1\"",
       "  gamut sql \"describe orders\"                         the columns and their types",
       "  gamut sql --backup /backups/gamut \"from stock where count = 0\"",
+      "  gamut sql --backup s3://bucket/gamut --at '10 minutes ago' \"select count(*) from orders\"",
       "  gamut sql \"from orders\" --to orders.parquet         or .csv, .json",
       "  gamut sql \"from orders\" --to orders.csv --spreadsheet",
       "  gamut sql \"from orders join 'prices.csv' using (sku)\"    files are tables, too",
@@ -65,7 +68,8 @@ public final class SqlCommand implements Callable<Integer> {
   @Option(
       names = "--backup",
       paramLabel = "FOLDER",
-      description = "Query the latest backup in this location instead of the cluster.")
+      description =
+          "Query the latest backup or restore point in this location instead of the cluster.")
   private @Nullable String backup;
 
   @Option(
@@ -73,6 +77,9 @@ public final class SqlCommand implements Callable<Integer> {
       paramLabel = "ID",
       description = "With --backup: query the backup whose id starts with ID.")
   private @Nullable String id;
+
+  @Mixin private TimeOption at = new TimeOption();
+  @Mixin private KeyOptions key = new KeyOptions();
 
   @Option(
       names = "--to",
@@ -98,15 +105,18 @@ public final class SqlCommand implements Callable<Integer> {
     if (isForSpreadsheet && (file == null || file.encoding() != Result.Encoding.TEXT)) {
       throw CommandException.usage("--spreadsheet applies only to CSV files", "Add --to FILE.csv.");
     }
-    if (id != null && backup == null) {
+    if ((id != null || at.isGiven() || key.isGiven()) && backup == null) {
+      String option = id != null ? "--id" : at.isGiven() ? "--at" : "--key-file";
       throw CommandException.usage(
-          "--id selects a backup, but --backup is missing",
-          "Add --backup with the location of the backups, or remove --id to query the cluster.");
+          option + " selects a backup, but --backup is missing",
+          "Add --backup with the location of the backups, or remove "
+              + option
+              + " to query the cluster.");
     }
     try (Source source =
             backup == null
                 ? Source.ofCluster(connection)
-                : Source.ofBackup(backup, id, output::progress);
+                : Source.ofBackup(backup, key, id, at, output::progress);
         Queries queries =
             new Queries(source, output::progress, isLarge ? Long.MAX_VALUE : BYTES_MAX)) {
       if (query != null) {

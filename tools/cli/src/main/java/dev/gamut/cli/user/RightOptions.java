@@ -42,8 +42,15 @@ final class RightOptions {
               + " covers users, flags and all other administration.")
   private List<String> administer = new ArrayList<>();
 
+  @Option(
+      names = "--backup",
+      description =
+          "The backup role: read all tables, and the users with their token hashes, but change"
+              + " nothing.")
+  private boolean isBackupRole;
+
   boolean areGiven() {
-    return !(read.isEmpty() && write.isEmpty() && administer.isEmpty());
+    return isBackupRole || !(read.isEmpty() && write.isEmpty() && administer.isEmpty());
   }
 
   /// By table, the greatest that was given.
@@ -52,6 +59,9 @@ final class RightOptions {
     add(rights, "--read", read, Right.READ);
     add(rights, "--write", write, Right.WRITE);
     add(rights, "--admin", administer, Right.ADMINISTER);
+    if (isBackupRole) {
+      rights.put(User.BACKUP_ROLE, Right.READ);
+    }
     return rights;
   }
 
@@ -70,7 +80,8 @@ final class RightOptions {
 
   /// What is remarkable about them: names of no table, which may be made later. Null for nothing.
   static @Nullable String notice(SortedMap<String, Right> rights, Catalog catalog) {
-    List<String> tables = new ArrayList<>(List.of(User.ALL_TABLES, LocksTable.NAME));
+    List<String> tables =
+        new ArrayList<>(List.of(User.ALL_TABLES, LocksTable.NAME, User.BACKUP_ROLE));
     catalog.userTables().stream().map(Table::name).forEach(tables::add);
     List<String> lines = new ArrayList<>();
     for (String table : rights.keySet()) {
@@ -88,12 +99,15 @@ final class RightOptions {
     for (Right right : Right.values()) {
       List<String> tables =
           rights.entrySet().stream()
-              .filter(each -> each.getValue() == right)
+              .filter(each -> each.getValue() == right && !each.getKey().equals(User.BACKUP_ROLE))
               .map(each -> each.getKey().equals(User.ALL_TABLES) ? "all tables" : each.getKey())
               .toList();
       if (!tables.isEmpty()) {
         parts.add(verb(right) + " " + String.join(", ", tables));
       }
+    }
+    if (rights.containsKey(User.BACKUP_ROLE)) {
+      parts.add("has the backup role");
     }
     return parts.isEmpty() ? "has no privileges" : String.join("; ", parts);
   }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.read.BackupRun;
+import dev.gamut.backup.read.IncrementalReads;
 import dev.gamut.backup.read.TableReader;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.Status;
@@ -84,7 +85,7 @@ final class BackupRunTest {
     }
 
     @Override
-    public List<Stored> list(String directory) {
+    public List<Stored> list(String directory, String from, String to) {
       return List.of();
     }
 
@@ -108,7 +109,12 @@ final class BackupRunTest {
         new PieceWriter(
             new InterruptedStorage(meanwhile), PieceWriter.Verify.size, Set.of(), List.of());
     try (TcpClient client = connection().open()) {
-      BackupRun run = new BackupRun(new CommandClient(client, connection()), pieces);
+      BackupRun run =
+          new BackupRun(
+              new CommandClient(client, connection()),
+              pieces,
+              new IncrementalReads(pieces, List.of(), PieceWriter.Verify.size),
+              () -> 0);
       Manifest manifest = run.run(List.of(), progress::add);
       itemsRead = run.items();
       return manifest;

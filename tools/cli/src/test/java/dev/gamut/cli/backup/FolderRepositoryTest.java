@@ -33,7 +33,8 @@ final class FolderRepositoryTest {
   @TempDir private Path root = Path.of("replaced");
 
   private String backUp(String... tables) throws IOException {
-    try (Backups backups = Backups.open(root.toString(), BackupStorage.Access.BACKUP, _ -> {})) {
+    try (Backups backups =
+        Backups.open(root.toString(), BackupStorage.Access.BACKUP, null, _ -> {})) {
       return writer.backUp(backups.storage(), TestRepository.CLUSTER, true, tables);
     }
   }
@@ -67,7 +68,8 @@ final class FolderRepositoryTest {
   @Test
   void readingCommandsChangeNothingEvenWhenTheyFindDamage() throws IOException {
     String old = backUp("stock=1");
-    try (Backups backups = Backups.open(root.toString(), BackupStorage.Access.READ, _ -> {})) {
+    try (Backups backups =
+        Backups.open(root.toString(), BackupStorage.Access.READ, null, _ -> {})) {
       create(backups.read(old).pieces().iterator().next().file(), "damaged");
     }
     backUp("stock=2");
@@ -132,7 +134,9 @@ final class FolderRepositoryTest {
   @Test
   void pruneIsRefusedWhileABackupIsBeingRead() throws IOException {
     backUp("stock=1");
-    try (SavedTables reading = SavedTables.open(root.toString(), null, _ -> {})) {
+    try (SavedTables reading =
+        new SavedTables(
+            Backups.open(root.toString(), BackupStorage.Access.READ, null, _ -> {}), null, null)) {
       assertEquals(List.of("stock"), reading.names());
       run(1, "prune", "--keep", "1");
     }
@@ -147,7 +151,7 @@ final class FolderRepositoryTest {
       BackupException failure =
           assertThrows(
               BackupException.class,
-              () -> Backups.open(location, BackupStorage.Access.BACKUP, _ -> {}));
+              () -> Backups.open(location, BackupStorage.Access.BACKUP, null, _ -> {}));
       assertEquals(BackupException.Kind.USAGE, failure.kind(), location);
       assertEquals(ExitCode.USAGE.code(), Run.gamut("backup", "list", location).exit(), location);
     }

@@ -61,7 +61,7 @@ final class RebuiltClusterTest {
   /// Rewrites the only manifest without an instance, as release 0.4.0 has none.
   private static void removeInstance(Path location) throws IOException {
     try (Backups backups =
-        Backups.open(location.toString(), BackupStorage.Access.BACKUP, _ -> {})) {
+        Backups.open(location.toString(), BackupStorage.Access.BACKUP, null, _ -> {})) {
       assertEquals(1, backups.ids().size());
       String id = backups.ids().getFirst();
       byte[] changed =
@@ -69,7 +69,7 @@ final class RebuiltClusterTest {
               .replaceFirst("\"instance\":\"[0-9a-f]{16}\",", "")
               .getBytes(StandardCharsets.UTF_8);
       backups.storage().delete(Layout.manifest(id));
-      String changedId = ManifestCodec.id(ManifestCodec.millis(id), changed);
+      String changedId = ManifestCodec.id(Layout.millis(id), changed);
       backups.storage().write(Layout.manifest(changedId), changed);
     }
   }

@@ -71,7 +71,7 @@ final class RestoreFixture implements AutoCloseable {
   /// Runs an action while the last piece of a table is missing from the newest backup.
   static void withoutLastPiece(String location, String table, Runnable action) throws IOException {
     Path piece;
-    try (Backups backups = Backups.open(location, BackupStorage.Access.READ, _ -> {})) {
+    try (Backups backups = Backups.open(location, BackupStorage.Access.READ, null, _ -> {})) {
       Manifest manifest = backups.read(backups.ids().getLast());
       var regions = Objects.requireNonNull(manifest.table(table)).regions();
       piece = Path.of(location, regions.getLast().pieces().getLast().file());

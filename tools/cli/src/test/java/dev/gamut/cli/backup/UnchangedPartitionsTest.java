@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.read.BackupRun;
+import dev.gamut.backup.read.IncrementalReads;
 import dev.gamut.backup.read.TableReader;
 import dev.gamut.backup.repository.KnownPartitions;
 import dev.gamut.backup.repository.Manifest;
@@ -59,7 +60,12 @@ final class UnchangedPartitionsTest {
         new PieceWriter(
             repository.backups.storage(), PieceWriter.Verify.checksum, Set.of(), earlier);
     try (TcpClient client = connection.open()) {
-      BackupRun run = new BackupRun(new CommandClient(client, connection), pieces);
+      BackupRun run =
+          new BackupRun(
+              new CommandClient(client, connection),
+              pieces,
+              new IncrementalReads(pieces, List.of(), PieceWriter.Verify.size),
+              () -> 0);
       byte[] encoded = ManifestCodec.encode(run.run(List.of(), _ -> {}));
       itemsRead = run.items();
       return ManifestCodec.decode(ManifestCodec.id(0, encoded), encoded);

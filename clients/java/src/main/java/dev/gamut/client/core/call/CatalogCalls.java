@@ -9,6 +9,7 @@ import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
 import dev.gamut.model.Catalog;
+import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -44,9 +45,8 @@ final class CatalogCalls {
         });
   }
 
-  /// Answers with a catalog that has the users in it.
-  void readUsers(Asked asked, boolean withTokens) {
-    long known = withTokens ? Operation.NewestCatalog.WITH_TOKENS : 0;
+  /// Answers with a catalog that has the users, or the other restricted part that `known` selects.
+  void readUsers(Asked asked, long known) {
     dispatcher.submit(
         new PendingOperation.Spec(
             new Operation.NewestCatalog(known, true), ReadTerms.NONE, asked.deadlineNanos(), null),
@@ -105,6 +105,7 @@ final class CatalogCalls {
           CatalogChange.PreSplitTable _,
           CatalogChange.GrantClient _,
           CatalogChange.CountFrom _,
+          BackupChange _,
           CatalogChange.AddMember _,
           CatalogChange.SetMemberState _,
           CatalogChange.RemoveMember _,

@@ -36,6 +36,7 @@ import dev.gamut.model.TableRestore;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.resilience.CircuitBreaker;
 import dev.gamut.wire.ClientApi;
+import dev.gamut.wire.Operation;
 import dev.gamut.world.Clock;
 import dev.gamut.world.Connection;
 import dev.gamut.world.Loop;
@@ -354,11 +355,16 @@ public final class ClientCore {
       case Call.OfTable of -> inTable(asked, of, requireNonNull(table));
       case TableBoundCall _ -> throw Invariant.unreachable("asked for by its id: " + call);
       case Call.GetCatalog _ -> asked.answer(new Reply.CatalogIs(view.catalog()));
-      case Call.GetUsers _ -> changes.readUsers(asked, false);
-      case BackupCall.GetUsers _ -> changes.readUsers(asked, true);
+      case Call.GetUsers _ -> changes.readUsers(asked, 0);
+      case BackupCall.GetUsers _ -> changes.readUsers(asked, Operation.NewestCatalog.WITH_TOKENS);
+      case BackupCall.GetSchedule _ ->
+          changes.readUsers(asked, Operation.NewestCatalog.WITH_BACKUPS);
       case Call.GetStatus _ -> StatusRun.start(dispatcher, asked, view);
       case BackupCall.OpenViews of -> CutRun.start(dispatcher, loop, asked, of, this::submit);
       case BackupCall.ReadView of -> ViewCalls.read(dispatcher, asked, of);
+      case BackupCall.ReadChangedItems of -> ViewCalls.readChanges(dispatcher, asked, of);
+      case BackupCall.ListChangedKeys of ->
+          ReplicaMerge.listChangedKeys(dispatcher, asked, of, view);
       case BackupCall.ScanReplicas of -> ReplicaMerge.start(dispatcher, asked, of, view);
       case BackupCall.CloseViews of -> {
         of.views().forEach(each -> ViewCalls.close(dispatcher, each));

@@ -9,6 +9,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.ReplicaCoverage;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
@@ -19,6 +20,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -63,7 +65,31 @@ final class ReplicaMerge {
       ClientCore.Asked asked,
       BackupCall.ScanReplicas call,
       CatalogView view) {
-    Table current = view.catalog().table(call.table());
+    TableView table = find(asked, call.table(), view);
+    if (table != null) {
+      ReplicaMerge merge = new ReplicaMerge(dispatcher, call, table);
+      long start = dispatcher.now();
+      dispatcher.steps().start(() -> merge.read(start, asked.deadlineNanos()), asked.done());
+    }
+  }
+
+  static void listChangedKeys(
+      OperationDispatcher dispatcher,
+      ClientCore.Asked asked,
+      BackupCall.ListChangedKeys call,
+      CatalogView view) {
+    TableView table = find(asked, call.table(), view);
+    if (table != null) {
+      ReadTerms terms = new ReadTerms(Level.eventual(), false, call.timeoutNanos());
+      dispatcher.submit(
+          table.spec(call.from(), call.read(), terms, asked.deadlineNanos()).at(call.node()),
+          asked.done());
+    }
+  }
+
+  /// Returns a leaderless table, or null after rejecting the call.
+  private static @Nullable TableView find(ClientCore.Asked asked, TableId id, CatalogView view) {
+    Table current = view.catalog().table(id);
     TableView table = current == null ? null : view.table(current.name());
     if (table == null || !view.catalog().isInPlace(table.table())) {
       asked.answer(
@@ -72,17 +98,17 @@ final class ReplicaMerge {
       asked.answer(
           Reply.Failed.of(Failure.Reason.BAD_REQUEST, "the table has no leaderless partitions"));
     } else {
-      ReplicaMerge merge = new ReplicaMerge(dispatcher, call, table);
-      long start = dispatcher.now();
-      dispatcher.steps().start(() -> merge.read(start, asked.deadlineNanos()), asked.done());
+      return table;
     }
+    return null;
   }
 
   private Reply read(long startNanos, long deadlineNanos) {
+    ReplicaCoverage coverage = new ReplicaCoverage(spec, partition);
     // A handoff node forgets a write once all replicas have it. Reading it first finds the write in
     // one place or the other.
     if (!Defect.BACKUP_WITHOUT_HINTS.isPlanted()) {
-      ask(handoffNodes(), startNanos + (deadlineNanos - startNanos) / 2);
+      ask(coverage.handoffNodes(), startNanos + (deadlineNanos - startNanos) / 2);
     }
     ask(partition.replicas(), deadlineNanos);
     if (pages.isEmpty()) {
@@ -90,15 +116,11 @@ final class ReplicaMerge {
     }
     try {
       return new Reply.MergedPage(
-          merged(), unread, List.copyOf(settled), hasQuorumWrites() && hasConditionalWrites());
+          merged(), unread, List.copyOf(settled), coverage.isComplete(unread, settled));
     } catch (MalformedException e) {
       return Reply.Failed.of(
           Failure.Reason.UNAVAILABLE, "a node sent an invalid key: " + e.getMessage());
     }
-  }
-
-  private List<NodeId> handoffNodes() {
-    return spec.quorums().sloppy() ? partition.hintHolders() : List.of();
   }
 
   private void ask(List<NodeId> all, long deadlineNanos) {
@@ -128,27 +150,7 @@ final class ReplicaMerge {
 
   private Operation scan(NodeId node) {
     return new Operation.ScanReplica(
-        call.from(), call.countMax(), call.sizeMax(), !settled.contains(node));
-  }
-
-  /// Returns whether every majority includes a replica that was read after it had settled. A
-  /// conditional write is acknowledged by a majority of the replicas, whatever the quorum is.
-  private boolean hasConditionalWrites() {
-    long others =
-        partition.replicas().stream()
-            .filter(node -> unread.contains(node) || !settled.contains(node))
-            .count();
-    return spec.strategy().isOfSites() || others < partition.countInSite(spec) / 2 + 1;
-  }
-
-  /// Returns whether the unread nodes of each site are too few to have acknowledged a write alone.
-  private boolean hasQuorumWrites() {
-    int majority = partition.countInSite(spec) / 2 + 1;
-    int write = spec.quorums().conditionalOnly() ? majority : spec.quorums().write();
-    long handoff = handoffNodes().stream().filter(unread::contains).count();
-    return partition.sites(spec).stream()
-        .map(site -> site.stream().filter(unread::contains).count())
-        .allMatch(replicas -> replicas + handoff < write);
+        call.from(), call.countMax(), call.sizeMax(), !settled.contains(node), call.keys());
   }
 
   private Reply.Page merged() throws MalformedException {

@@ -9,6 +9,7 @@ import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Key;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.ReadViewChanges;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,13 +23,6 @@ final class ViewCalls {
 
   static void read(
       OperationDispatcher dispatcher, ClientCore.Asked asked, BackupCall.ReadView call) {
-    RequestChannel node = node(dispatcher, call.view());
-    if (node == null) {
-      asked.answer(
-          Reply.Failed.of(
-              Failure.Reason.BAD_REQUEST, "the node that holds the snapshot has left the cluster"));
-      return;
-    }
     Operation.ReadView read =
         new Operation.ReadView(
             call.view().partition(),
@@ -36,8 +30,38 @@ final class ViewCalls {
             call.from(),
             call.countMax(),
             call.sizeMax());
-    dispatcher.askNode(
-        node, read, asked.deadlineNanos(), reply -> asked.answer(page(call.view(), reply)));
+    ask(dispatcher, asked, call.view(), read);
+  }
+
+  static void readChanges(
+      OperationDispatcher dispatcher, ClientCore.Asked asked, BackupCall.ReadChangedItems call) {
+    Reply.PartitionView view = call.view();
+    ask(
+        dispatcher,
+        asked,
+        view,
+        new ReadViewChanges(
+            view.partition(),
+            view.opened().view(),
+            call.after(),
+            call.from(),
+            call.countMax(),
+            call.sizeMax()));
+  }
+
+  private static void ask(
+      OperationDispatcher dispatcher,
+      ClientCore.Asked asked,
+      Reply.PartitionView view,
+      Operation.NodeRead read) {
+    RequestChannel node = node(dispatcher, view);
+    if (node == null) {
+      asked.answer(
+          Reply.Failed.of(
+              Failure.Reason.BAD_REQUEST, "the node that holds the snapshot has left the cluster"));
+      return;
+    }
+    dispatcher.askNode(node, read, asked.deadlineNanos(), reply -> asked.answer(page(view, reply)));
   }
 
   private static Reply page(Reply.PartitionView view, Reply reply) {

@@ -9,9 +9,12 @@ import dev.gamut.base.WallTime;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
+import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.ReadChangedKeys;
+import dev.gamut.wire.ReadViewChanges;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
@@ -177,6 +180,7 @@ public final class ThreadWorld implements Loop, Clock, Connection.Dialer {
               ? ToyCluster.refused(Result.Reason.ALREADY_EXISTS)
               : new Result.Changed(catalog.version());
       case CatalogChange.DropTable _,
+          BackupChange _,
           CatalogChange.CreateIndex _,
           CatalogChange.DropIndex _,
           CatalogChange.AlterTable _,
@@ -206,6 +210,8 @@ public final class ThreadWorld implements Loop, Clock, Connection.Dialer {
           Operation.ScanStored _,
           Operation.ScanReplica _,
           Operation.CloseView _,
+          ReadViewChanges _,
+          ReadChangedKeys _,
           Operation.KeepChanges _,
           Operation.OfTransaction _,
           Operation.OfCopy _,

@@ -9,10 +9,12 @@ import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.ChangeFeedReader;
 import dev.gamut.node.strategy.replica.ChangeFeedReader.FeedProgress;
 import dev.gamut.node.strategy.replica.ChangeRetention;
+import dev.gamut.node.strategy.replica.ChangedKeys;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
 
 /// The followers of the changes of a leaderless partition at this replica, and for how long it
@@ -39,7 +41,7 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
     this.feed = machine.changes();
     this.log = log;
     this.reader = new ChangeFeedReader(host, feed, this);
-    this.retention = new ChangeRetention(host, feed, this);
+    this.retention = new ChangeRetention(host, descriptor.table(), feed, this);
   }
 
   /// The log is applied that the last process left, and nobody has written yet.
@@ -69,17 +71,21 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
   }
 
   void read(NodeCall call, Operation.ReadChanges asked) {
-    reader.read(
-        asked,
-        call.deadlineNanos(),
-        result -> {
-          if (isClosed) {
-            // Its data may be gone.
-            call.refuse(Result.Reason.DRAINING, "the replica is stopping");
-          } else {
-            call.answer(result, null);
-          }
-        });
+    reader.read(asked, call.deadlineNanos(), result -> answer(call, result));
+  }
+
+  void read(NodeCall call, ReadChangedKeys asked) {
+    new ChangedKeys(feed, position(), host.store()::scan)
+        .ofReplica(host.store(), asked, result -> answer(call, result));
+  }
+
+  private void answer(NodeCall call, Result result) {
+    if (isClosed) {
+      // Its data may be gone.
+      call.refuse(Result.Reason.DRAINING, "the replica is stopping");
+    } else {
+      call.answer(result, null);
+    }
   }
 
   void close() {
@@ -93,16 +99,12 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
 
   @Override
   public boolean isDue() {
-    return isOpen
-        && !isClosed
-        && feed.wantedMillis() != feed.keptMillis()
-        && machine.rules().replica()
-        && !isBuilding();
+    return isOpen && !isClosed && feed.isAltered() && machine.rules().replica() && !isBuilding();
   }
 
   @Override
-  public void keep(long millis, Runnable done) {
-    log.append(new LogRecord.KeepChanges(millis), _ -> done.run());
+  public void keep(long millis, boolean isKeysOnly, Runnable done) {
+    log.append(new LogRecord.KeepChanges(millis, isKeysOnly), _ -> done.run());
   }
 
   @Override

@@ -36,6 +36,7 @@ import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -237,7 +238,9 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   }
 
   private static boolean settles(NodeCall call) {
-    return call.request().operation() instanceof Operation.ScanReplica scan && scan.settles();
+    Operation operation = call.request().operation();
+    return (operation instanceof Operation.ScanReplica scan && scan.settles())
+        || (operation instanceof ReadChangedKeys keys && keys.settles());
   }
 
   private void resume(NodeCall call) {
@@ -309,6 +312,12 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       } else {
         calls.scans().sendHome(call);
       }
+      return;
+    }
+    if (calls.isOpen()
+        && machine.rules().replica()
+        && call.request().operation() instanceof ReadChangedKeys asked) {
+      changes.read(call, asked);
       return;
     }
     LeaderlessEvent event = calls.admit(call);

@@ -14,6 +14,7 @@ import dev.gamut.node.strategy.replica.Expiry;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +78,8 @@ final class LeaderlessScans {
 
   /// Reads this replica alone: admission has rejected levels and quorums that need others.
   void begin(NodeCall call, Operation.Read scan) {
-    if (!descriptor.replicas().contains(host.self()) && !(scan instanceof Operation.ScanReplica)) {
+    boolean isOfBackup = scan instanceof Operation.ScanReplica || scan instanceof ReadChangedKeys;
+    if (!descriptor.replicas().contains(host.self()) && !isOfBackup) {
       sendHome(call);
     } else {
       reader.serve(

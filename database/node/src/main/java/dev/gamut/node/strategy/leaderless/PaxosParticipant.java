@@ -36,6 +36,7 @@ import dev.gamut.protocol.paxos.PaxosCodec;
 import dev.gamut.protocol.paxos.PaxosMessage;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.TrackedChanges;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -145,9 +146,13 @@ final class PaxosParticipant implements PaxosHost {
         call,
         (result, receipt) ->
             call.answer(
-                result instanceof Result.ReplicaPage page
-                    ? new Result.ReplicaPage(page.page(), page.known(), true)
-                    : result,
+                switch (result) {
+                  case Result.ReplicaPage page ->
+                      new Result.ReplicaPage(page.page(), page.known(), true);
+                  case TrackedChanges of ->
+                      new TrackedChanges(of.state(), of.page(), of.position(), true);
+                  default -> result;
+                },
                 receipt));
   }
 

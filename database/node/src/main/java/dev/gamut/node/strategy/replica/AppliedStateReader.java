@@ -21,11 +21,14 @@ import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.ChangeFeedReader.FeedProgress;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.TrackedChanges;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -78,7 +81,7 @@ public final class AppliedStateReader {
     this.host = host;
     this.descriptor = descriptor;
     this.expiry = expiry;
-    this.views = new OpenViews(host, expiry, applied.position());
+    this.views = new OpenViews(host, expiry, applied.position(), feed);
     this.indexes =
         indexes == null
             ? null
@@ -144,6 +147,7 @@ public final class AppliedStateReader {
       case Operation.Scan scan -> scan(call, scan, given);
       case Operation.ScanStored scan -> stored(call, scan, given);
       case Operation.ScanReplica scan -> replica(call, scan, given);
+      case ReadChangedKeys asked -> allKeys(call, asked, given);
       case Operation.Query query -> query(call, query, given);
       case Operation.ReadChanges asked -> changes(call, asked, given);
       case Operation.OfCut of -> views.serve(call, of, descriptor);
@@ -295,13 +299,45 @@ public final class AppliedStateReader {
 
   private void replica(NodeCall call, Operation.ScanReplica scan, Given given) {
     long now = expiry.now();
+    Consumer<Store.Page> respond =
+        page -> {
+          Result.Page items = decoded(page, item -> item.at(now));
+          answer(call, given, new Result.ReplicaPage(items, given.known(), false), null);
+        };
+    if (scan.keys().isEmpty()) {
+      host.store()
+          .scan(
+              range(scan.from(), scan.countMax(), scan.sizeMax()),
+              new ReadDeadline(host, call),
+              respond);
+      return;
+    }
+    List<Bytes> keys =
+        scan.keys().stream()
+            .filter(descriptor::holds)
+            .map(key -> StoreKeys.item(descriptor.table(), key))
+            .toList();
+    new KeyListReader(host.store(), keys, scan.size(), respond).read();
+  }
+
+  /// A handoff node has no change feed. Everything that it stores is a recent change.
+  private void allKeys(NodeCall call, ReadChangedKeys asked, Given given) {
     host.store()
         .scan(
-            range(scan.from(), scan.countMax(), scan.sizeMax()),
+            range(asked.after(), asked.countMax(), asked.sizeMax()),
             new ReadDeadline(host, call),
             page -> {
-              Result.Page items = decoded(page, item -> item.at(now));
-              answer(call, given, new Result.ReplicaPage(items, given.known(), false), null);
+              List<Bytes> keys =
+                  page.entries().stream()
+                      .map(entry -> StoreKeys.encodedKeyOf(entry.key()))
+                      .toList();
+              Bytes next = page.next();
+              Result result =
+                  next == null
+                      ? TrackedChanges.ofKeys(TrackedChanges.State.END, keys, Bytes.EMPTY)
+                      : TrackedChanges.ofKeys(
+                          TrackedChanges.State.MORE, keys, StoreKeys.encodedKeyOf(next));
+              answer(call, given, result, null);
             });
   }
 

@@ -136,7 +136,7 @@ public final class ChangeFeedReader {
     if (there.seen().reaches(progress.seen())) {
       found.accept(Math.max(all.index(), feed.from()));
     } else {
-      PositionSearch.run(host.store(), feed, there.seen(), found);
+      PositionSearch.run(host.store(), feed, feed.from(), there.seen(), found);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.replica;
 
+import dev.gamut.model.TableId;
 import dev.gamut.node.statemachine.ChangeFeed;
 
 /// Has a partition's log say for how long changes are kept, once the catalog does.
@@ -9,6 +10,7 @@ public final class ChangeRetention {
 
   private final ReplicaHost host;
   private final ChangeFeed changes;
+  private final TableId table;
   private final Log log;
 
   /// Whether the log is being asked.
@@ -22,10 +24,11 @@ public final class ChangeRetention {
     boolean isDue();
 
     /// @param done called once it does, or cannot
-    void keep(long millis, Runnable done);
+    void keep(long millis, boolean isKeysOnly, Runnable done);
   }
 
-  public ChangeRetention(ReplicaHost host, ChangeFeed changes, Log log) {
+  public ChangeRetention(ReplicaHost host, TableId table, ChangeFeed changes, Log log) {
+    this.table = table;
     this.host = host;
     this.changes = changes;
     this.log = log;
@@ -39,7 +42,8 @@ public final class ChangeRetention {
 
   /// Called now and then; where one log orders the writes, before each of them.
   public void check() {
-    if (changes.wantedMillis() >= changes.keptMillis()) {
+    changes.track(host.trackingMillis(table));
+    if (!changes.wantsLess()) {
       ask();
     } else if (host.monotonicNanos() >= notBeforeNanos) {
       // It does not end what a later catalog wants: a node begins with one of before.
@@ -49,9 +53,10 @@ public final class ChangeRetention {
   }
 
   private void ask() {
+    changes.track(host.trackingMillis(table));
     if (!isAsking && log.isDue()) {
       isAsking = true;
-      log.keep(changes.wantedMillis(), () -> isAsking = false);
+      log.keep(changes.wantedMillis(), changes.wantsKeysOnly(), () -> isAsking = false);
     }
   }
 }

@@ -1,18 +1,26 @@
 package dev.gamut.node.strategy.replica;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Item;
 import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.PartitionPosition;
+import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.Fences;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.ReadViewChanges;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.TrackedChanges;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +51,7 @@ public final class OpenViews {
   private final ReplicaHost host;
   private final Expiry expiry;
   private final LongSupplier position;
+  private final @Nullable ChangeFeed feed;
   private final Map<Long, OpenView> open = new TreeMap<>();
 
   /// Random. Another replica, or this one after a restore of its disk, may have other items at the
@@ -73,6 +82,11 @@ public final class OpenViews {
     final long millis;
     long usedNanos;
 
+    /// A view of the change feed at the same moment; null if changes are not tracked.
+    Store.@Nullable View records;
+
+    @Nullable ChangedKeys changes;
+
     /// Pages that are being read: a view that closes gives none any more.
     final Set<NodeCall> reading = new LinkedHashSet<>();
 
@@ -84,13 +98,17 @@ public final class OpenViews {
 
     void close() {
       items.close();
+      if (records != null) {
+        records.close();
+      }
       List.copyOf(reading).forEach(call -> call.answer(GONE, null));
       reading.clear();
     }
   }
 
   /// @param position returns the last log entry that is in the store
-  OpenViews(ReplicaHost host, Expiry expiry, LongSupplier position) {
+  OpenViews(ReplicaHost host, Expiry expiry, LongSupplier position, @Nullable ChangeFeed feed) {
+    this.feed = feed;
     this.position = position;
     this.host = host;
     this.expiry = expiry;
@@ -123,6 +141,16 @@ public final class OpenViews {
                     StoreKeys.itemsTo(partition)),
             expiry.now());
     view.usedNanos = host.monotonicNanos();
+    if (feed != null && feed.isTracked()) {
+      Store.Range all = ChangeFeed.all(partition);
+      Store.View records = host.store().view(all.from(), requireNonNull(all.to()));
+      view.records = records;
+      view.changes =
+          new ChangedKeys(
+              feed,
+              new PartitionPosition(position.getAsLong(), 0, 0, Frontier.EMPTY),
+              records::scan);
+    }
     long id = ++lastId;
     open.put(id, view);
     if (homes == null) {
@@ -150,6 +178,7 @@ public final class OpenViews {
   public boolean handle(NodeCall call) {
     switch (call.request().operation()) {
       case Operation.ReadView of -> read(call, of, open.get(of.view()));
+      case ReadViewChanges of -> readChanges(call, of, open.get(of.view()));
       case Operation.CloseView(_, long id) -> {
         OpenView view = open.remove(id);
         if (view != null) {
@@ -183,6 +212,61 @@ public final class OpenViews {
           if (view.reading.remove(call)) {
             call.answer(page(page, view.millis), null);
           }
+        });
+  }
+
+  private void readChanges(NodeCall call, ReadViewChanges of, @Nullable OpenView view) {
+    if (view == null || view.changes == null) {
+      call.answer(
+          view == null ? GONE : TrackedChanges.of(TrackedChanges.State.UNTRACKED, Bytes.EMPTY),
+          null);
+      return;
+    }
+    view.usedNanos = host.monotonicNanos();
+    view.reading.add(call);
+    Consumer<Result> answer =
+        result -> {
+          if (view.reading.remove(call)) {
+            call.answer(result, null);
+          }
+        };
+    view.changes.ofView(
+        of.after(),
+        of.countMax(),
+        result -> {
+          if (result instanceof TrackedChanges keys
+              && !keys.page().items().isEmpty()
+              && view.reading.contains(call)) {
+            readItems(view, of, keys, answer);
+          } else {
+            answer.accept(result);
+          }
+        });
+  }
+
+  /// Adds the items of the view to a page of changed keys.
+  private static void readItems(
+      OpenView view, ReadViewChanges of, TrackedChanges changed, Consumer<Result> answer) {
+    List<Bytes> keys =
+        changed.page().items().stream()
+            .map(Result.EncodedItem::encodedKey)
+            .filter(key -> key.compareTo(of.from()) >= 0)
+            .toList();
+    view.items.getAll(
+        keys.stream().map(key -> StoreKeys.item(view.partition.table(), key)).toList(),
+        of.size(),
+        stored -> {
+          Result.Page live = page(stored, view.millis);
+          Map<Bytes, Item> found = new HashMap<>();
+          live.items().forEach(each -> found.put(each.encodedKey(), each.item()));
+          List<Result.EncodedItem> items =
+              keys.stream()
+                  .takeWhile(key -> !key.equals(live.next()))
+                  .map(key -> new Result.EncodedItem(key, found.getOrDefault(key, Item.NOTHING)))
+                  .toList();
+          answer.accept(
+              new TrackedChanges(
+                  changed.state(), new Result.Page(items, live.next()), changed.position(), false));
         });
   }
 

@@ -41,7 +41,10 @@ public final class OrderedItems {
         changes == null
             ? null
             : new ChangeRetention(
-                host, changes, throughLog(host, descriptor, writes, isLeader, changes));
+                host,
+                descriptor.table(),
+                changes,
+                throughLog(host, descriptor, writes, isLeader, changes));
     Expiry expiry =
         Expiry.byLog(host, descriptor, () -> appliers.get().position().time().millis(), writes);
     Transactions transactions = machine.transactions();
@@ -91,13 +94,13 @@ public final class OrderedItems {
     return new ChangeRetention.Log() {
       @Override
       public boolean isDue() {
-        boolean isAltered = changes.wantedMillis() != changes.keptMillis();
-        return (isAltered || changes.needsTrimming(host.wallMillis())) && isLeader.getAsBoolean();
+        return (changes.isAltered() || changes.needsTrimming(host.wallMillis()))
+            && isLeader.getAsBoolean();
       }
 
       @Override
-      public void keep(long millis, Runnable done) {
-        Operation keep = new Operation.KeepChanges(millis);
+      public void keep(long millis, boolean isKeysOnly, Runnable done) {
+        Operation keep = new Operation.KeepChanges(millis, isKeysOnly);
         writes.accept(OwnCall.of(host, descriptor, keep, _ -> done.run()));
       }
     };

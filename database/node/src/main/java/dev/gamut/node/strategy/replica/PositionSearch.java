@@ -30,8 +30,10 @@ final class PositionSearch {
     this.found = found;
   }
 
-  static void run(Store store, ChangeFeed feed, Frontier known, Consumer<@Nullable Long> found) {
-    new PositionSearch(store, feed, known, found).look(feed.from() + 1, feed.last());
+  /// @param from the index after which the feed is searched
+  static void run(
+      Store store, ChangeFeed feed, long from, Frontier known, Consumer<@Nullable Long> found) {
+    new PositionSearch(store, feed, known, found).look(from + 1, feed.last());
   }
 
   /// What was seen only grows, so half of the log can be left out each time.

@@ -6,6 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.TableId;
 import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.ReplicaLimits;
@@ -144,6 +145,11 @@ public interface ReplicaHost {
   /// Returns whether all nodes have reported that they support a [Command] format.
   default boolean allKnowCommandFormat(int format) {
     return true;
+  }
+
+  /// Returns how long backups need the changes of a table to be tracked; 0 for not at all.
+  default long trackingMillis(TableId table) {
+    return 0;
   }
 
   /// What the node has applied of the catalog; for the catalog's replica, on whose loop it is kept.

@@ -192,7 +192,7 @@ final class ColdReadsTest {
 
   @Test
   void writesWithAChangeFeed() {
-    add(1, _ -> command(new Operation.KeepChanges(60_000)));
+    add(1, _ -> command(new Operation.KeepChanges(60_000, false)));
     assertOverlapped(KEYS, KEYS, i -> put(i, ALWAYS));
   }
 

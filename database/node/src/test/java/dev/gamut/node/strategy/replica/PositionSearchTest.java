@@ -38,7 +38,7 @@ final class PositionSearchTest {
 
   private void keep(Frontier seen) {
     Store.Batch batch = new Store.Batch();
-    feed.keep(1_000, seen, entry(), batch);
+    feed.keep(1_000, false, seen, entry(), batch);
     long _ = store.write(batch);
   }
 
@@ -64,7 +64,7 @@ final class PositionSearchTest {
 
   private @Nullable Long find(Frontier known) {
     List<@Nullable Long> found = new ArrayList<>();
-    PositionSearch.run(store, feed, known, found::add);
+    PositionSearch.run(store, feed, feed.from(), known, found::add);
     loop.settle();
     assertEquals(1, found.size());
     return found.getFirst();

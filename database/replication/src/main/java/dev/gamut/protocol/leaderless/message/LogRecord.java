@@ -92,7 +92,7 @@ public sealed interface LogRecord {
   record ClockFloor(HybridTime at) implements LogRecord {}
 
   /// The replica keeps the changes of its items for so long from now on.
-  record KeepChanges(long forMillis) implements LogRecord {}
+  record KeepChanges(long forMillis, boolean isKeysOnly) implements LogRecord {}
 
   /// The keys whose items it changes, and whose items must be known to apply it.
   default List<Bytes> encodedKeys() {
@@ -154,7 +154,8 @@ public sealed interface LogRecord {
       case CaughtUp(Frontier seen) -> seen.write(out.u8(6));
       case ClockFloor(HybridTime at) -> out.u8(5).i64(at.value());
       case Conflicts(List<LostValue> lost) -> out.u8(7).list(lost, value -> value.write(out));
-      case KeepChanges(long forMillis) -> out.u8(9).varint(forMillis);
+      case KeepChanges(long forMillis, boolean isKeysOnly) ->
+          out.u8(isKeysOnly ? 12 : 9).varint(forMillis);
       case PartialMerge(List<TransferredItem> items, Frontier listed, SyncPosition position) -> {
         listed.write(out.u8(10).list(items, each -> each.write(out)));
         out.optional(position, present -> present.write(out));
@@ -184,7 +185,7 @@ public sealed interface LogRecord {
             Collect of = readCollect(in);
             yield new Expire(of.encodedKeys(), millis, of.collected());
           }
-          case 9 -> new KeepChanges(in.varint());
+          case 9, 12 -> new KeepChanges(in.varint(), kind == 12);
           case 10 ->
               new PartialMerge(
                   in.list(4, TransferredItem::read),

@@ -161,7 +161,7 @@ final class LeaderlessCodecTest {
       case 1 -> new LogRecord.ReplicatedWrite(write(entropy));
       case 2 -> new LogRecord.Merge(List.of(transferred(entropy)));
       case 4 -> new LogRecord.CaughtUp(frontier(entropy));
-      case 5 -> new LogRecord.KeepChanges(number(entropy) >>> 1);
+      case 5 -> new LogRecord.KeepChanges(number(entropy) >>> 1, entropy.chance(0.5));
       case 6 ->
           new LogRecord.PartialMerge(
               List.of(transferred(entropy)),

@@ -7,10 +7,12 @@ const OLD_MILLIS = 26 * 3_600_000;
 
 export function Backups({ cluster }) {
   const last = lastOf(cluster);
-  const folder = last?.location ? quoted(last.location) : "/backups/gamut";
-  return html`<div class="board"><${Verdict} ...${verdictOf(last, folder)} /></div>
-    <div class="sheet two"><section><h2>Maintain backups</h2><p>Backups store only changed data, but each one can be restored on its own.</p><${Steps} steps=${care(folder)} isLoose /></section>
-      <section><h2>Restore data</h2><p>By default, a restore creates a new table and leaves existing tables unchanged.</p><${Steps} steps=${restoring(folder, cluster.tables)} isLoose /></section></div>`;
+  const schedule = cluster.backupSchedule;
+  const location = schedule?.location ?? last?.location;
+  const folder = location ? quoted(location) : "/backups/gamut";
+  return html`<div class="board"><${Verdict} ...${schedule ? scheduleVerdict(schedule, folder) : verdictOf(last, folder)} /></div>
+    <div class="sheet two"><section><h2>Maintain backups</h2><p>Backups store only changed data, but each one can be restored on its own.</p><${Steps} steps=${care(folder, schedule)} isLoose /></section>
+      <section><h2>Restore data</h2><p>By default, a restore creates a new table and leaves existing tables unchanged.</p><${Steps} steps=${restoring(folder, cluster.tables, schedule)} isLoose /></section></div>`;
 }
 
 function lastOf({ lastBackup }) {
@@ -38,17 +40,37 @@ function verdictOf(last, folder) {
   };
 }
 
-const care = (folder) => [
+const CONDITIONS = { starting: "The first scheduled backup is running.", ok: "Scheduled backups are up to date.", lagging: "Scheduled backups are behind.", failing: "Scheduled backups are failing." };
+const when = (time) => (time ? new Date(time).toLocaleString("en-GB", { dateStyle: "medium", timeStyle: "long" }) : "none yet");
+
+function scheduleVerdict(schedule, folder) {
+  const steps = [{ title: "List the backups and recoverable time ranges", command: `gamut backup list ${folder}` }];
+  if (schedule.lastGapTo) steps.unshift({ title: "The last gap in the archive", text: `From ${when(schedule.lastGapFrom)} to ${when(schedule.lastGapTo)}.` });
+  if (schedule.error) steps.unshift({ title: `Correct the error that ${schedule.node} reports`, text: schedule.error, command: "gamut backup schedule show" });
+  return {
+    first: CONDITIONS[schedule.state],
+    second: schedule.lastRestorePoint && `The last restore point is ${length(schedule.lagMillis)} old.`,
+    kind: "wait",
+    lead: html`Every ${length(schedule.everyMillis)} to <code>${schedule.location}</code>, ${schedule.keyFile ? "encrypted" : "not encrypted"}. Last backup: ${when(schedule.lastBackup)}.`,
+    steps,
+  };
+}
+
+const care = (folder, schedule) => [
   { title: "Verify the backups", text: "Reads every file, restores the latest backup on this machine, and compares every item. Run it weekly.", command: `gamut backup check ${folder} --trial` },
-  { title: "Schedule a nightly backup", text: html`Add this line with <code>crontab -e</code>. It retains the last 30 backups. For a remote cluster, add <code>--server</code> and <code>--credentials</code>.`, command: `30 2 * * * ${`gamut backup ${folder} --priority background && gamut backup prune ${folder} --keep 30`.replaceAll("%", "\\%")}` },
+  schedule
+    ? { title: "Show the schedule", command: "gamut backup schedule show" }
+    : { title: "Schedule backups", text: "The cluster takes a backup every day and a restore point every 10 seconds.", command: `gamut backup schedule set --to ${folder} --every 24h --keep 30d --continuous` },
   { title: "List the backups", command: `gamut backup list ${folder}` },
 ];
 
-function restoring(folder, tables) {
+function restoring(folder, tables, schedule) {
   const table = tables.find((each) => !each.name.startsWith("gamut."))?.name ?? "stock";
   return [
     { title: "Restore a table", text: "The restored table gets a new name. To replace the current table, use --replace instead of --as.", command: `gamut restore ${folder} ${quoted(table)} --as ${quoted(`${table}-before`)}` },
-    { title: "Restore from an earlier backup", text: "Select the backup by a prefix of its ID.", command: `gamut restore ${folder} ${quoted(table)} --as ${quoted(`${table}-before`)} --backup ${new Date(Date.now() - 86_400_000).toISOString().slice(0, 10)}` },
+    schedule?.continuous
+      ? { title: "Restore to a point in time", text: "The time can also be absolute, such as '2026-12-26 14:02'.", command: `gamut restore ${folder} ${quoted(table)} --as ${quoted(`${table}-before`)} --at '10 minutes ago'` }
+      : { title: "Restore from an earlier backup", text: "Select the backup by a prefix of its ID.", command: `gamut restore ${folder} ${quoted(table)} --as ${quoted(`${table}-before`)} --backup ${new Date(Date.now() - 86_400_000).toISOString().slice(0, 10)}` },
     { title: "Restore a whole cluster", text: "Restores all tables, users and flags into an empty cluster.", command: `gamut restore ${folder} --cluster` },
   ];
 }

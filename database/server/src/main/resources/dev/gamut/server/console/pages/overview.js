@@ -64,7 +64,8 @@ function consequence(tables) {
   return short > 0 ? `${plural(short, "partition")} ${short === 1 ? "is" : "are"} under-replicated.` : "";
 }
 
-function backupStep({ lastBackup }) {
+function backupStep({ lastBackup, backupSchedule }) {
+  if (backupSchedule) return { title: `Scheduled backups: ${backupSchedule.state}`, text: backupSchedule.error ?? "The cluster runs them itself.", command: "gamut backup schedule show" };
   return lastBackup
     ? { title: `Last backup ${since(lastBackup.time)} ago`, text: "Back up at least once a day.", command: "gamut backup DIRECTORY" }
     : { title: "Create the first backup", text: "Tables stay online during a backup.", command: "gamut backup DIRECTORY" };

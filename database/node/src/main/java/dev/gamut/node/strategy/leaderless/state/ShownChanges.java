@@ -27,7 +27,7 @@ final class ShownChanges {
   }
 
   void changed(LogRecord record, Bytes encodedKey, Item before, Item after) {
-    if (!feed.isKept() || before.siblings().equals(after.siblings())) {
+    if (!feed.isTracked() || before.siblings().equals(after.siblings())) {
       return;
     }
     boolean isCleaning = record instanceof LogRecord.Collect || record instanceof LogRecord.Expire;
@@ -40,8 +40,8 @@ final class ShownChanges {
 
   /// @param before what the replica had seen
   void applied(LogEntry entry, LogRecord record, Frontier before, Store.Batch batch) {
-    if (record instanceof LogRecord.KeepChanges(long millis)) {
-      feed.keep(millis, before, entry, batch);
+    if (record instanceof LogRecord.KeepChanges(long millis, boolean isKeysOnly)) {
+      feed.keep(millis, isKeysOnly, before, entry, batch);
     }
     feed.applied(record instanceof LogRecord.Expire of ? at(entry, of) : entry, before, batch);
   }

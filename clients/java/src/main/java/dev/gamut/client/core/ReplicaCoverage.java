@@ -1,0 +1,40 @@
+package dev.gamut.client.core;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableSpec;
+import java.util.Collection;
+import java.util.List;
+
+/// Decides whether the nodes of a leaderless partition that were read have every acknowledged
+/// write.
+public record ReplicaCoverage(TableSpec spec, PartitionDescriptor partition) {
+  public List<NodeId> handoffNodes() {
+    return spec.quorums().sloppy() ? partition.hintHolders() : List.of();
+  }
+
+  /// @param settled the replicas that had completed their conditional writes when they were read
+  public boolean isComplete(Collection<NodeId> unread, Collection<NodeId> settled) {
+    return hasQuorumWrites(unread) && hasConditionalWrites(unread, settled);
+  }
+
+  /// Returns whether every majority includes a replica that was read after it had settled. A
+  /// conditional write is acknowledged by a majority of the replicas, whatever the quorum is.
+  private boolean hasConditionalWrites(Collection<NodeId> unread, Collection<NodeId> settled) {
+    long others =
+        partition.replicas().stream()
+            .filter(node -> unread.contains(node) || !settled.contains(node))
+            .count();
+    return spec.strategy().isOfSites() || others < partition.countInSite(spec) / 2 + 1;
+  }
+
+  /// Returns whether the unread nodes of each site are too few to have acknowledged a write alone.
+  private boolean hasQuorumWrites(Collection<NodeId> unread) {
+    int majority = partition.countInSite(spec) / 2 + 1;
+    int write = spec.quorums().conditionalOnly() ? majority : spec.quorums().write();
+    long handoff = handoffNodes().stream().filter(unread::contains).count();
+    return partition.sites(spec).stream()
+        .map(site -> site.stream().filter(unread::contains).count())
+        .allMatch(replicas -> replicas + handoff < write);
+  }
+}

@@ -1,0 +1,176 @@
+package dev.gamut.backup.archive;
+
+import dev.gamut.backup.ClusterClient;
+import dev.gamut.backup.read.BackupJob;
+import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.PruneRun;
+import dev.gamut.backup.repository.Retention;
+import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.base.LogLine;
+import dev.gamut.model.BackupSchedule;
+import dev.gamut.model.Priority;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Takes the backups of a schedule and deletes the expired ones, on a thread of its own so that
+/// restore points continue. Its methods are called from one thread.
+final class BackupWorker implements AutoCloseable {
+  private static final long RETRY_MILLIS_MIN = 5_000;
+  private static final long RETRY_MILLIS_MAX = 3_600_000;
+
+  private final ScheduleHost host;
+  private final BackupSchedule schedule;
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().name("backup-worker").daemon().factory());
+  private final Attempts backups = new Attempts();
+  private final Attempts prunes = new Attempts();
+  private @Nullable Future<?> running;
+
+  /// The outcome of the last attempts at one kind of work.
+  private static final class Attempts {
+    volatile String error = "";
+    volatile int failures;
+    volatile long retryNanos = System.nanoTime();
+
+    boolean mayStart() {
+      return System.nanoTime() - retryNanos >= 0;
+    }
+
+    void ended(String failure) {
+      long pause =
+          failure.isEmpty()
+              ? 0
+              : Math.min(RETRY_MILLIS_MIN << Math.min(failures, 10), RETRY_MILLIS_MAX);
+      retryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pause);
+      failures = failure.isEmpty() ? 0 : failures + 1;
+      error = failure;
+    }
+  }
+
+  /// Whether the last backup failed, rather than completed with or without omissions.
+  private volatile boolean hasThrown;
+
+  /// @param error to report until the first backup has ended
+  BackupWorker(ScheduleHost host, BackupSchedule schedule, String error) {
+    this.host = host;
+    this.schedule = schedule;
+    backups.error = error;
+  }
+
+  boolean isBusy() {
+    return running != null;
+  }
+
+  /// Returns true once for each backup or prune that has ended.
+  boolean hasEnded() {
+    if (running == null || !running.isDone()) {
+      return false;
+    }
+    running = null;
+    return true;
+  }
+
+  /// Returns why the last backup or prune failed; empty if neither did.
+  String error() {
+    return backups.error.isEmpty() ? prunes.error : backups.error;
+  }
+
+  /// Returns whether backups keep failing in a way that another node might not.
+  boolean isFailing() {
+    return hasThrown && backups.failures >= 4;
+  }
+
+  /// Starts a backup, unless the worker is busy or waits after a failure.
+  void backUp(BackupJob.Owner owner) {
+    if (running == null && backups.mayStart()) {
+      running = thread.submit(() -> backups.ended(logged(runBackup(owner))));
+    }
+  }
+
+  /// Returns whether a prune was started.
+  boolean prune(long horizonMillis) {
+    if (running != null || !prunes.mayStart()) {
+      return false;
+    }
+    running = thread.submit(() -> prunes.ended(logged(runPrune(horizonMillis))));
+    return true;
+  }
+
+  boolean hasPruneFailed() {
+    return prunes.failures > 0;
+  }
+
+  private String logged(String error) {
+    if (!error.isEmpty() && host.isCurrent()) {
+      host.warn(LogLine.of("backup-failed", "reason", error));
+    }
+    return error;
+  }
+
+  private String runBackup(BackupJob.Owner owner) {
+    hasThrown = true;
+    try (ClusterClient client = host.connect(Priority.BATCH);
+        Backups repository =
+            ScheduleRepository.open(
+                schedule, BackupStorage.Access.BACKUP, retry -> backups.error = retry)) {
+      BackupJob.Done done =
+          new BackupJob(client, repository, BackupJob.Options.DEFAULT, _ -> {}).run(owner);
+      hasThrown = false;
+      host.info(
+          LogLine.of(
+              "backup-finished",
+              "backup",
+              done.id(),
+              "readItems",
+              done.readItems(),
+              "storedBytes",
+              done.storedBytes()));
+      return done.manifest().isComplete()
+          ? ""
+          : "backup "
+              + done.id()
+              + " is incomplete: "
+              + String.join("; ", done.manifest().missing());
+    } catch (IOException
+        | InterruptedException
+        | RuntimeException
+        | LinkageError
+        | OutOfMemoryError e) {
+      return "the backup failed: " + ScheduleRun.describe(e);
+    }
+  }
+
+  private String runPrune(long horizonMillis) {
+    try (Backups repository =
+        ScheduleRepository.open(schedule, BackupStorage.Access.PRUNE, _ -> {})) {
+      PruneRun.Plan plan =
+          new PruneRun(repository, Retention.Policy.since(horizonMillis), _ -> {})
+              .run(InstantSource.system());
+      host.info(
+          LogLine.of(
+              "backups-pruned",
+              "backups",
+              plan.decision().removed().size(),
+              "freedBytes",
+              plan.freedBytes()));
+      List<String> damaged = plan.decision().damaged();
+      return damaged.isEmpty() ? "" : damaged.getFirst() + " is missing or damaged";
+    } catch (IOException | RuntimeException e) {
+      return "cannot delete expired backups: " + ScheduleRun.describe(e);
+    }
+  }
+
+  /// Interrupts the work without waiting for it. A backup is not committed once the node has lost
+  /// the schedule.
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}

@@ -1,0 +1,125 @@
+package dev.gamut.backup.archive;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.repository.Archive;
+import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.Backups.Saved;
+import dev.gamut.backup.repository.Lineage;
+import dev.gamut.backup.repository.RestorePoint;
+import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.KeyRing;
+import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.Secret;
+import dev.gamut.model.BackupSchedule;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The repository of a schedule, as the node that runs it knows it. Used by one thread.
+final class ScheduleRepository implements AutoCloseable {
+  /// Points that are tried when archiving resumes, in case the last one is damaged.
+  private static final int RESUME_POINTS = 3;
+
+  private final BackupSchedule schedule;
+  private final Map<String, Saved> outlines = new TreeMap<>();
+  private Backups backups;
+  private List<String> keyFiles = List.of();
+
+  ScheduleRepository(BackupSchedule schedule) throws IOException {
+    this.schedule = schedule;
+    this.backups = open(schedule, BackupStorage.Access.ARCHIVE, _ -> {});
+  }
+
+  /// Reads the key file again, so that it can be replaced without a restart.
+  static Backups open(
+      BackupSchedule schedule, BackupStorage.Access access, Consumer<String> retries)
+      throws IOException {
+    Secret secret =
+        schedule.keyFile().isEmpty() ? null : Secret.ofFile(Path.of(schedule.keyFile()));
+    return Backups.open(schedule.location(), access, secret, retries);
+  }
+
+  Backups backups() {
+    return backups;
+  }
+
+  /// Notices the backups that were added or deleted.
+  void refresh() throws IOException {
+    List<String> ids = backups.ids();
+    outlines.keySet().retainAll(Set.copyOf(ids));
+    for (String id : ids) {
+      try {
+        if (!outlines.containsKey(id)) {
+          outlines.put(id, new Saved(id, backups.read(id).outline()));
+        }
+      } catch (BackupException | NoSuchFileException _) {
+        // Nothing builds on a damaged or just pruned backup.
+      }
+    }
+  }
+
+  /// Switches to the newest data key after a rotation. If that fails, the old one stays in use.
+  void refreshKeys() throws IOException {
+    List<String> now = KeyRing.files(backups.storage());
+    if (!now.equals(keyFiles) || (now.isEmpty() && !schedule.keyFile().isEmpty())) {
+      Backups reopened = open(schedule, BackupStorage.Access.ARCHIVE, _ -> {});
+      backups.close();
+      backups = reopened;
+      keyFiles = now;
+    }
+  }
+
+  Archive archive(Lineage lineage) {
+    return new Archive(
+        backups, lineage, own(lineage).filter(each -> each.manifest().link() != null).toList());
+  }
+
+  private Stream<Saved> own(Lineage lineage) {
+    return outlines.values().stream()
+        .filter(each -> each.manifest().lineage().archive().equals(lineage.archive()));
+  }
+
+  /// Returns the time of the last complete backup of the kind that the schedule takes, or 0.
+  long lastBackupMillis(Lineage lineage) {
+    return own(lineage)
+        .map(Saved::manifest)
+        .filter(
+            each ->
+                each.isOfCluster()
+                    && each.isComplete()
+                    && (each.link() != null || !schedule.isContinuous()))
+        .reduce(0L, (_, each) -> each.cut(), (_, last) -> last);
+  }
+
+  /// Returns whether a backup before a time may have been replaced by another one before it.
+  boolean hasExpired(long horizonMillis) {
+    return outlines.values().stream().filter(each -> each.manifest().cut() <= horizonMillis).count()
+        > 1;
+  }
+
+  /// Returns the restore point from which archiving continues, or null to start anew.
+  @Nullable RestorePoint lastPoint(Lineage lineage) throws IOException {
+    Archive archive = archive(lineage);
+    String id = archive.lastBefore(Long.MAX_VALUE);
+    for (int i = 0; i < RESUME_POINTS && id != null; i++) {
+      try {
+        return archive.read(id);
+      } catch (BackupException _) {
+        id = archive.lastBefore(Layout.millis(id));
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public void close() throws IOException {
+    backups.close();
+  }
+}

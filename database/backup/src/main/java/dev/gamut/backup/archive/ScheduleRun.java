@@ -1,0 +1,272 @@
+package dev.gamut.backup.archive;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.ClusterClient;
+import dev.gamut.backup.read.BackupJob;
+import dev.gamut.backup.read.ChangeCapture;
+import dev.gamut.backup.repository.Archive;
+import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.Lineage;
+import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.backup.repository.RestorePoint;
+import dev.gamut.base.LogLine;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.BackupSchedule;
+import dev.gamut.model.BackupStatus;
+import dev.gamut.model.Priority;
+import dev.gamut.wire.BackupChange;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a backup schedule for as long as a node holds its lock: takes restore points, starts
+/// backups when they are due or a table needs a new base, and reports the status to the catalog.
+///
+/// Everything that a successor needs is in the repository. A node that keeps failing ends its run,
+/// so that another node, whose credentials or network may work, can try.
+public final class ScheduleRun {
+  public static final long POINT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /// A new table is tracked within about this time, and can then get its base backup.
+  private static final long EARLY_POINT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final int EARLY_POINTS_MAX = 4;
+  private static final int FAILED_POINTS_MAX = 3;
+  private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final long POLL_MILLIS = 100;
+
+  private final ScheduleHost host;
+  private final BackupSchedule schedule;
+  private final ClusterClient client;
+  private final ScheduleRepository repository;
+  private final Lineage lineage;
+  private final Archiver archiver;
+  private final BackupWorker worker;
+  private BackupStatus reported = BackupStatus.NONE;
+  private String pointError;
+  private String keyError = "";
+  private long completeMillis;
+  private long nextPointNanos = System.nanoTime();
+  private long nextRefreshNanos = System.nanoTime();
+  private int earlyPoints;
+  private int failedPoints;
+  private boolean hasPoint;
+  private boolean needsBase;
+  private long prunedAfterMillis = -1;
+
+  private ScheduleRun(
+      ScheduleHost host,
+      BackupSchedule schedule,
+      ClusterClient client,
+      ScheduleRepository repository,
+      String lastError)
+      throws IOException, InterruptedException {
+    this.host = host;
+    this.schedule = schedule;
+    this.client = client;
+    this.repository = repository;
+    this.lineage = Lineage.of(client.catalog());
+    if (lineage.instance().isEmpty()) {
+      throw BackupException.unavailable(
+          "cannot store the instance id of the cluster in a flag",
+          "Remove a flag if their limit is reached.");
+    }
+    repository.refresh();
+    RestorePoint last = schedule.isContinuous() ? repository.lastPoint(lineage) : null;
+    archiver =
+        new Archiver(
+            client,
+            lineage.archive(),
+            last,
+            System::currentTimeMillis,
+            new SecureRandom()::nextLong,
+            ChangeCapture.PAGE_COUNT);
+    for (Backups.Saved base : repository.archive(lineage).bases()) {
+      requireNonNull(base.manifest().link()).readUntil().values().forEach(archiver::advanceTo);
+    }
+    pointError = schedule.isContinuous() ? lastError : "";
+    worker = new BackupWorker(host, schedule, isDue() ? lastError : "");
+  }
+
+  /// Returns when the node has lost the schedule, or has reported that it cannot run it.
+  ///
+  /// @param last the status in the catalog
+  public static void run(ScheduleHost host, BackupSchedule schedule, BackupStatus last)
+      throws InterruptedException {
+    try (ClusterClient client = host.connect(Priority.INTERACTIVE)) {
+      try (ScheduleRepository repository = new ScheduleRepository(schedule)) {
+        new BackupJob(client, repository.backups(), BackupJob.Options.DEFAULT, _ -> {}).admit();
+        new ScheduleRun(host, schedule, client, repository, last.error()).loop();
+      } catch (IOException | RuntimeException | LinkageError e) {
+        if (host.isCurrent()) {
+          host.warn(LogLine.of("backup-failed", "reason", describe(e)));
+          boolean _ =
+              send(client, schedule, new BackupStatus(host.name(), false, 0, 0, 0, 0, describe(e)));
+        }
+      }
+    }
+  }
+
+  private void loop() throws IOException, InterruptedException {
+    try (worker) {
+      report();
+      while (host.isCurrent()
+          && (worker.isBusy() || (failedPoints < FAILED_POINTS_MAX && !worker.isFailing()))) {
+        if (worker.hasEnded()) {
+          repository.refresh();
+          // A table whose base has just been taken is restorable from the next point on.
+          nextPointNanos = needsBase ? System.nanoTime() : nextPointNanos;
+          needsBase = false;
+        }
+        if (schedule.isContinuous() && System.nanoTime() - nextPointNanos >= 0) {
+          takePoint();
+        }
+        if (System.nanoTime() - nextRefreshNanos >= 0) {
+          refresh();
+        }
+        startWork();
+        report();
+        Thread.sleep(POLL_MILLIS);
+      }
+    }
+  }
+
+  private void takePoint() throws InterruptedException {
+    long started = System.nanoTime();
+    nextPointNanos = started + POINT_NANOS;
+    String error;
+    try {
+      RestorePoint point = archiver.takePoint(repository.backups().storage(), host::requireCurrent);
+      failedPoints = 0;
+      error =
+          point.manifest().isComplete()
+              ? ""
+              : "the last restore point is incomplete: "
+                  + String.join("; ", point.manifest().missing());
+      evaluate(point, started);
+    } catch (IOException | BackupException e) {
+      failedPoints++;
+      error = "cannot archive a restore point: " + describe(e);
+    }
+    if (error.isEmpty() != pointError.isEmpty() && host.isCurrent()) {
+      if (error.isEmpty()) {
+        host.info(LogLine.of("archive-resumed", "location", schedule.location()));
+      } else {
+        host.warn(LogLine.of("archive-failed", "reason", error));
+      }
+    }
+    pointError = error;
+  }
+
+  private void evaluate(RestorePoint point, long startedNanos) {
+    Archive archive = repository.archive(lineage);
+    List<TableBackup> available =
+        point.manifest().tables().stream().filter(TableBackup::isComplete).toList();
+    boolean awaitsTracking = !available.stream().allMatch(archiver::isTracked);
+    earlyPoints = awaitsTracking ? earlyPoints + 1 : 0;
+    if (awaitsTracking && earlyPoints <= EARLY_POINTS_MAX) {
+      nextPointNanos = startedNanos + EARLY_POINT_NANOS;
+    } else {
+      hasPoint = true;
+      needsBase =
+          available.stream()
+              .anyMatch(
+                  table -> archiver.isTracked(table) && archive.basesOf(point, table).isEmpty());
+    }
+    if (archive.isComplete(point)) {
+      completeMillis = point.millis();
+    }
+  }
+
+  private void refresh() {
+    nextRefreshNanos = System.nanoTime() + REFRESH_NANOS;
+    try {
+      repository.refreshKeys();
+      repository.refresh();
+      keyError = "";
+    } catch (IOException | BackupException e) {
+      nextRefreshNanos = System.nanoTime() + POINT_NANOS;
+      keyError = describe(e);
+    }
+  }
+
+  private boolean isDue() {
+    return Math.abs(System.currentTimeMillis() - repository.lastBackupMillis(lineage))
+        >= schedule.everyMillis();
+  }
+
+  private void startWork() {
+    if ((needsBase || isDue()) && (hasPoint || !schedule.isContinuous())) {
+      worker.backUp(new Owner());
+    }
+    long horizon = System.currentTimeMillis() - schedule.keepMillis();
+    long lastBackup = repository.lastBackupMillis(lineage);
+    boolean isPruneDue =
+        schedule.keepMillis() > 0 && (lastBackup != prunedAfterMillis || worker.hasPruneFailed());
+    if (isPruneDue && repository.hasExpired(horizon) && worker.prune(horizon)) {
+      prunedAfterMillis = lastBackup;
+    }
+  }
+
+  private final class Owner implements BackupJob.Owner {
+    @Override
+    public @Nullable String lastPoint() {
+      RestorePoint last = archiver.last();
+      return last == null ? null : last.id();
+    }
+
+    @Override
+    public long millis() {
+      return archiver.millis();
+    }
+
+    @Override
+    public void requireCurrent() {
+      host.requireCurrent();
+    }
+  }
+
+  private void report() throws InterruptedException {
+    String error =
+        Stream.of(pointError, keyError, worker.error())
+            .filter(each -> !each.isEmpty())
+            .findFirst()
+            .orElse("");
+    BackupStatus status =
+        new BackupStatus(
+            host.name(), true, repository.lastBackupMillis(lineage), completeMillis, 0, 0, error);
+    if (!status.equals(reported) && host.isCurrent() && send(client, schedule, status)) {
+      reported = status;
+    }
+  }
+
+  private static boolean send(ClusterClient client, BackupSchedule schedule, BackupStatus status)
+      throws InterruptedException {
+    return client.ask(
+            new Call.Change(new BackupChange.Report(schedule.id(), status), client.timeoutNanos()))
+        instanceof Reply.Changed;
+  }
+
+  /// Returns the cause of a failure and its remedy, on one line.
+  static String describe(Throwable failure) {
+    Throwable explained = failure.getCause() instanceof BackupException cause ? cause : failure;
+    return switch (explained) {
+      case BackupException known ->
+          known.text() + (known.remedy().isEmpty() ? "" : ". " + known.remedy().replace('\n', ' '));
+      case AccessDeniedException denied -> "permission denied: " + denied.getMessage();
+      case FileSystemException other when other.getReason() == null -> other.toString();
+      case IOException other -> String.valueOf(other.getMessage());
+      case NoClassDefFoundError missing ->
+          "the AWS SDK is not on the class path of this node: " + missing.getMessage();
+      default -> explained.toString();
+    };
+  }
+}

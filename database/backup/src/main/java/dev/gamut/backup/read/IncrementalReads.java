@@ -1,0 +1,124 @@
+package dev.gamut.backup.read;
+
+import dev.gamut.backup.repository.ChangeWriter;
+import dev.gamut.backup.repository.Lineage;
+import dev.gamut.backup.repository.Manifest;
+import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.backup.repository.PieceWriter;
+import dev.gamut.backup.repository.Tracking;
+import dev.gamut.model.Table;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Saves a table as its previous backup plus the items that have changed since, where that is
+/// possible and worthwhile.
+public final class IncrementalReads {
+  /// A smaller table is read completely, which is quick and keeps its item count exact.
+  static final long ITEMS_MIN = 10_000;
+
+  /// A table is read completely once its changes reach this fraction of its size.
+  private static final int CHANGED_PARTS_MAX = 3;
+
+  /// Or once they take this many chunks more than its regions.
+  private static final int EXTRA_CHUNKS_MAX = 100;
+
+  /// Or after this time. A full read also verifies the checksums of the stored chunks.
+  private static final long FULL_READ_MILLIS = 7 * 86_400_000L;
+
+  private final PieceWriter pieces;
+  private final List<Manifest> earlier;
+  private final PieceWriter.Verify verify;
+
+  /// @param base the table on which the changes build; null if it has to be read completely
+  record Outcome(@Nullable TableBackup base, Tracking tracking) {}
+
+  private static final class TooManyChangesException extends IOException {
+    private static final long serialVersionUID = 1;
+  }
+
+  /// @param earlier the backups to build on, the newest first; empty to read everything
+  /// @param verify how their chunks are verified
+  public IncrementalReads(PieceWriter pieces, List<Manifest> earlier, PieceWriter.Verify verify) {
+    this.pieces = pieces;
+    this.earlier = earlier;
+    this.verify = verify;
+  }
+
+  /// Stores the changes of a table. Otherwise returns the positions that precede a full read.
+  ///
+  /// @param progress called for each changed item
+  Outcome read(TableReader reader, Table table, Runnable progress)
+      throws IOException, InterruptedException {
+    TableBackup base = base(reader, table);
+    Tracking changed = base == null ? null : changes(reader, table, base, progress);
+    if (changed != null) {
+      return new Outcome(base, changed);
+    }
+    Captured now = reader.changes(table, Map.of(), (_, _, _) -> {});
+    return new Outcome(
+        null,
+        now == null
+            ? Tracking.NONE
+            : new Tracking(
+                table.id().value(),
+                now.isTracked() ? now.positions() : Map.of(),
+                reader.cutMillis(),
+                List.of()));
+  }
+
+  private @Nullable TableBackup base(TableReader reader, Table table) throws IOException {
+    Lineage lineage = Lineage.of(reader.catalog());
+    // Table ids and positions are meaningful only in the cluster instance that assigned them.
+    TableBackup base =
+        earlier.stream()
+            .filter(
+                manifest ->
+                    !manifest.lineage().instance().isEmpty()
+                        && lineage.continues(manifest.lineage()))
+            .flatMap(manifest -> manifest.tables().stream())
+            .filter(saved -> saved.tracking().table() == table.id().value() && saved.isComplete())
+            .findFirst()
+            .orElse(null);
+    boolean isUsable =
+        base != null
+            && !base.tracking().positions().isEmpty()
+            && base.items() >= ITEMS_MIN
+            && Math.abs(reader.cutMillis() - base.tracking().readMillis()) < FULL_READ_MILLIS
+            && base.tracking().changes().size() < base.regions().size() + EXTRA_CHUNKS_MAX
+            && reader.missing(table.name()).isEmpty()
+            && pieces.areIntact(base, verify);
+    return isUsable ? base : null;
+  }
+
+  private @Nullable Tracking changes(
+      TableReader reader, Table table, TableBackup base, Runnable progress)
+      throws IOException, InterruptedException {
+    ChangeWriter writer = new ChangeWriter(pieces::write);
+    long[] count = {base.tracking().count()};
+    long[] bytes = {base.tracking().bytes()};
+    long countMax = base.items() / CHANGED_PARTS_MAX;
+    long bytesMax = base.bytes() / CHANGED_PARTS_MAX;
+    try {
+      Captured captured =
+          reader.changes(
+              table,
+              base.tracking().positions(),
+              (_, key, item) -> {
+                bytes[0] += writer.add(table, key, item);
+                progress.run();
+                if (++count[0] > countMax || bytes[0] > bytesMax) {
+                  throw new TooManyChangesException();
+                }
+              });
+      if (captured == null || captured.isBroken() || !captured.reasons().isEmpty()) {
+        return null;
+      }
+      writer.flush();
+      return base.tracking().plus(writer.of(table), captured.positions());
+    } catch (TooManyChangesException _) {
+      return null;
+    }
+  }
+}

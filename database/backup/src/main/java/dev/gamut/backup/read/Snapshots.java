@@ -1,0 +1,142 @@
+package dev.gamut.backup.read;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.Calls;
+import dev.gamut.backup.repository.Lineage;
+import dev.gamut.backup.repository.Manifest;
+import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.Release;
+import dev.gamut.client.core.BackupCall;
+import dev.gamut.client.core.LossRanges;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.FencingTokens;
+import dev.gamut.model.IndexSpec;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableRestore;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.User;
+import dev.gamut.wire.Result;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/// Describes a snapshot of a cluster, for backups and restore points alike.
+public final class Snapshots {
+  private Snapshots() {}
+
+  /// Returns a manifest. For the whole cluster, it also reads the users.
+  ///
+  /// @param missing what could not be read, apart from the given tables
+  public static Manifest manifest(
+      Calls calls,
+      Catalog catalog,
+      LongSupplier millis,
+      boolean isOfCluster,
+      List<TableBackup> tables,
+      List<String> missing)
+      throws InterruptedException {
+    List<String> allMissing = new ArrayList<>(missing);
+    List<Manifest.SavedUser> users = isOfCluster ? users(calls, allMissing) : List.of();
+    List<Manifest.SavedFlag> flags =
+        catalog.flags().values().stream()
+            .map(flag -> new Manifest.SavedFlag(flag.name(), flag.share(), flag.value()))
+            .toList();
+    return new Manifest(
+        Lineage.of(catalog),
+        Release.CURRENT.toString(),
+        millis.getAsLong(),
+        isOfCluster,
+        new Manifest.Numbers(catalog.counters().table(), catalog.counters().client()),
+        allMissing,
+        tables,
+        isOfCluster ? flags : List.of(),
+        users);
+  }
+
+  private static List<Manifest.SavedUser> users(Calls calls, List<String> missing)
+      throws InterruptedException {
+    Reply reply = calls.ask(new BackupCall.GetUsers(calls.timeoutNanos()));
+    if (!(reply instanceof Reply.CatalogIs(Catalog catalog))) {
+      missing.add("the users: " + BackupException.of(reply).text());
+      return List.of();
+    }
+    return catalog.users().values().stream().map(Snapshots::user).toList();
+  }
+
+  private static Manifest.SavedUser user(User user) {
+    Map<String, String> rights = new TreeMap<>();
+    user.rights().forEach((table, right) -> rights.put(table, right.name()));
+    return new Manifest.SavedUser(user.name(), user.digest().toHex(), rights);
+  }
+
+  /// Returns a table without items.
+  ///
+  /// @param table including its global indexes
+  public static TableBackup table(Table table, List<String> reasons, FencingTokens fences) {
+    TableSpec before = TableCopy.kindBefore(table.spec());
+    return new TableBackup(
+        TableCopy.forNew(table.spec()),
+        table.indexes().stream().map(Snapshots::index).toList(),
+        List.of(),
+        reasons,
+        before == null
+            ? null
+            : new Manifest.Conversion(before, TableCopy.switchedMillis(table.spec())),
+        new Manifest.SavedFences(fences.floor(), fences.tokens()));
+  }
+
+  private static Manifest.SavedIndex index(IndexSpec index) {
+    return new Manifest.SavedIndex(
+        index.name(), index.fields(), index.scope() == IndexSpec.Scope.GLOBAL);
+  }
+
+  /// Returns the fencing tokens of a table's views. Release 0.4.0 reports none.
+  public static FencingTokens fences(Table table, List<Reply.PartitionView> views) {
+    return views.stream()
+        .filter(view -> view.table().id().equals(table.id()))
+        .map(view -> view.opened().details())
+        .filter(Objects::nonNull)
+        .map(Result.ViewDetails::fences)
+        .reduce(FencingTokens.NONE, FencingTokens::merge);
+  }
+
+  /// Returns whether a failed leader of a table can have writes that no other replica has.
+  public static boolean isAsynchronous(Table table) {
+    return table.spec().strategy() == StrategyKind.SINGLE_LEADER
+        && table.spec().acknowledgement().canLose();
+  }
+
+  /// Returns the acknowledged writes of a table that may be only on a former leader.
+  public static List<String> failovers(Table table, List<Reply.MemberStatus> members) {
+    return isAsynchronous(table)
+        ? LossRanges.byNode(table, members).stream()
+            .filter(range -> !range.isGone())
+            .map(LossRanges::text)
+            .toList()
+        : List.of();
+  }
+
+  /// Returns the nodes that did not report their status.
+  public static List<NodeId> down(List<Reply.MemberStatus> members) {
+    return members.stream()
+        .filter(each -> each.status() == null)
+        .map(each -> each.member().id())
+        .toList();
+  }
+
+  /// Fails while `gamut restore --cluster` is unfinished.
+  public static void requireNoRestore(Catalog catalog) {
+    if (TableRestore.isRestoringCluster(catalog)) {
+      throw BackupException.refused(
+          "a restore of this cluster is in progress, so a backup would lack its tables",
+          "Wait for `gamut restore --cluster` to finish, or run it again if it was interrupted.");
+    }
+  }
+}

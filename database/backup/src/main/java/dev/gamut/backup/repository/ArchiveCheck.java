@@ -1,0 +1,59 @@
+package dev.gamut.backup.repository;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.storage.Concurrently;
+import dev.gamut.backup.storage.Layout;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntConsumer;
+
+/// Verifies the restore points of an archive, and the chunks of their changes.
+public final class ArchiveCheck {
+  private static final int BATCH = 256;
+
+  private ArchiveCheck() {}
+
+  /// @param faults for display
+  public record Result(int points, List<String> faults) {}
+
+  /// Verifies the points after a base backup.
+  ///
+  /// @param progress receives the number of points that have been verified
+  public static Result after(Archive archive, Backups.Saved base, IntConsumer progress)
+      throws IOException {
+    long from = Layout.millis(Archive.follows(base));
+    List<String> ids = archive.ids(from + 1, Long.MAX_VALUE);
+    Set<String> existing = Set.copyOf(ids);
+    List<String> faults = new ArrayList<>();
+    for (int start = 0; start < ids.size(); start += BATCH) {
+      progress.accept(start);
+      Concurrently.map(
+              ids.subList(start, Math.min(start + BATCH, ids.size())),
+              id -> faults(archive, id, from, existing))
+          .forEach(faults::addAll);
+    }
+    return new Result(ids.size(), faults);
+  }
+
+  private static List<String> faults(
+      Archive archive, String id, long fromMillis, Set<String> existing) throws IOException {
+    List<String> faults = new ArrayList<>();
+    try {
+      RestorePoint point = archive.read(id);
+      if (Layout.millis(point.previous()) > fromMillis && !existing.contains(point.previous())) {
+        faults.add(Layout.point(archive.name(), point.previous()) + " is missing");
+      }
+      Pieces pieces = new Pieces(archive.backups().storage());
+      for (Manifest.Piece piece : point.manifest().pieces()) {
+        if (!pieces.isIntact(piece)) {
+          faults.add(piece.file() + " is missing or damaged");
+        }
+      }
+    } catch (BackupException damaged) {
+      faults.add(damaged.text());
+    }
+    return faults;
+  }
+}

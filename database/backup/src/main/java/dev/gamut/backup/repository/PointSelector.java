@@ -1,0 +1,253 @@
+package dev.gamut.backup.repository;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.repository.BackupSelector.Selection;
+import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.backup.repository.RecoveryWindows.Window;
+import dev.gamut.base.NameSuggestions;
+import dev.gamut.base.Text;
+import dev.gamut.model.BackupStatus;
+import java.io.IOException;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the restore point that a command reads.
+final class PointSelector {
+  private final List<Archive> archives;
+  private final @Nullable Collection<String> tables;
+  private final @Nullable Lineage reader;
+  private final boolean allowsIncomplete;
+
+  private record Found(Archive archive, RestorePoint point) {}
+
+  /// @param tables null for the whole cluster
+  /// @param reader the cluster that the command is connected to, whose own history is preferred
+  PointSelector(
+      List<Archive> archives,
+      @Nullable Collection<String> tables,
+      @Nullable Lineage reader,
+      boolean allowsIncomplete) {
+    this.archives = archives;
+    this.tables = tables;
+    this.reader = reader;
+    this.allowsIncomplete = allowsIncomplete;
+  }
+
+  /// Returns the point with an id.
+  Selection withId(Archive archive, String id) throws IOException {
+    RestorePoint point = archive.read(id);
+    for (String table : names(point)) {
+      if (point.manifest().table(table) == null) {
+        throw BackupException.refused(
+            "restore point "
+                + id
+                + " has no table "
+                + table
+                + NameSuggestions.hint(table, point.manifest().tableNames()),
+            archive.backups().listHint());
+      }
+    }
+    return select(new Found(archive, point), List.of());
+  }
+
+  /// Returns the newest usable point that is later than a backup, or null if there is none.
+  ///
+  /// @param backup the backup that would be read otherwise; null if none has the tables
+  @Nullable Selection latest(@Nullable Manifest backup) throws IOException {
+    for (Archive archive : archives.reversed()) {
+      if (backup != null
+          ? !archive.name().equals(backup.lineage().archive())
+          : archives.size() > 1 && !isOwn(archive, 0)) {
+        continue;
+      }
+      long fork = reader == null ? Long.MAX_VALUE : reader.forkMillis(archive.lineage());
+      String id = archive.lastBefore(fork == Long.MAX_VALUE ? fork : fork + 1);
+      RestorePoint newest = id == null ? null : archive.read(id);
+      for (RestorePoint point = newest;
+          point != null && (backup == null || point.millis() > backup.cut());
+          point = archive.previousSpan(point)) {
+        if (isUsable(archive, point)) {
+          return select(new Found(archive, point), skipped(archive, requireNonNull(newest), point));
+        }
+      }
+    }
+    return null;
+  }
+
+  private List<String> skipped(Archive archive, RestorePoint newest, RestorePoint chosen) {
+    return newest.id().equals(chosen.id())
+        ? List.of()
+        : List.of(
+            Text.format(
+                "skipped the newer restore points up to %s: %s",
+                newest.id(), String.join("; ", obstacles(archive, newest))));
+  }
+
+  /// Returns the last usable point at or before a time.
+  ///
+  /// @throws BackupException if the time is in a gap, or in the archives of several clusters
+  Selection at(ZonedDateTime time, Backups backups) throws IOException {
+    long millis = time.toInstant().toEpochMilli();
+    List<Found> found = new ArrayList<>();
+    List<String> obstacles = List.of();
+    for (Archive archive : archives) {
+      for (String id : archive.ids(millis - BackupStatus.GAP_MILLIS, millis + 1).reversed()) {
+        RestorePoint point = archive.read(id);
+        if (isUsable(archive, point)) {
+          found.add(new Found(archive, point));
+          break;
+        }
+        obstacles = obstacles.isEmpty() ? obstacles(archive, point) : obstacles;
+      }
+    }
+    List<Found> own =
+        found.stream().filter(each -> isOwn(each.archive(), each.point().millis())).toList();
+    if (own.size() == 1 || found.size() == 1) {
+      return select(own.size() == 1 ? own.getFirst() : found.getFirst(), List.of());
+    }
+    if (found.isEmpty()) {
+      throw notRecoverable(time, obstacles, backups);
+    }
+    StringBuilder remedy = new StringBuilder("Specify one of these restore points by its id:");
+    found.forEach(
+        each ->
+            remedy.append(
+                "\n  " + each.point().id() + "  cluster " + each.archive().lineage().label()));
+    throw BackupException.refused(
+        Text.format("%d clusters have restore points at %s", found.size(), RecoveryTime.text(time)),
+        remedy.toString());
+  }
+
+  private boolean isOwn(Archive archive, long millis) {
+    if (reader == null) {
+      return false;
+    }
+    long fork = reader.forkMillis(archive.lineage());
+    return reader.continues(archive.lineage()) || (fork != Long.MAX_VALUE && millis <= fork);
+  }
+
+  private Collection<String> names(RestorePoint point) {
+    return tables == null ? point.manifest().tableNames() : tables;
+  }
+
+  private boolean isUsable(Archive archive, RestorePoint point) {
+    if (!allowsIncomplete) {
+      return obstacles(archive, point).isEmpty();
+    }
+    List<TableBackup> wanted =
+        names(point).stream().map(point.manifest()::table).filter(Objects::nonNull).toList();
+    return wanted.size() == names(point).size()
+        && wanted.stream().anyMatch(table -> archive.hasBase(point, table));
+  }
+
+  /// Returns why the requested tables cannot be restored completely to a point.
+  private List<String> obstacles(Archive archive, RestorePoint point) {
+    List<String> obstacles =
+        new ArrayList<>(tables == null ? point.manifest().otherMissing() : List.of());
+    for (String name : names(point)) {
+      TableBackup table = point.manifest().table(name);
+      if (table == null) {
+        obstacles.add(
+            "table "
+                + name
+                + " did not exist"
+                + NameSuggestions.hint(name, point.manifest().tableNames()));
+      } else if (!archive.hasBase(point, table)) {
+        obstacles.add(
+            "table " + name + " has no earlier backup that its archived changes continue");
+      } else {
+        obstacles.addAll(table.missing());
+      }
+    }
+    if (tables == null && point.manifest().tables().isEmpty()) {
+      obstacles.add("the cluster had no tables");
+    }
+    return obstacles;
+  }
+
+  private Selection select(Found found, List<String> skipped) throws IOException {
+    RestorePoint point = found.point();
+    Manifest manifest = found.archive().resolve(point, names(point));
+    List<String> missing = tables == null ? manifest.missing() : manifest.missing(tables);
+    if (!missing.isEmpty() && !allowsIncomplete) {
+      throw BackupException.refused(
+          Text.format("restore point %s is incomplete: %s", point.id(), String.join("; ", missing)),
+          "Choose another time. " + found.archive().backups().listHint());
+    }
+    return new Selection(point.id(), manifest, missing, skipped, point.startedMillis());
+  }
+
+  private BackupException notRecoverable(
+      ZonedDateTime time, List<String> obstacles, Backups backups) throws IOException {
+    if (archives.isEmpty()) {
+      return BackupException.refused(
+          backups.storage().location() + " has backups, but no restore points between them",
+          "Specify a backup by its id. "
+              + backups.listHint()
+              + "\nTo archive restore points, use `gamut backup schedule set --continuous`.");
+    }
+    long millis = time.toInstant().toEpochMilli();
+    long before = Long.MIN_VALUE;
+    long after = Long.MAX_VALUE;
+    for (Archive archive : archives) {
+      for (Window window : windows(RecoveryWindows.of(archive))) {
+        before = window.toMillis() <= millis ? Math.max(before, window.toMillis()) : before;
+        after = window.fromMillis() > millis ? Math.min(after, window.fromMillis()) : after;
+      }
+    }
+    String where =
+        before == Long.MIN_VALUE
+            ? after == Long.MAX_VALUE ? "not recoverable" : "before the first restore point"
+            : after == Long.MAX_VALUE
+                ? "after the last restore point"
+                : "in a gap between restore points";
+    return BackupException.refused(
+        RecoveryTime.text(time)
+            + " is "
+            + where
+            + (obstacles.isEmpty() ? "" : ": " + String.join("; ", obstacles)),
+        (before == Long.MIN_VALUE
+                ? ""
+                : "The nearest earlier time is '"
+                    + RecoveryTime.selecting(before, time.getZone())
+                    + "'.\n")
+            + (after == Long.MAX_VALUE
+                ? ""
+                : "The nearest later time is '"
+                    + RecoveryTime.selecting(after, time.getZone())
+                    + "'.\n")
+            + "`gamut backup list "
+            + backups.storage().location()
+            + "` shows the recoverable time ranges.");
+  }
+
+  /// Returns the windows that all requested tables have in common.
+  private List<Window> windows(RecoveryWindows all) {
+    if (tables == null) {
+      return all.ofCluster();
+    }
+    List<Window> common = List.of(new Window(Long.MIN_VALUE, Long.MAX_VALUE));
+    for (String table : tables) {
+      List<Window> own = all.byTable().getOrDefault(table, List.of());
+      common =
+          common.stream()
+              .flatMap(
+                  one ->
+                      own.stream()
+                          .map(
+                              other ->
+                                  new Window(
+                                      Math.max(one.fromMillis(), other.fromMillis()),
+                                      Math.min(one.toMillis(), other.toMillis()))))
+              .filter(window -> window.fromMillis() <= window.toMillis())
+              .toList();
+    }
+    return common;
+  }
+}

@@ -1,0 +1,105 @@
+package dev.gamut.backup.repository;
+
+import dev.gamut.backup.repository.Manifest.Piece;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.JsonFields;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/// What a backup or restore point knows about the tracked changes of a table.
+///
+/// @param table the id of the table in its cluster; 0 if it is not recorded
+/// @param positions up to where the changes are included, by partition or replica
+/// @param readMillis when the table was last read completely
+/// @param changes to apply to the table's regions, the oldest first
+public record Tracking(
+    int table, Map<String, Bytes> positions, long readMillis, List<Changes> changes) {
+  public static final Tracking NONE = new Tracking(0, Map.of(), 0, List.of());
+
+  public Tracking {
+    positions = Collections.unmodifiableMap(new TreeMap<>(positions));
+    changes = List.copyOf(changes);
+  }
+
+  /// The changes of one table in a chunk, which may also contain those of other tables.
+  ///
+  /// @param bytes the length of their lines
+  public record Changes(Piece piece, long count, long bytes) {}
+
+  public long count() {
+    return changes.stream().mapToLong(Changes::count).sum();
+  }
+
+  public long bytes() {
+    return changes.stream().mapToLong(Changes::bytes).sum();
+  }
+
+  /// Returns this state advanced by later changes.
+  public Tracking plus(List<Changes> later, Map<String, Bytes> reached) {
+    return new Tracking(
+        table, reached, readMillis, Stream.concat(changes.stream(), later.stream()).toList());
+  }
+
+  Tracking withoutPositions() {
+    return new Tracking(table, Map.of(), readMillis, changes);
+  }
+
+  Map<String, Object> fields() {
+    Map<String, String> encoded = new TreeMap<>();
+    positions.forEach((name, position) -> encoded.put(name, position.toHex()));
+    return JsonFields.of(
+        "table",
+        table,
+        "read",
+        readMillis,
+        "positions",
+        encoded,
+        "changes",
+        changes.stream().map(Tracking::fields).toList());
+  }
+
+  private static Map<String, Object> fields(Changes changes) {
+    Piece piece = changes.piece();
+    return JsonFields.of(
+        "piece",
+        piece.digest(),
+        "size",
+        piece.bytes(),
+        "archived",
+        piece.archived().isEmpty() ? JsonFields.NONE : piece.archived(),
+        "count",
+        changes.count(),
+        "bytes",
+        changes.bytes());
+  }
+
+  static Tracking read(JsonNode node) {
+    if (!node.isObject()) {
+      return NONE;
+    }
+    Map<String, Bytes> positions = new TreeMap<>();
+    node.path("positions")
+        .forEachEntry(
+            (name, hex) ->
+                positions.put(name, Bytes.wrap(HexFormat.of().parseHex(hex.asString()))));
+    return new Tracking(
+        node.path("table").asInt(),
+        positions,
+        node.path("read").asLong(),
+        node.path("changes").valueStream().map(Tracking::changes).toList());
+  }
+
+  private static Changes changes(JsonNode node) {
+    Piece piece =
+        new Piece(
+            node.path("piece").asString(),
+            node.path("size").asLong(),
+            node.path("archived").asString(""));
+    return new Changes(piece, node.path("count").asLong(), node.path("bytes").asLong());
+  }
+}

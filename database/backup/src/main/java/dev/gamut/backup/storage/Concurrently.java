@@ -1,0 +1,54 @@
+package dev.gamut.backup.storage;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/// Overlaps storage requests, whose time is mostly latency.
+public final class Concurrently {
+  /// The number of requests in flight.
+  public static final int REQUESTS = 16;
+
+  private Concurrently() {}
+
+  public interface Request<T, R> {
+    R send(T input) throws IOException;
+  }
+
+  /// Returns the results in the order of the inputs, or throws the first failure.
+  public static <T, R> List<R> map(List<T> inputs, Request<T, R> request) throws IOException {
+    if (inputs.size() == 1) {
+      return Collections.singletonList(request.send(inputs.getFirst()));
+    }
+    List<R> results = new ArrayList<>(inputs.size());
+    ArrayDeque<Future<R>> pending = new ArrayDeque<>();
+    try (ExecutorService threads =
+        Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory())) {
+      while (results.size() < inputs.size()) {
+        while (pending.size() < REQUESTS && results.size() + pending.size() < inputs.size()) {
+          T input = inputs.get(results.size() + pending.size());
+          pending.add(threads.submit(() -> request.send(input)));
+        }
+        results.add(pending.remove().get());
+      }
+      return results;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for the backup storage");
+    } catch (ExecutionException e) {
+      switch (e.getCause()) {
+        case IOException failure -> throw failure;
+        case RuntimeException failure -> throw failure;
+        case null, default ->
+            throw new IllegalStateException("a storage request failed", e.getCause());
+      }
+    }
+  }
+}

@@ -1,0 +1,203 @@
+package dev.gamut.backup.storage;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Invariant;
+import dev.gamut.base.Json;
+import dev.gamut.base.JsonFields;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/// The data keys of an encrypted repository. Each file in `keys/` contains them, encrypted with a
+/// key that PBKDF2 derives from a [Secret]. See `docs/internals/formats/backup.md`.
+public final class KeyRing {
+  private static final int FORMAT = 1;
+  private static final int ITERATIONS = 600_000;
+  private static final int ITERATIONS_MAX = 20_000_000;
+  private static final int SALT_BYTES = 16;
+  private static final int ENTRY_BYTES = Long.BYTES + 2 * Gcm.KEY_BYTES;
+
+  /// The oldest first.
+  private final List<DataKey> keys = new ArrayList<>();
+
+  /// The files that the keys were read from.
+  private final List<String> files = new ArrayList<>();
+
+  /// @param naming the HMAC key for chunk names, which a rotation retains
+  record DataKey(long id, Bytes encryption, Bytes naming) {}
+
+  private KeyRing() {}
+
+  /// Returns the names of a repository's key files; empty if it is not encrypted.
+  public static List<String> files(BackupStorage storage) throws IOException {
+    return storage.list(Layout.KEYS).stream()
+        .map(BackupStorage.Stored::name)
+        .filter(name -> !Layout.isTemporary(name))
+        .sorted()
+        .toList();
+  }
+
+  static KeyRing create(BackupStorage storage, Secret secret) throws IOException {
+    KeyRing ring = new KeyRing();
+    ring.addKey(Bytes.wrap(Gcm.random(Gcm.KEY_BYTES)));
+    ring.write(storage, secret);
+    return ring;
+  }
+
+  /// @throws BackupException if the secret is wrong
+  static KeyRing unlock(BackupStorage storage, Secret secret) throws IOException {
+    KeyRing ring = new KeyRing();
+    List<String> damaged = ring.readAll(storage, secret);
+    if (ring.keys.isEmpty()) {
+      throw damaged.isEmpty()
+          ? BackupException.refused(
+              "wrong key: " + secret + " does not unlock " + storage.location(),
+              "Use the key of this repository. After `gamut backup key rotate`, only the new key works.")
+          : BackupException.refused(
+              damaged.getFirst()
+                  + " in "
+                  + storage.location()
+                  + " is damaged, or of a later release",
+              "Restore that file from a copy. The backups cannot be decrypted without it.");
+    }
+    return ring;
+  }
+
+  /// Makes `next` the only secret of a repository, and adds a data key for all later writes.
+  ///
+  /// @param storage without encryption
+  public static void rotate(BackupStorage storage, Secret current, Secret next) throws IOException {
+    if (files(storage).isEmpty()) {
+      throw EncryptedStorage.notEncrypted(storage);
+    }
+    KeyRing ring = unlock(storage, current);
+    // An interrupted rotation has left a file for the new secret.
+    var _ = ring.readAll(storage, next);
+    ring.addKey(ring.current().naming());
+    ring.write(storage, next);
+    for (String file : ring.files) {
+      storage.delete(file);
+    }
+    storage.sync(Layout.KEYS);
+  }
+
+  DataKey current() {
+    return keys.getLast();
+  }
+
+  List<DataKey> keys() {
+    return keys;
+  }
+
+  private void addKey(Bytes naming) {
+    long id = ByteBuffer.wrap(Gcm.random(Long.BYTES)).getLong();
+    keys.add(new DataKey(id, Bytes.wrap(Gcm.random(Gcm.KEY_BYTES)), naming));
+  }
+
+  /// Adds the keys of all files that the secret unlocks, and returns the names of damaged files.
+  private List<String> readAll(BackupStorage storage, Secret secret) throws IOException {
+    List<String> damaged = new ArrayList<>();
+    for (String file : files(storage)) {
+      try {
+        read(file, JsonMapper.shared().readTree(storage.read(file)), secret);
+      } catch (NoSuchFileException _) {
+        // A rotation has just deleted it.
+      } catch (JacksonException | IllegalArgumentException _) {
+        damaged.add(file);
+      }
+    }
+    return damaged;
+  }
+
+  private void read(String file, JsonNode root, Secret secret) {
+    int iterations = root.path("iterations").asInt(0);
+    byte[] salt = Base64.getDecoder().decode(root.path("salt").asString(""));
+    byte[] sealed = Base64.getDecoder().decode(root.path("keys").asString(""));
+    Invariant.require(
+        root.path("format").asInt(0) == FORMAT
+            && iterations <= ITERATIONS_MAX
+            && root.path("checksum").asString("").equals(checksum(iterations, salt, sealed)),
+        "invalid key file");
+    byte[] plain = Gcm.open(derive(secret, salt, iterations), Layout.KEYS, sealed, 0);
+    if (plain == null) {
+      return;
+    }
+    files.add(file);
+    for (ByteBuffer in = ByteBuffer.wrap(plain); in.remaining() >= ENTRY_BYTES; ) {
+      DataKey key = new DataKey(in.getLong(), key(in), key(in));
+      if (!keys.contains(key)) {
+        keys.add(key);
+      }
+    }
+  }
+
+  private static Bytes key(ByteBuffer in) {
+    byte[] key = new byte[Gcm.KEY_BYTES];
+    in.get(key);
+    return Bytes.wrap(key);
+  }
+
+  private void write(BackupStorage storage, Secret secret) throws IOException {
+    secret.requireStrong();
+    ByteBuffer plain = ByteBuffer.allocate(keys.size() * ENTRY_BYTES);
+    keys.forEach(
+        key ->
+            plain
+                .putLong(key.id())
+                .put(key.encryption().toByteArray())
+                .put(key.naming().toByteArray()));
+    byte[] salt = Gcm.random(SALT_BYTES);
+    byte[] sealed =
+        Gcm.seal(new byte[0], derive(secret, salt, ITERATIONS), Layout.KEYS, plain.array());
+    Map<String, Object> fields =
+        JsonFields.of(
+            "format", FORMAT,
+            "iterations", ITERATIONS,
+            "salt", Base64.getEncoder().encodeToString(salt),
+            "keys", Base64.getEncoder().encodeToString(sealed),
+            "checksum", checksum(ITERATIONS, salt, sealed));
+    String file = Layout.key(UUID.randomUUID());
+    byte[] encoded = Json.write(fields).getBytes(StandardCharsets.UTF_8);
+    storage.write(file, encoded);
+    storage.sync(Layout.KEYS);
+    if (!Arrays.equals(encoded, storage.read(file))) {
+      storage.delete(file);
+      throw new IOException(storage.location() + " did not store " + file + " correctly");
+    }
+  }
+
+  /// Tells a damaged file from a wrong secret.
+  private static String checksum(int iterations, byte[] salt, byte[] sealed) {
+    return BackupStorage.sha256(
+        ByteBuffer.allocate(Integer.BYTES + salt.length + sealed.length)
+            .putInt(iterations)
+            .put(salt)
+            .put(sealed)
+            .array());
+  }
+
+  private static byte[] derive(Secret secret, byte[] salt, int iterations) {
+    try {
+      return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+          .generateSecret(
+              new PBEKeySpec(secret.characters(), salt, iterations, Gcm.KEY_BYTES * Byte.SIZE))
+          .getEncoded();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("PBKDF2 is not available", e);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package dev.gamut.node.strategy.replica;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.storage.PageBuilder;
+import dev.gamut.storage.Store;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a list of keys from a store, a few at a time, into one page.
+final class KeyListReader {
+  private static final int CONCURRENT_READS = 32;
+
+  private final Store store;
+  private final List<Bytes> keys;
+  private final PageBuilder page;
+  private final Consumer<Store.Page> answer;
+  private final Map<Bytes, Bytes> values = new HashMap<>();
+  private int start;
+  private int end;
+  private int pending;
+
+  /// @param keys in ascending order
+  KeyListReader(Store store, List<Bytes> keys, int bytesMax, Consumer<Store.Page> answer) {
+    this.store = store;
+    this.keys = keys;
+    this.page = new PageBuilder(bytesMax);
+    this.answer = answer;
+  }
+
+  /// Loops while the store responds immediately, and is called again by the last late response.
+  void read() {
+    while (pending == 0) {
+      for (Bytes key : keys.subList(start, end)) {
+        Bytes value = values.remove(key);
+        if (value != null) {
+          if (!page.fits(key.length() + value.length())) {
+            answer.accept(page.upTo(key));
+            return;
+          }
+          page.add(key, value);
+        }
+      }
+      if (end == keys.size()) {
+        answer.accept(page.last());
+        return;
+      }
+      start = end;
+      end = Math.min(keys.size(), start + CONCURRENT_READS);
+      pending = end - start + 1;
+      keys.subList(start, end).forEach(key -> store.get(key, value -> received(key, value)));
+      pending--;
+    }
+  }
+
+  private void received(Bytes key, @Nullable Bytes value) {
+    if (value != null) {
+      values.put(key, value);
+    }
+    if (--pending == 0) {
+      read();
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package dev.gamut.cli.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.backup.repository.BackupSelector;
+import dev.gamut.backup.repository.BackupSelector.Selection;
+import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.repository.SavedItems;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.cli.ExitCode;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "cat",
+    description = {
+      "Print the items of a table in a backup.",
+      "",
+      "The output has one item per line, in key order, and can be read by `gamut import`. No cluster"
+          + " is needed."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  gamut backup cat /backups/gamut orders > orders.jsonl",
+      "  gamut backup cat s3://bucket/gamut orders --at '1 hour ago' --key-file backup.key",
+      "",
+      "Exit codes: 0 printed; 1 there is no suitable backup, or it is damaged; 4 the backup is"
+          + " incomplete, or the location cannot be read."
+    })
+final class BackupCatCommand extends RepositoryCommand {
+  @Parameters(index = "1", paramLabel = "TABLE", description = "The table name.")
+  private String table = "";
+
+  @Option(
+      names = "--backup",
+      paramLabel = "ID",
+      description =
+          "The backup's id, or a prefix of it. Default: the newest backup or restore point.")
+  private @Nullable String id;
+
+  @Mixin private TimeOption at = new TimeOption();
+
+  @Override
+  ExitCode run(Backups backups) throws IOException {
+    Selection selection =
+        new BackupSelector(backups, id, at.time(), BackupSelector.Incomplete.AS_LAST_RESORT)
+            .forTables(List.of(table), null);
+    selection.skipped().forEach(output::progress);
+    output.progress("reading " + at.describe(selection));
+    try (SavedItems items =
+        SavedItems.open(
+            new Pieces(backups.storage()),
+            requireNonNull(selection.manifest().table(table)),
+            _ -> {})) {
+      for (SavedItems.Batch batch = items.next(); batch != null; batch = items.next()) {
+        ByteWriter lines = new ByteWriter();
+        batch.lines().forEach(line -> lines.raw(line).u8('\n'));
+        output.write(lines.take());
+      }
+    }
+    selection.missing().forEach(each -> output.progress("missing: " + each));
+    return selection.missing().isEmpty() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
+  }
+}

@@ -1,0 +1,125 @@
+package dev.gamut.cli.backup;
+
+import dev.gamut.base.JsonFields;
+import dev.gamut.cli.ConnectionOptions;
+import dev.gamut.cli.ExitCode;
+import dev.gamut.cli.NodeReleases;
+import dev.gamut.cli.OutputOptions;
+import dev.gamut.cli.TcpClient;
+import dev.gamut.cli.data.DataCommand;
+import dev.gamut.client.core.BackupCall;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.BackupState;
+import dev.gamut.model.Catalog;
+import dev.gamut.server.diagnosis.BackupScheduleView;
+import dev.gamut.wire.BackupChange;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/// `gamut backup schedule`.
+@Command(
+    name = "schedule",
+    description = "Manage the backups that the cluster takes itself.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      ScheduleSetCommand.class,
+      ScheduleCommand.Show.class,
+      ScheduleCommand.Remove.class
+    })
+public final class ScheduleCommand implements Runnable {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public void run() {
+    throw new ParameterException(spec.commandLine(), "no schedule command is specified");
+  }
+
+  static BackupState state(TcpClient client, ConnectionOptions connection)
+      throws InterruptedException {
+    return client
+        .ask(new BackupCall.GetSchedule(connection.timeoutNanos()), Reply.CatalogIs.class)
+        .catalog()
+        .backups();
+  }
+
+  static void change(TcpClient client, ConnectionOptions connection, BackupChange change)
+      throws InterruptedException {
+    NodeReleases.requireOperation(
+        client.members(connection.timeoutNanos()),
+        BackupChange.NUMBER,
+        "cannot schedule backups or track changes");
+    client.change(new Call.Change(change, connection.timeoutNanos()));
+  }
+
+  /// Returns the schedule for `gamut status`, or null if there is none or it cannot be read.
+  public static @Nullable BackupScheduleView view(
+      TcpClient client, List<Reply.MemberStatus> members, long timeoutNanos)
+      throws InterruptedException {
+    return NodeReleases.allKnow(members, BackupChange.NUMBER)
+            && client.ask(new BackupCall.GetSchedule(timeoutNanos))
+                instanceof Reply.CatalogIs(Catalog catalog)
+        ? BackupScheduleView.of(catalog.backups(), Instant.now())
+        : null;
+  }
+
+  static void print(OutputOptions output, BackupState state) {
+    BackupScheduleView view = BackupScheduleView.of(state, Instant.now());
+    boolean isTracking = state.trackingMillis() > 0;
+    output.sayDone(
+        view == null
+            ? "no backup schedule; change tracking is " + (isTracking ? "on" : "off")
+            : String.join("\n", view.toLines(ZoneId.systemDefault())),
+        JsonFields.of("schedule", view == null ? null : view.toMap(), "tracking", isTracking));
+  }
+
+  @Command(
+      name = "show",
+      description = {
+        "Show the backup schedule and its status.",
+        "",
+        "The state is starting until there is something to restore, lagging if the last restore"
+            + " point is more than 30 seconds old or a backup is overdue, failing if there is an"
+            + " error, and otherwise ok."
+      },
+      footer = {
+        "",
+        "Example:",
+        "  gamut backup schedule show --output json",
+        "",
+        "Exit codes: 0 shown; 1 not permitted; 4 no node responded in time."
+      })
+  static final class Show extends DataCommand {
+    @Override
+    public ExitCode run(TcpClient client) throws InterruptedException {
+      print(output, state(client, connection));
+      return ExitCode.DONE;
+    }
+  }
+
+  @Command(
+      name = "remove",
+      description =
+          "Stop scheduled backups and continuous archiving. Existing backups are not deleted.",
+      footer = {
+        "",
+        "Example:",
+        "  gamut backup schedule remove",
+        "",
+        "Exit codes: 0 there is no schedule any more; 1 not permitted; 4 not applied."
+      })
+  static final class Remove extends DataCommand {
+    @Override
+    public ExitCode run(TcpClient client) throws InterruptedException {
+      change(client, connection, new BackupChange.SetSchedule(null));
+      print(output, state(client, connection));
+      return ExitCode.DONE;
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package dev.gamut.cli.backup;
+
+import dev.gamut.backup.repository.BackupSelector;
+import dev.gamut.backup.repository.RecoveryTime;
+import dev.gamut.base.Text;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// `--at`: the time to which data is recovered.
+public final class TimeOption {
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      description =
+          "Use the last restore point at or before this time: '2026-12-26 14:02' in the local"
+              + " time zone, '2026-12-26 14:02:30 UTC', or '10 minutes ago'.")
+  private @Nullable String text;
+
+  private final ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
+
+  public boolean isGiven() {
+    return text != null;
+  }
+
+  /// Returns null if no time is specified.
+  public @Nullable ZonedDateTime time() {
+    return text == null ? null : RecoveryTime.parse(text, now);
+  }
+
+  /// Returns the id of a backup, or the time and id of a restore point.
+  public String describe(BackupSelector.Selection selection) {
+    ZoneId zone = Objects.requireNonNullElse(time(), now).getZone();
+    String region = zone.normalized() instanceof ZoneOffset ? "" : zone + ", ";
+    return selection.isPoint()
+        ? Text.format(
+            "the restore point at %s (%sid %s)",
+            RecoveryTime.text(selection.manifest().cut(), zone), region, selection.id())
+        : selection.id();
+  }
+}

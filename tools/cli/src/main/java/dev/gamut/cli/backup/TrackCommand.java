@@ -1,0 +1,43 @@
+package dev.gamut.cli.backup;
+
+import dev.gamut.cli.ExitCode;
+import dev.gamut.cli.TcpClient;
+import dev.gamut.cli.data.DataCommand;
+import dev.gamut.wire.BackupChange;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "track",
+    description = {
+      "Turn change tracking on or off, for backups that no schedule takes.",
+      "",
+      "While changes are tracked, each partition remembers for 8 days which keys have changed, in"
+          + " up to 128 MiB. From the second backup on, only those items of a large table are read."
+          + " A schedule tracks changes regardless of this setting."
+    },
+    footer = {
+      "",
+      "Example:",
+      "  gamut backup track on",
+      "",
+      "Exit codes: 0 done; 1 not permitted; 2 usage; 4 not applied."
+    })
+final class TrackCommand extends DataCommand {
+  private enum Setting {
+    on,
+    off
+  }
+
+  @Parameters(paramLabel = "on|off", description = "Whether to track changes.")
+  private Setting setting = Setting.on;
+
+  @Override
+  public ExitCode run(TcpClient client) throws InterruptedException {
+    ScheduleCommand.change(
+        client, connection, new BackupChange.TrackChanges(setting == Setting.on));
+    output.sayDone("change tracking is " + setting, Map.of("tracking", setting == Setting.on));
+    return ExitCode.DONE;
+  }
+}
