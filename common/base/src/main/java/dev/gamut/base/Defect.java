@@ -196,8 +196,8 @@ public enum Defect {
   TRUST_TRIMMED_KEYS,
   /// Backups: tracked changes are read after a position from before a rollback of the disk.
   TRUST_ROLLED_BACK_FEED,
-  /// Backups: leaderless changes that were read from too few replicas are not read again.
-  CAPTURE_WITHOUT_SAFE_POSITIONS,
+  /// Backups: a leaderless item is archived although too few replicas could be read.
+  ARCHIVE_PARTIAL_MERGE,
   /// Backups: a restore point builds on a base backup that was still being read at the time.
   BASE_NEWER_THAN_POINT,
   /// A page of a view begins behind the first item that it should have.

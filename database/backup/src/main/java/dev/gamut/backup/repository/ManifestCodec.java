@@ -1,6 +1,7 @@
 package dev.gamut.backup.repository;
 
 import dev.gamut.backup.BackupException;
+import dev.gamut.backup.item.ItemFields;
 import dev.gamut.backup.repository.Manifest.Conversion;
 import dev.gamut.backup.repository.Manifest.Piece;
 import dev.gamut.backup.repository.Manifest.Region;
@@ -112,7 +113,7 @@ public final class ManifestCodec {
         "create",
         create.take().toHex(),
         "options",
-        TableOptions.fields(table.spec()),
+        options(table.spec()),
         "converted",
         conversion == null ? JsonFields.NONE : conversionFields(conversion),
         "fences",
@@ -125,6 +126,13 @@ public final class ManifestCodec {
         table.partitions().stream().map(ManifestCodec::partitionFields).toList(),
         "tracking",
         table.tracking().equals(Tracking.NONE) ? JsonFields.NONE : table.tracking().fields());
+  }
+
+  private static Map<String, Object> options(TableSpec spec) {
+    Map<String, Object> options = JsonFields.of("name", spec.name(), "table", spec.name());
+    options.putAll(TableOptions.fields(spec));
+    options.put("splitAt", spec.splitAt().stream().map(ItemFields::text).toList());
+    return options;
   }
 
   private static Map<String, Object> partitionFields(SavedPartition partition) {

@@ -2,7 +2,6 @@ package dev.gamut.backup.storage;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.base.Bytes;
-import dev.gamut.node.request.Access;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;

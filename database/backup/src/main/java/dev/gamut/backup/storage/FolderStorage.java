@@ -1,7 +1,6 @@
 package dev.gamut.backup.storage;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.node.request.Access;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -146,7 +146,7 @@ final class ManifestCodecTest {
   @Test
   void anUnknownFormatNamesTheReleaseThatWroteIt() {
     BackupException failure =
-        assertThrows(BackupException.class, () -> decode("{\"format\":3,\"release\":\"0.9.0\"}"));
+        assertThrows(BackupException.class, () -> decode("{\"format\":4,\"release\":\"0.9.0\"}"));
     assertTrue(String.valueOf(failure.remedy()).contains("0.9.0"));
   }
 

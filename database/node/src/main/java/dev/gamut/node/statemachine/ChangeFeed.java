@@ -128,9 +128,11 @@ public final class ChangeFeed {
     return wantedMillis() != keptMillis || wantsKeysOnly() != isKeysOnly;
   }
 
-  /// Returns whether applying what the catalog asks for would lose changes.
+  /// Returns whether the catalog asks for a shorter retention, or for keys instead of values.
   public boolean wantsLess() {
-    return wantedMillis() < keptMillis || (isKept() && wantsKeysOnly());
+    return isKeysOnly
+        ? wantedMillis == 0 && trackingMillis < keptMillis
+        : wantedMillis() < keptMillis || (isKept() && wantsKeysOnly());
   }
 
   /// For how long changes are kept; 0 for not at all.

@@ -150,7 +150,7 @@ final class AccessTest {
             new CatalogChange.SetFlag(Flag.on(LastBackup.INSTANCE_PREFIX + "a")), Need.BACKUP),
         new Sample(new CatalogChange.RemoveFlag(LastBackup.FLAG), Need.CLUSTER),
         new Sample(new BackupChange.SetSchedule(null), Need.CLUSTER),
-        new Sample(new BackupChange.TrackChanges(true), Need.BACKUP),
+        new Sample(new BackupChange.TrackChanges(true), Need.CLUSTER),
         new Sample(new BackupChange.Report(1, BackupStatus.NONE), Need.NODE));
   }
 

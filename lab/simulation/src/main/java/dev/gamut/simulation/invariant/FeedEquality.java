@@ -74,6 +74,11 @@ public record FeedEquality(StoredReplicas replicas) {
     for (Store.Entry entry : StoredReplicas.entries(store, all.from(), all.to())) {
       for (ItemChange change : decode(entry.value()).changes()) {
         Bytes key = change.encodedKey();
+        if (change.before() == null && change.after() == null) {
+          // Only the key was recorded, for backups.
+          last.remove(key);
+          continue;
+        }
         if (last.containsKey(key)
             && !Objects.equals(
                 last.get(key), isOrdered ? change.before() : values(change.before()))) {
