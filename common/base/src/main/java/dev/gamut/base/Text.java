@@ -51,7 +51,11 @@ public final class Text {
 
   /// Text for a terminal and on one line: control characters are escaped as in JSON.
   public static String visible(String text) {
-    if (text.chars().noneMatch(c -> isControl((char) c))) {
+    int plain = 0;
+    while (plain < text.length() && !isControl(text.charAt(plain))) {
+      plain++;
+    }
+    if (plain == text.length()) {
       return text;
     }
     StringBuilder visible = new StringBuilder(text.length() + 16);

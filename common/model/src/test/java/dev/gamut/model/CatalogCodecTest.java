@@ -220,4 +220,21 @@ final class CatalogCodecTest {
     later[0] = Catalog.LAST_FORMAT + 1;
     assertThrows(MalformedException.class, () -> Catalog.decode(Bytes.wrap(later)));
   }
+
+  @Test
+  void catalogFormatEleven() throws MalformedException {
+    BackupSchedule schedule = new BackupSchedule(9, "s3://b", 10_000, 20_000, true, "/k");
+    BackupState state =
+        BackupState.NONE
+            .with(schedule, 3)
+            .reported(9, new BackupStatus("n1", true, 4, 5, 0, 0, "e"))
+            .tracking(true);
+    Catalog catalog = Catalog.first(new UUID(1, 2), List.of()).with(state);
+    String golden =
+        "0b0100000000000000020000000000000000000000000000000109000000000000000673333a2f2f62"
+            + "904ea09c0101022f6b03026e3101040500000165010101020100";
+    assertEquals(golden, catalog.encode().toHex());
+    assertEquals(state, Catalog.decode(Bytes.wrap(HexFormat.of().parseHex(golden))).backups());
+    assertEquals(1, catalog.with(BackupState.NONE).encode().get(0));
+  }
 }

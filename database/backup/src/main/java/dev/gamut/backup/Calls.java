@@ -3,6 +3,7 @@ package dev.gamut.backup;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
+import java.io.IOException;
 import java.util.List;
 
 /// Blocking calls to a cluster. Code that needs nothing else also runs in the simulator.
@@ -14,6 +15,18 @@ public interface Calls {
 
   /// Returns the time limit for one call.
   long timeoutNanos();
+
+  /// Work that overlaps with calls.
+  interface Work {
+    void run() throws IOException;
+  }
+
+  /// Like [#askAll], and does other work before it waits for the replies.
+  default List<Reply> askAllDuring(List<? extends Call> calls, Work work)
+      throws IOException, InterruptedException {
+    work.run();
+    return askAll(calls);
+  }
 
   /// Returns a reply of the expected type.
   ///

@@ -2,6 +2,7 @@ package dev.gamut.backup;
 
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.jobs.turn.Work;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +19,21 @@ public interface ClusterClient extends Calls, AutoCloseable {
 
   @Override
   default List<Reply> askAll(List<? extends Call> calls) throws InterruptedException {
+    return await(calls.stream().map(this::submit).toList());
+  }
+
+  @Override
+  default List<Reply> askAllDuring(List<? extends Call> calls, Work work)
+      throws IOException, InterruptedException {
+    List<CompletableFuture<Reply>> sent = calls.stream().map(this::submit).toList();
+    work.run();
+    return await(sent);
+  }
+
+  private static List<Reply> await(List<CompletableFuture<Reply>> sent)
+      throws InterruptedException {
     List<Reply> replies = new ArrayList<>();
-    for (CompletableFuture<Reply> reply : calls.stream().map(this::submit).toList()) {
+    for (CompletableFuture<Reply> reply : sent) {
       try {
         replies.add(reply.get());
       } catch (ExecutionException e) {

@@ -28,6 +28,10 @@ final class ScanQueue {
   private static final int JOB_SCANS_MAX = 32;
   private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+  /// Each slice waits for a turn of the loop. With short ones, archiving falls behind the writes
+  /// that keep the loop busy.
+  private static final long KEY_LIST_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
+
   /// @param snapshot null for the latest state
   /// @param keys the only keys to read, from a snapshot; null to scan the range
   record Request(
@@ -123,7 +127,8 @@ final class ScanQueue {
     int count = 0;
     for (Scan scan : job) {
       count++;
-      readSlice(scan, clock.monotonicNanos() + SLICE_NANOS);
+      long slice = scan.request.keys() == null ? SLICE_NANOS : KEY_LIST_SLICE_NANOS;
+      readSlice(scan, clock.monotonicNanos() + slice);
       if (scan.open != null || clock.monotonicNanos() - until > 0) {
         break;
       }

@@ -276,6 +276,20 @@ public abstract class StoreContract extends StoreHarness {
   }
 
   @Test
+  void aViewReturnsTheListedKeysThatExistUpToASizeLimit() throws Exception {
+    try (Store store = open()) {
+      write(store, put("a", "1").put(bytes("b"), bytes("22")).put(bytes("d"), bytes("333")));
+      try (Store.View view = store.view()) {
+        write(store, put("c", "later").delete(bytes("a")));
+        List<Bytes> keys = List.of(bytes("a"), bytes("c"), bytes("d"));
+        assertPage("a=1 d=333", null, await(answer -> view.getAll(keys, 99, answer)));
+        assertPage("a=1", "d", await(answer -> view.getAll(keys, 1, answer)));
+        assertPage("", null, await(answer -> view.getAll(List.of(), 99, answer)));
+      }
+    }
+  }
+
+  @Test
   void aViewAnswersNeverAtOnceAndNeverAfterItsClose() throws Exception {
     try (Store store = open()) {
       write(store, put("a", "1"));

@@ -61,6 +61,7 @@ public final class ScheduleRun {
   private boolean hasPoint;
   private boolean needsBase;
   private long prunedAfterMillis = -1;
+  private long lastBackupMillis;
 
   private ScheduleRun(
       ScheduleHost host,
@@ -79,7 +80,7 @@ public final class ScheduleRun {
           "cannot store the instance id of the cluster in a flag",
           "Remove a flag if their limit is reached.");
     }
-    repository.refresh();
+    refreshBackups();
     RestorePoint last = schedule.isContinuous() ? repository.lastPoint(lineage) : null;
     archiver =
         new Archiver(
@@ -121,7 +122,7 @@ public final class ScheduleRun {
       while (host.isCurrent()
           && (worker.isBusy() || (failedPoints < FAILED_POINTS_MAX && !worker.isFailing()))) {
         if (worker.hasEnded()) {
-          repository.refresh();
+          refreshBackups();
           // A table whose base has just been taken is restorable from the next point on.
           nextPointNanos = needsBase ? System.nanoTime() : nextPointNanos;
           needsBase = false;
@@ -190,7 +191,7 @@ public final class ScheduleRun {
     nextRefreshNanos = System.nanoTime() + REFRESH_NANOS;
     try {
       repository.refreshKeys();
-      repository.refresh();
+      refreshBackups();
       keyError = "";
     } catch (IOException | BackupException e) {
       nextRefreshNanos = System.nanoTime() + POINT_NANOS;
@@ -198,9 +199,13 @@ public final class ScheduleRun {
     }
   }
 
+  private void refreshBackups() throws IOException {
+    repository.refresh();
+    lastBackupMillis = repository.lastBackupMillis(lineage);
+  }
+
   private boolean isDue() {
-    return Math.abs(System.currentTimeMillis() - repository.lastBackupMillis(lineage))
-        >= schedule.everyMillis();
+    return Math.abs(System.currentTimeMillis() - lastBackupMillis) >= schedule.everyMillis();
   }
 
   private void startWork() {
@@ -208,11 +213,12 @@ public final class ScheduleRun {
       worker.backUp(new Owner());
     }
     long horizon = System.currentTimeMillis() - schedule.keepMillis();
-    long lastBackup = repository.lastBackupMillis(lineage);
+
     boolean isPruneDue =
-        schedule.keepMillis() > 0 && (lastBackup != prunedAfterMillis || worker.hasPruneFailed());
+        schedule.keepMillis() > 0
+            && (lastBackupMillis != prunedAfterMillis || worker.hasPruneFailed());
     if (isPruneDue && repository.hasExpired(horizon) && worker.prune(horizon)) {
-      prunedAfterMillis = lastBackup;
+      prunedAfterMillis = lastBackupMillis;
     }
   }
 
@@ -241,8 +247,7 @@ public final class ScheduleRun {
             .findFirst()
             .orElse("");
     BackupStatus status =
-        new BackupStatus(
-            host.name(), true, repository.lastBackupMillis(lineage), completeMillis, 0, 0, error);
+        new BackupStatus(host.name(), true, lastBackupMillis, completeMillis, 0, 0, error);
     if (!status.equals(reported) && host.isCurrent() && send(client, schedule, status)) {
       reported = status;
     }

@@ -40,12 +40,23 @@ public record ChangeCapture(
     void add(Table table, Bytes encodedKey, Item item) throws IOException;
   }
 
+  private record Received(Table table, Bytes encodedKey, Item item) {}
+
   /// Reads tables.
   ///
   /// @param positions returns the earlier positions of a table; none to obtain the current ones
   public Map<TableId, Captured> read(
       List<Table> tables, Function<Table, Map<String, Bytes>> positions)
       throws IOException, InterruptedException {
+    // The sink gets each page while the nodes read the next ones.
+    ArrayDeque<Received> received = new ArrayDeque<>();
+    ChangeCapture buffered =
+        new ChangeCapture(
+            calls,
+            views,
+            down,
+            pageCount,
+            (table, key, item) -> received.add(new Received(table, key, item)));
     Map<PartitionId, Reply.PartitionView> byPartition = new HashMap<>();
     views.forEach(view -> byPartition.put(view.partition(), view));
     Map<TableId, List<PartitionCapture>> captures = new LinkedHashMap<>();
@@ -57,12 +68,12 @@ public record ChangeCapture(
               .map(
                   partition ->
                       partition.isLeaderless()
-                          ? new ReplicaCapture(this, table, partition, earlier)
+                          ? new ReplicaCapture(buffered, table, partition, earlier)
                           : new ViewCapture(
-                              this, partition.id(), byPartition.get(partition.id()), earlier))
+                              buffered, partition.id(), byPartition.get(partition.id()), earlier))
               .toList());
     }
-    run(captures.values().stream().flatMap(List::stream).iterator());
+    run(captures.values().stream().flatMap(List::stream).iterator(), () -> deliver(received));
     Map<TableId, Captured> results = new LinkedHashMap<>();
     captures.forEach(
         (table, parts) ->
@@ -71,7 +82,15 @@ public record ChangeCapture(
     return results;
   }
 
-  private void run(Iterator<PartitionCapture> waiting) throws IOException, InterruptedException {
+  private void deliver(ArrayDeque<Received> received) throws IOException {
+    for (Received each = received.poll(); each != null; each = received.poll()) {
+      sink.add(each.table(), each.encodedKey(), each.item());
+    }
+  }
+
+  /// The last round has no calls, and only delivers.
+  private void run(Iterator<PartitionCapture> waiting, Calls.Work delivery)
+      throws IOException, InterruptedException {
     ArrayDeque<PartitionCapture> running = new ArrayDeque<>();
     while (!running.isEmpty() || waiting.hasNext()) {
       Map<PartitionCapture, Integer> counts = new LinkedHashMap<>();
@@ -84,7 +103,7 @@ public record ChangeCapture(
           all.addAll(next);
         }
       }
-      List<Reply> replies = calls.askAll(all);
+      List<Reply> replies = calls.askAllDuring(all, delivery);
       int start = 0;
       for (Map.Entry<PartitionCapture, Integer> each : counts.entrySet()) {
         each.getKey().accept(replies.subList(start, start + each.getValue()));

@@ -306,6 +306,17 @@ public record Manifest(
         link);
   }
 
+  /// Returns when a base backup had been read, on the clock of the restore points; otherwise 0.
+  long lastReadMillis() {
+    return link == null ? 0 : link.readUntil().values().stream().reduce(0L, Math::max);
+  }
+
+  /// Returns the time after which a restore point is newer than this backup. The nodes round the
+  /// [#cut] up, so for a base backup it can be later than the next point.
+  long snapshotMillis() {
+    return lastReadMillis() == 0 ? cut : Math.min(cut, lastReadMillis());
+  }
+
   /// Returns the UUID of the cluster that was backed up.
   public String cluster() {
     return lineage.cluster();

@@ -70,7 +70,7 @@ final class PointSelector {
       String id = archive.lastBefore(fork == Long.MAX_VALUE ? fork : fork + 1);
       RestorePoint newest = id == null ? null : archive.read(id);
       for (RestorePoint point = newest;
-          point != null && (backup == null || point.millis() > backup.cut());
+          point != null && (backup == null || point.millis() > backup.snapshotMillis());
           point = archive.previousSpan(point)) {
         if (isUsable(archive, point)) {
           return select(new Found(archive, point), skipped(archive, requireNonNull(newest), point));

@@ -5,6 +5,7 @@ import dev.gamut.backup.repository.Manifest.Piece;
 import dev.gamut.backup.repository.Manifest.Status;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.base.Text;
+import dev.gamut.model.BackupStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -105,7 +106,11 @@ public final class Retention {
         && !policy.forgottenClusters().contains(older.cluster())) {
       return "do not descend from cluster " + older.lineage().label();
     }
-    if (Math.max(newer.cut(), lastReadMillis(newer)) > policy.horizonMillis()) {
+    // A base backup is usable only from the next restore point on.
+    long usableMillis =
+        Math.max(newer.cut(), newer.lastReadMillis())
+            + (newer.link() == null ? 0 : BackupStatus.GAP_MILLIS);
+    if (usableMillis > policy.horizonMillis()) {
       return "are within the retention period";
     }
     if (older.link() != null
@@ -133,11 +138,6 @@ public final class Retention {
       return "are not complete backups of the cluster";
     }
     return "";
-  }
-
-  private static long lastReadMillis(Manifest manifest) {
-    Manifest.ArchiveLink link = manifest.link();
-    return link == null ? 0 : link.readUntil().values().stream().reduce(0L, Math::max);
   }
 
   private boolean isCompleteUnlessForgotten(Manifest manifest) {

@@ -1,5 +1,7 @@
 package dev.gamut.backup.repository;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.gamut.backup.BackupException;
 import dev.gamut.base.Bytes;
 import java.io.BufferedInputStream;
@@ -142,7 +144,20 @@ final class SortedChanges implements AutoCloseable {
   }
 
   private static Run write(Cursor changes, int level) throws IOException {
-    Path path = Files.createTempFile("gamut-changes", null);
+    String chosen = requireNonNullElse(System.getenv("TMPDIR"), "");
+    Path directory = Path.of(chosen.isEmpty() ? System.getProperty("java.io.tmpdir") : chosen);
+    try {
+      return write(changes, level, Files.createTempFile(directory, "gamut-changes", null));
+    } catch (IOException e) {
+      throw new IOException(
+          e.getMessage(),
+          BackupException.unavailable(
+              "cannot sort the changes in " + directory + ": " + e,
+              "Free space there, or set TMPDIR to a directory with space for the changed items."));
+    }
+  }
+
+  private static Run write(Cursor changes, int level, Path path) throws IOException {
     FileChannel file =
         FileChannel.open(
             path,
@@ -164,11 +179,7 @@ final class SortedChanges implements AutoCloseable {
       return new Run(file, count, level);
     } catch (IOException e) {
       file.close();
-      throw new IOException(
-          e.getMessage(),
-          BackupException.unavailable(
-              "cannot sort the changes in " + path.getParent() + ": " + e.getMessage(),
-              "Free space there, or set TMPDIR to a directory with room for the changed items."));
+      throw e;
     }
   }
 

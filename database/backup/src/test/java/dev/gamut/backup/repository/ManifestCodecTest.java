@@ -19,13 +19,17 @@ import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.Manifest.Validity;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Layout;
+import dev.gamut.backup.storage.Secret;
+import dev.gamut.base.Bytes;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -87,6 +91,43 @@ final class ManifestCodecTest {
     assertEquals(golden, new String(ManifestCodec.encode(sample()), StandardCharsets.UTF_8));
     assertEquals(sample(), decode(golden));
     assertEquals(List.of(Status.COMPLETE, Status.PARTIAL, Status.MISSING), statuses(sample()));
+  }
+
+  @Test
+  void format3IsWrittenAndReadAsInItsSample() throws IOException {
+    TableBackup orders = sample().tables().getFirst();
+    Tracking tracking =
+        new Tracking(
+            7,
+            Map.of("p1", Bytes.utf8("position")),
+            1_799_000_000_000L,
+            List.of(new Tracking.Changes(new Piece("34".repeat(32), 77), 3, 150)));
+    Manifest manifest =
+        sample()
+            .with(List.of(orders.with(orders.regions(), List.of(), tracking)))
+            .with(
+                new Manifest.ArchiveLink(
+                    "2027-01-15T07-59-55.000Z-0123456789ab", Map.of(7, 1_800_000_000_100L)));
+
+    String golden = Files.readString(Path.of("src/test/resources/backup/format-3.json")).strip();
+    assertEquals(golden, new String(ManifestCodec.encode(manifest), StandardCharsets.UTF_8));
+    assertEquals(manifest, decode(golden));
+  }
+
+  /// The sample has key file, encryption and restore point format 1.
+  @Test
+  void anEncryptedArchiveCanBeRead() throws IOException {
+    Secret secret = Secret.ofText("sample passphrase", "the sample");
+    Backups backups =
+        Backups.open(
+            "src/test/resources/backup/archive-1", BackupStorage.Access.READ, secret, _ -> {});
+    try (SavedTables saved = new SavedTables(backups, null, null)) {
+      BackupSelector.Selection point = saved.select(List.of("t"));
+      List<String> keys = new ArrayList<>();
+      saved.read(point, "t", item -> keys.add(item.key().partitionKey().toUtf8()));
+      assertTrue(point.isPoint());
+      assertEquals(Set.of("kept", "added"), Set.copyOf(keys));
+    }
   }
 
   @Test

@@ -31,7 +31,7 @@ public final class TestRepository {
   final InstantSource clock = () -> now;
 
   /// Runs before each operation on the storage.
-  interface Hook {
+  public interface Hook {
     void before(String operation, String name) throws IOException;
   }
 
@@ -124,7 +124,7 @@ public final class TestRepository {
   }
 
   /// Returns a view of the repository for one command.
-  BackupStorage storage(Hook hook) {
+  public BackupStorage storage(Hook hook) {
     return new Memory(hook);
   }
 

@@ -347,7 +347,8 @@ public final class ChangeFeed {
       out.varint(sinceMillis);
     }
     if (format == FORMAT_KEYS) {
-      out.bool(isKeysOnly).varint(valuesFrom);
+      // A lower value is omitted from the other formats, so replicas may disagree about it.
+      out.bool(isKeysOnly).varint(from());
     }
     out.varint(keptMillis).varint(from).varint(stretches.size());
     for (Stretch stretch : stretches) {

@@ -62,10 +62,12 @@ public final class Cli {
   private final Path cluster;
   private final Path directory;
   private final Duration commandTimeout;
+  private final List<String> jvmOptions;
 
   /// @param directory receives the log
   /// @param commandTimeout how long one process may run before it is killed
-  public Cli(Path cluster, Path directory, Duration commandTimeout) {
+  public Cli(Path cluster, Path directory, Duration commandTimeout, String... jvmOptions) {
+    this.jvmOptions = List.of(jvmOptions);
     this.cluster = cluster;
     this.directory = directory;
     this.commandTimeout = commandTimeout;
@@ -160,12 +162,13 @@ public final class Cli {
 
   /// The launcher starts this command with the options for short-lived commands, so its children
   /// inherit them. An agent, such as a debugger, belongs to this process alone.
-  private static List<String> command(List<String> arguments) {
+  private List<String> command(List<String> arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(option -> !option.startsWith("-agent") && !option.startsWith("-javaagent"))
         .forEach(command::add);
+    command.addAll(jvmOptions);
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
     command.addAll(arguments);
     command.addAll(List.of("--output", "json"));

@@ -37,8 +37,9 @@ import picocli.CommandLine.Option;
       "",
       "Starts a temporary three-node cluster and loads a table of 400-byte items. Then counts,"
           + " backs up, restores, indexes and repartitions the table, and compares the CPU time"
-          + " per item with that of a table a tenth the size. Finally deletes and expires items,"
-          + " and rebuilds a wiped node under load, with pauses and leader changes.",
+          + " per item with that of a table a tenth the size. Finally measures incremental"
+          + " backups and continuous archiving, deletes and expires items, and rebuilds a wiped"
+          + " node under load, with pauses and leader changes.",
       "",
       "The run fails if data is wrong, a write takes over 2 s, a node exceeds its memory, a cost"
           + " per item grows by more than half, or disk space is not returned within two minutes."
@@ -86,7 +87,7 @@ public final class ScaleCommand implements Callable<Integer> {
       split = ",",
       description =
           "Run only these steps: load (always runs), get, count, backup, restore, index, convert,"
-              + " reclaim, rebuild. Default: all.")
+              + " archive, reclaim, rebuild. Default: all.")
   private List<String> steps = List.of();
 
   @Option(

@@ -24,6 +24,9 @@ record ScaleRun(List<StrategyKind> strategies, Set<Step> steps, int items, int m
   private static final double GROWTH_MAX = 1.5;
   private static final Duration COMMAND_TIMEOUT = Duration.ofHours(6);
 
+  /// No command may need more, whatever the size of the table.
+  private static final String COMMAND_HEAP = "-Xmx256m";
+
   /// The client stays in the first site. The last one is wiped, and rejects the requests of its
   /// clients until it is rebuilt.
   private static final List<String> SITES = List.of("east", "north", "west");
@@ -36,7 +39,7 @@ record ScaleRun(List<StrategyKind> strategies, Set<Step> steps, int items, int m
       LocalCluster local = cluster.cluster();
       String[] addresses =
           local.nodes().stream().map(node -> node.member().frameAddress()).toArray(String[]::new);
-      Cli cli = new Cli(local.folder(), directory, COMMAND_TIMEOUT);
+      Cli cli = new Cli(local.folder(), directory, COMMAND_TIMEOUT, COMMAND_HEAP);
       try (Gamut gamut = Gamut.connect(ClientOptions.of(addresses).inSite(SITES.getFirst()))) {
         run(new Testbed(directory, cluster, gamut, cli, new NodeUsage(local), report));
       } catch (IOException | GamutException failure) {
@@ -91,6 +94,9 @@ record ScaleRun(List<StrategyKind> strategies, Set<Step> steps, int items, int m
         });
     if (steps.contains(Step.GET)) {
       new PointReads(testbed, table, items).run();
+    }
+    if (steps.contains(Step.ARCHIVE)) {
+      new Archiving(testbed, table, items).run();
     }
     if (steps.contains(Step.RECLAIM)) {
       new Reclamation(testbed, strategy, items / 10).run();

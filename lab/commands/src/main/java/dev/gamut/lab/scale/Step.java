@@ -9,6 +9,7 @@ enum Step {
   RESTORE,
   INDEX,
   CONVERT,
+  ARCHIVE,
   RECLAIM,
   REBUILD
 }

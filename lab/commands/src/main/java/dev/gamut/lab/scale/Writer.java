@@ -50,7 +50,12 @@ final class Writer {
 
   /// Puts the items from `first` to `end`, exclusive.
   void put(int first, int end) throws IOException, InterruptedException {
-    run(first, end, BATCH_ITEMS, BATCHES_IN_FLIGHT, this::putCall);
+    run(first, end, BATCH_ITEMS, BATCHES_IN_FLIGHT, items -> putCall(items, 0));
+  }
+
+  /// Like [#put], with the values of other items.
+  void putWrongValues(int first, int end) throws IOException, InterruptedException {
+    run(first, end, BATCH_ITEMS, BATCHES_IN_FLIGHT, items -> putCall(items, 1));
   }
 
   void delete(int first, int end) throws IOException, InterruptedException {
@@ -69,9 +74,11 @@ final class Writer {
     return longestNanos / 1e9;
   }
 
-  private Call putCall(List<Integer> items) {
+  private Call putCall(List<Integer> items, int offset) {
     List<Call.Entry> entries =
-        items.stream().map(item -> Call.Entry.of(Dataset.key(item), Dataset.value(item))).toList();
+        items.stream()
+            .map(item -> Call.Entry.of(Dataset.key(item), Dataset.value(item + offset)))
+            .toList();
     return new Call.PutMany(table, entries, TERMS);
   }
 

@@ -160,7 +160,8 @@ final class ChangeCaptureTest {
     follower.cluster.change(
         new CatalogChange.AlterTable("t", TableAlteration.parse(Map.of("changes", "1d"))));
     follower.cluster.world.runFor(3 * SECOND);
-    follower.put("recorded", "1"); follower.cluster.world.runFor(SECOND);
+    follower.put("recorded", "1");
+    follower.cluster.world.runFor(SECOND);
 
     PartitionId partition = follower.cluster.table("t").partitions().getFirst().id();
     Function<Bytes, Reply.PartitionChanges> read =

@@ -26,6 +26,9 @@ import java.util.function.LongSupplier;
 /// Reads from a change feed which keys have changed, for incremental backups. An instance covers
 /// the changes up to the position at which it was created.
 public final class ChangedKeys {
+  /// About as many records without values as are needed for one page of keys.
+  private static final int KEY_RECORDS_BYTES_MAX = 128 << 10;
+
   private final ChangeFeed feed;
   private final BiConsumer<Store.Range, Consumer<Store.Page>> records;
   private final TrackedPosition end;
@@ -143,22 +146,28 @@ public final class ChangedKeys {
   }
 
   private void read(PartitionPosition after, int countMax, int sizeMax, Consumer<Result> answer) {
+    int count = Math.min(countMax, Limits.PAGE_COUNT_MAX);
     records.accept(
-        feed.after(after, Math.min(countMax, Limits.PAGE_COUNT_MAX), sizeMax),
+        feed.after(
+            after, count, feed.isKept() ? sizeMax : Math.min(sizeMax, KEY_RECORDS_BYTES_MAX)),
         page -> {
           boolean isGone =
               after.index() < from.getAsLong() && !Defect.TRUST_TRIMMED_KEYS.isPlanted();
-          answer.accept(isGone ? TrackedChanges.of(State.GONE, end.encode()) : keys(page));
+          answer.accept(isGone ? TrackedChanges.of(State.GONE, end.encode()) : keys(page, count));
         });
   }
 
-  private TrackedChanges keys(Store.Page page) {
+  /// Ends the page after the record that reaches `countMax` keys.
+  private TrackedChanges keys(Store.Page page, int countMax) {
     SortedSet<Bytes> keys = new TreeSet<>();
     PartitionPosition last = null;
     for (Store.Entry entry : page.entries()) {
       long index = StoreKeys.changeIndex(entry.key());
       if (index > end.position().index()) {
         return TrackedChanges.ofKeys(State.END, keys, end.encode());
+      }
+      if (last != null && keys.size() >= countMax) {
+        return TrackedChanges.ofKeys(State.MORE, keys, new TrackedPosition(last, 0, 0).encode());
       }
       ChangeRecord record = decode(entry);
       record.changes().forEach(change -> keys.add(change.encodedKey()));

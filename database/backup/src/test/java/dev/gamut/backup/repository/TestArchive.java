@@ -1,0 +1,154 @@
+package dev.gamut.backup.repository;
+
+import dev.gamut.backup.repository.Manifest.Region;
+import dev.gamut.backup.repository.Manifest.SavedFences;
+import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.Layout;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Json;
+import dev.gamut.base.JsonFields;
+import dev.gamut.model.Key;
+import dev.gamut.model.TableSpec;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/// A continuous archive of one table, `t`, whose points and base backups a test writes. Times are
+/// seconds from an arbitrary start.
+final class TestArchive {
+  private static final long START_MILLIS = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
+  private static final TableSpec SPEC = TableSpec.consensus("t").forNodes(1);
+  private static final int TABLE = 7;
+
+  final TestRepository repository = new TestRepository();
+  final Backups backups = repository.backups;
+  final List<RestorePoint> points = new ArrayList<>();
+  private final TreeMap<Bytes, String> items = new TreeMap<>();
+  private final List<String> changes = new ArrayList<>();
+  private long since;
+
+  static long millis(int seconds) {
+    return START_MILLIS + 1_000L * seconds;
+  }
+
+  /// @param value null to delete the item
+  void write(String key, @Nullable String value) {
+    Bytes place = Key.of(key).place(SPEC.partitionBy());
+    String line =
+        value == null
+            ? null
+            : Json.write(JsonFields.of("key", key, "value", value, "version", "1-2-3"));
+    items.compute(place, (_, _) -> line);
+    String encoded = Base64.getEncoder().encodeToString(place.toByteArray());
+    changes.add(TABLE + " " + encoded + (line == null ? "" : " " + line) + "\n");
+  }
+
+  /// Makes the next point record that the changes since the previous one are missing.
+  void loseChanges() {
+    changes.clear();
+    since = 0;
+  }
+
+  /// @param reasons why the table is incomplete
+  void point(int seconds, String... reasons) throws IOException {
+    BackupStorage storage = backups.storage();
+    List<Tracking.Changes> chunks = new ArrayList<>();
+    if (!changes.isEmpty()) {
+      byte[] text = String.join("", changes).getBytes(StandardCharsets.UTF_8);
+      byte[] chunk = Compression.fast(text);
+      String prefix = Layout.archived(TestRepository.CLUSTER.archive(), millis(seconds) - 1);
+      Manifest.Piece piece = new Manifest.Piece(storage.digest(chunk), chunk.length, prefix);
+      storage.write(piece.file(), chunk);
+      chunks.add(new Tracking.Changes(piece, changes.size(), text.length));
+      changes.clear();
+    }
+    since = since == 0 ? millis(seconds) : since;
+    points.add(
+        RestorePoint.write(
+            storage,
+            manifest(seconds, List.of(), List.of(reasons), chunks),
+            millis(seconds) - 1,
+            points.isEmpty() ? null : points.getLast(),
+            Map.of(TABLE, since)));
+  }
+
+  /// Adds a base backup that follows the last point, and returns its id.
+  String base(int seconds) throws IOException {
+    try (BackupWriter writer =
+        BackupWriter.open(
+            backups.storage(), List.of(), PieceWriter.Verify.checksum, repository.clock)) {
+      PieceWriter pieces = writer.pieces();
+      Region region = pieces.store("0", List.copyOf(items.values()), pieces.earlierRegions("t"));
+      return writer.commit(
+          manifest(seconds, List.of(region), List.of(), List.of())
+              .with(
+                  new Manifest.ArchiveLink(points.getLast().id(), Map.of(TABLE, millis(seconds)))));
+    }
+  }
+
+  private static Manifest manifest(
+      int seconds, List<Region> regions, List<String> reasons, List<Tracking.Changes> chunks) {
+    TableBackup table =
+        new TableBackup(SPEC, List.of(), List.of(), reasons, null, SavedFences.NONE)
+            .with(regions, List.of(), new Tracking(TABLE, Map.of(), 0, chunks));
+    return new Manifest(
+        TestRepository.CLUSTER,
+        "0.5.0",
+        millis(seconds),
+        true,
+        new Manifest.Numbers(TABLE, 1),
+        List.of(),
+        List.of(table),
+        List.of(),
+        List.of());
+  }
+
+  /// Returns the table at a time as `key=value` pairs; the newest state for a negative time.
+  String read(int seconds) throws IOException {
+    ZonedDateTime time =
+        seconds < 0 ? null : Instant.ofEpochMilli(millis(seconds)).atZone(ZoneOffset.UTC);
+    Manifest manifest =
+        new BackupSelector(backups, null, time, BackupSelector.Incomplete.REJECT)
+            .forTables(List.of("t"), null)
+            .manifest();
+    Set<String> pairs = new TreeSet<>();
+    try (SavedItems saved =
+        SavedItems.open(new Pieces(backups.storage()), manifest.tables().getFirst(), 1, _ -> {})) {
+      for (SavedItems.Batch batch = saved.next(); batch != null; batch = saved.next()) {
+        for (Bytes line : batch.lines()) {
+          JsonNode item = JsonMapper.shared().readTree(line.toUtf8());
+          pairs.add(item.path("key").asString() + "=" + item.path("value").asString());
+        }
+      }
+    }
+    return String.join(" ", pairs);
+  }
+
+  Archive archive() throws IOException {
+    return Archive.of(backups, backups.outlines().readable()).getFirst();
+  }
+
+  /// Returns the recoverable ranges as `from-to`.
+  List<String> windows() throws IOException {
+    return RecoveryWindows.of(archive()).ofCluster().stream()
+        .map(each -> seconds(each.fromMillis()) + "-" + seconds(each.toMillis()))
+        .toList();
+  }
+
+  private static long seconds(long millis) {
+    return (millis - START_MILLIS) / 1_000;
+  }
+}

@@ -1,0 +1,127 @@
+package dev.gamut.backup.storage;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.repository.TestRepository;
+import dev.gamut.backup.storage.BackupStorage.Access;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+final class EncryptedStorageTest {
+  private static final Secret OLD = Secret.ofText("the old passphrase", "OLD");
+  private static final Secret NEW = Secret.ofText("the new passphrase", "NEW");
+  private static final byte[] TEXT = "confidential".getBytes(StandardCharsets.UTF_8);
+  private static final String FIRST = Layout.piece("11".repeat(32));
+  private static final String SECOND = Layout.piece("22".repeat(32));
+
+  private final TestRepository repository = new TestRepository();
+  private final BackupStorage plain = repository.backups.storage();
+
+  private BackupStorage open(@Nullable Secret secret) throws IOException {
+    return EncryptedStorage.open(plain, Access.BACKUP, secret);
+  }
+
+  private void assertRejected(String cause, Executable action) {
+    List<String> before = List.copyOf(repository.files.keySet());
+    String text = assertThrows(BackupException.class, action).text();
+    assertTrue(text.contains(cause), text);
+    assertEquals(before, List.copyOf(repository.files.keySet()));
+  }
+
+  @Test
+  void aFileIsReadableOnlyUnchangedAndUnderItsOwnName() throws IOException {
+    BackupStorage storage = open(OLD);
+    storage.write(FIRST, TEXT);
+    byte[] sealed = plain.read(FIRST);
+    assertFalse(new String(sealed, StandardCharsets.ISO_8859_1).contains("confidential"));
+    assertArrayEquals(TEXT, storage.read(FIRST));
+    assertEquals(TEXT.length, storage.list(Layout.PIECES).getFirst().bytes());
+    assertNotEquals(plain.digest(TEXT), storage.digest(TEXT));
+
+    plain.write(SECOND, sealed);
+    assertEquals(0, storage.read(SECOND).length);
+    for (int i = 0; i < sealed.length; i++) {
+      byte[] flipped = sealed.clone();
+      flipped[i] ^= 1;
+      for (byte[] damaged : List.of(flipped, Arrays.copyOf(sealed, i))) {
+        plain.write(FIRST, damaged);
+        assertEquals(0, storage.read(FIRST).length, "byte " + i);
+      }
+    }
+  }
+
+  @Test
+  void aMissingWrongOrDamagedKeyChangesNothing() throws IOException {
+    assertRejected("fewer than 12", () -> open(Secret.ofText("short", "SHORT")));
+    open(OLD).write(FIRST, TEXT);
+    assertRejected("no key is specified", () -> open(null));
+    assertRejected("wrong key: NEW", () -> open(NEW));
+    assertRejected("wrong key: NEW", () -> KeyRing.rotate(plain, NEW, NEW));
+    String keys = KeyRing.files(plain).getFirst();
+    repository.flipBit(keys);
+    assertRejected("is damaged", () -> open(OLD));
+    plain.delete(keys);
+    assertRejected("is not encrypted, or has lost", () -> open(OLD));
+  }
+
+  @Test
+  void afterARotationOnlyTheNewKeyOpensOldAndNewFiles() throws IOException {
+    BackupStorage before = open(OLD);
+    before.write(FIRST, TEXT);
+    KeyRing.rotate(plain, OLD, NEW);
+    BackupStorage after = open(NEW);
+    after.write(SECOND, TEXT);
+
+    assertArrayEquals(TEXT, after.read(FIRST));
+    assertEquals(before.digest(TEXT), after.digest(TEXT), "unchanged chunks are still shared");
+    assertRejected("wrong key", () -> open(OLD));
+    assertRejected("wrong key", () -> before.read(SECOND));
+  }
+
+  @Test
+  void repeatingAnInterruptedRotationRetainsWhatWasWrittenWithEitherKey() throws IOException {
+    open(OLD).write(FIRST, TEXT);
+    BackupStorage failing =
+        repository.storage(
+            (operation, _) -> {
+              if (operation.equals("delete")) {
+                throw new IOException("interrupted");
+              }
+            });
+    assertThrows(IOException.class, () -> KeyRing.rotate(failing, OLD, NEW));
+    open(NEW).write(SECOND, TEXT);
+
+    KeyRing.rotate(plain, OLD, NEW);
+    BackupStorage after = open(NEW);
+    assertArrayEquals(TEXT, after.read(FIRST));
+    assertArrayEquals(TEXT, after.read(SECOND));
+    assertEquals(1, KeyRing.files(plain).size());
+  }
+
+  @Test
+  void theEncodingAndLineEndsOfAKeyFileDoNotMatter(@TempDir Path directory) throws IOException {
+    char[] expected = "p\u00e4ssphrase".toCharArray();
+    for (byte[] bytes :
+        List.of(
+            "p\u00e4ssphrase\n".getBytes(StandardCharsets.UTF_8),
+            "\ufeffpa\u0308ssphrase\r\n".getBytes(StandardCharsets.UTF_8),
+            "\ufeffp\u00e4ssphrase".getBytes(StandardCharsets.UTF_16LE))) {
+      Path file = Files.write(directory.resolve("key"), bytes);
+      assertArrayEquals(expected, Secret.ofFile(file).characters());
+    }
+  }
+}

@@ -1,0 +1,179 @@
+package dev.gamut.cli.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.cli.Run;
+import dev.gamut.client.EmbeddedConfig;
+import dev.gamut.client.Table;
+import dev.gamut.model.TableSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Backup schedules and point-in-time recovery on embedded clusters.
+@Tag("slow")
+final class ScheduleTest {
+  @TempDir private Path directory;
+
+  private String path(String name) {
+    return directory.resolve(name).toString();
+  }
+
+  private static JsonNode json(RestoreFixture fixture, String... arguments) {
+    List<String> all = new ArrayList<>(List.of(arguments));
+    all.addAll(List.of("--output", "json"));
+    return JsonMapper.shared().readTree(fixture.run(all.toArray(String[]::new)).out());
+  }
+
+  private static JsonNode await(RestoreFixture fixture, Predicate<JsonNode> isReached)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+    while (true) {
+      JsonNode schedule = json(fixture, "backup", "schedule", "show").path("schedule");
+      if (isReached.test(schedule)) {
+        return schedule;
+      }
+      assertTrue(System.nanoTime() - deadline < 0, schedule::toString);
+      Thread.sleep(200);
+    }
+  }
+
+  /// Waits for a restore point that contains all earlier writes, and returns its time.
+  private static String awaitPoint(RestoreFixture fixture) throws InterruptedException {
+    long now = System.currentTimeMillis();
+    return await(
+            fixture,
+            schedule ->
+                schedule.has("lastRestorePoint")
+                    && Instant.parse(schedule.path("lastRestorePoint").asString()).toEpochMilli()
+                        > now + 2_000)
+        .path("lastRestorePoint")
+        .asString();
+  }
+
+  @Test
+  void aMassDeleteIsUndoneForEveryStrategyAfterTheArchivingNodeWasLost() throws Exception {
+    String location = path("backups");
+    String key = path("key");
+    assertEquals(0, Run.gamut("backup", "key", "create", key).exit());
+    try (RestoreFixture fixture = new RestoreFixture(EmbeddedConfig.inMemory().withNodes(3))) {
+      List<Table> tables =
+          Stream.of(
+                  TableSpec.consensus("a"),
+                  TableSpec.singleLeader("b"),
+                  TableSpec.leaderless("c").lastWriterWins())
+              .map(spec -> fixture.client().openTable(spec.withPartitions(2)))
+              .toList();
+      tables.forEach(table -> List.of("kept", "deleted").forEach(each -> table.put(each, "1")));
+      fixture.run(
+          "backup",
+          "schedule",
+          "set",
+          "--to",
+          location,
+          "--continuous",
+          "--key-file",
+          key,
+          "--wait");
+      String large = "x".repeat(700_000);
+      Map<String, String> expected = new TreeMap<>(Map.of("kept", "1"));
+      IntStream.range(0, 8).forEach(i -> expected.put("large" + i, large + i));
+      for (Table table : tables) {
+        table.delete("deleted");
+        expected.forEach(table::put);
+      }
+      String runner = await(fixture, _ -> true).path("node").asString();
+      int lost = Integer.parseInt(runner.substring(1));
+      fixture.cluster.stop(lost);
+      String before = awaitPoint(fixture);
+      fixture.cluster.start(lost);
+
+      tables.forEach(table -> expected.keySet().forEach(table::delete));
+      var _ = awaitPoint(fixture);
+      assertEquals(1, fixture.attempt("restore", location, "a", "--replace").exit(), "no key");
+      fixture.run(
+          "restore", location, "a", "b", "c", "--at", before, "--replace", "--key-file", key);
+      for (String table : List.of("a", "b", "c")) {
+        assertTrue(expected.equals(fixture.items(table)), table);
+        assertEquals(Map.of(), fixture.items(table + "-before-restore"));
+      }
+    }
+  }
+
+  @Test
+  void writesDuringAnOutageOfTheStorageAreArchivedAfterwards() throws Exception {
+    String location = path("backups");
+    try (RestoreFixture fixture = new RestoreFixture(EmbeddedConfig.inMemory())) {
+      Table table = fixture.client().openTable(TableSpec.consensus("t"));
+      fixture.run("backup", "schedule", "set", "--to", location, "--continuous", "--wait");
+      Path archive = Path.of(location, "archive");
+      Path moved = Files.move(archive, directory.resolve("moved"));
+      Files.writeString(archive, "not a directory");
+      table.put("during", "1");
+      var _ = await(fixture, schedule -> schedule.path("state").asString().equals("failing"));
+      assertTrue(fixture.attempt("status").out().contains("cannot archive a restore point"));
+
+      Files.delete(archive);
+      Files.move(moved, archive);
+      var _ = awaitPoint(fixture);
+      fixture.run("restore", location, "t", "--as", "copy");
+      assertEquals(Map.of("during", "1"), fixture.items("copy"));
+    }
+  }
+
+  @Test
+  void aScheduleThatTheNodesCannotRunIsNotLeftInPlace() {
+    try (RestoreFixture fixture = new RestoreFixture(EmbeddedConfig.inMemory())) {
+      Run run =
+          fixture.attempt(
+              "backup", "schedule", "set", "--to", path("b"), "--key-file", path("key"));
+      assertEquals(1, run.exit(), run.err());
+      assertTrue(run.err().contains("does not exist"), run.err());
+      assertTrue(fixture.run("backup", "schedule", "show").out().contains("no backup schedule"));
+    }
+  }
+
+  @Test
+  void anIncrementalBackupReadsOnlyTheChangedItemsAndRestoresAll() throws IOException {
+    String location = path("backups");
+    Path file = directory.resolve("items.jsonl");
+    Files.write(file, IntStream.range(0, 10_000).mapToObj(i -> "{\"id\":\"k" + i + "\"}").toList());
+    try (RestoreFixture fixture = new RestoreFixture(EmbeddedConfig.inMemory())) {
+      fixture.run("backup", "track", "on");
+      List<Table> tables =
+          Stream.of(TableSpec.consensus("a"), TableSpec.leaderless("b").lastWriterWins())
+              .map(fixture.client()::openTable)
+              .toList();
+      List<String> names = List.of("a", "b");
+      names.forEach(name -> fixture.run("import", name, file.toString(), "--key", "id"));
+      assertEquals(20_000, json(fixture, "backup", location).path("readItems").asInt());
+      for (Table table : tables) {
+        table.put("k1", "changed");
+        table.delete("k2");
+        table.put("new", "added");
+      }
+      assertEquals(6, json(fixture, "backup", location).path("readItems").asInt());
+      for (String name : names) {
+        fixture.run("restore", location, name, "--as", name + "-copy");
+        assertEquals(fixture.items(name), fixture.items(name + "-copy"));
+      }
+      JsonNode full = json(fixture, "backup", location, "a", "--full");
+      assertEquals(10_000, full.path("readItems").asInt());
+    }
+  }
+}
