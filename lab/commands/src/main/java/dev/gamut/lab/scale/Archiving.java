@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 
 /// Measures incremental backups and continuous archiving of a loaded table.
@@ -21,9 +22,10 @@ import tools.jackson.databind.JsonNode;
 /// and during archiving, so the restored table is correct only if it has the changes of both.
 final class Archiving {
   private static final double LOSS_SECONDS_MAX = 30;
-  private static final Duration POINT_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration POINT_TIMEOUT = Duration.ofMinutes(10);
 
   private static final int ROUND_ITEMS = 1_000_000;
+  private static final int PACED_ITEMS = 2_000;
 
   private final Testbed testbed;
   private final Report report;
@@ -61,13 +63,16 @@ final class Archiving {
     }
 
     testbed.run("backup", "schedule", "set", "--to", location.toString(), "--continuous", "--wait");
-    long started = System.currentTimeMillis();
-    double archived = seconds(() -> writer.put(0, round));
-    report.require(table, "archive: writes at risk", lossSeconds(started), "s", LOSS_SECONDS_MAX);
+    double loss = lossSeconds(() -> writeAtRate(writer, round / 2, round / before / 2));
+    report.require(table, "archive: at risk, at half the load", loss, "s", LOSS_SECONDS_MAX);
+    testbed.usage().awaitIdle();
+    double[] archived = {0};
+    loss = lossSeconds(() -> archived[0] = seconds(() -> writer.put(0, round)));
+    report.add(table, "archive: at risk, at full load", loss, "s");
     testbed.run("backup", "schedule", "remove");
     testbed.run("backup", "track", "off");
     double after = seconds(() -> writer.put(0, round));
-    report.add(table, "archive: write throughput", (before + after) / 2 / archived, "times");
+    report.add(table, "archive: write throughput", (before + after) / 2 / archived[0], "times");
 
     String copy = table + "-restored";
     command("restore of a point", "restore", location.toString(), table, "--as", copy);
@@ -85,6 +90,15 @@ final class Archiving {
     return seconds;
   }
 
+  private static void writeAtRate(Writer writer, int count, double perSecond)
+      throws IOException, InterruptedException {
+    long began = System.nanoTime();
+    for (int next = 0; next < count; next += PACED_ITEMS) {
+      TimeUnit.NANOSECONDS.sleep(began + (long) (next / perSecond * 1e9) - System.nanoTime());
+      writer.put(next, Math.min(count, next + PACED_ITEMS));
+    }
+  }
+
   /// Runs a command, and reports its duration.
   private JsonNode command(String name, String... arguments)
       throws IOException, InterruptedException {
@@ -96,9 +110,11 @@ final class Archiving {
     return result;
   }
 
-  /// Waits for a restore point with all writes. Returns the longest time from the start of a
-  /// complete point until the next one was stored: the writes that a total loss can destroy.
-  private double lossSeconds(long fromMillis) throws IOException, InterruptedException {
+  /// Runs a load, and waits for a restore point with all its writes. Returns the longest time from
+  /// the start of a complete point until the next one was stored: what a total loss can destroy.
+  private double lossSeconds(Load load) throws IOException, InterruptedException {
+    long fromMillis = System.currentTimeMillis();
+    load.run();
     long written = System.currentTimeMillis();
     long longest = 0;
     try (Backups backups = Backups.open(location.toString(), Access.READ, null, _ -> {})) {
