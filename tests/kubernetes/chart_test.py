@@ -19,6 +19,7 @@ CERT_MANAGER = f"{TLS},tls.certManager.enabled=true,tls.certManager.issuerRef.na
 MONITOR = "serviceMonitor.enabled=true,serviceMonitor.tokenSecret=prometheus"
 OPTIONAL = (
     "memory=1000000,loops=2,redis.enabled=true,allowedOrigins={https://a.example,https://b.example},"
+    "backupKeySecret=backup-key,"
     "extraEnv[0].name=A,extraEnv[0].value=b,image.pullSecrets={registry},podLabels.a=b,"
     "podAnnotations.a=b,nodeSelector.a=b,tolerations[0].operator=Exists,priorityClassName=high,"
     "zones.required=true,hosts.required=true,persistence.storageClass=ssd,service.annotations.a=b"

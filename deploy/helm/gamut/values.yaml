@@ -28,6 +28,8 @@ logFormat: json
 allowedOrigins: []
 # Further environment variables, as in a container's `env`.
 extraEnv: []
+# A Secret with the key of encrypted backups, mounted at /etc/gamut/backup.
+backupKeySecret: ""
 
 redis:
   # Serves the Redis protocol on port 7410.

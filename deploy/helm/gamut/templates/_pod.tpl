@@ -118,6 +118,9 @@ spec:
         {{- toYaml .Values.resources | nindent 8 }}
       volumeMounts:
         - {name: data, mountPath: /data}
+        {{- if .Values.backupKeySecret }}
+        - {name: backup, mountPath: /etc/gamut/backup, readOnly: true}
+        {{- end }}
         - {name: tmp, mountPath: /tmp}
         {{- if .Values.tls.enabled }}
         - {name: tls, mountPath: /etc/gamut/tls, readOnly: true}
@@ -125,6 +128,12 @@ spec:
   volumes:
     - name: tmp
       emptyDir: {}
+    {{- with .Values.backupKeySecret }}
+    - name: backup
+      secret:
+        secretName: {{ . | quote }}
+        defaultMode: 288 # 0440
+    {{- end }}
     {{- if .Values.tls.enabled }}
     - name: tls
       secret:

@@ -10,6 +10,7 @@ import dev.gamut.real.program.Programs.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -19,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the shell blocks of `docs/how-to/operate/disaster-recovery.md` against real nodes with TLS,
-/// starting from the CA key and the backup alone. Each host of the page is a directory and a pair
-/// of ports here.
+/// starting from the keys and the backups alone. Each host of the page is a directory and a pair of
+/// ports here.
 @Tag("slow")
 final class DisasterRecoveryTest {
   private static final Path PAGE = Path.of("../../docs/how-to/operate/disaster-recovery.md");
@@ -72,7 +73,7 @@ final class DisasterRecoveryTest {
     }
   }
 
-  private void backUpAndLoseACluster() throws IOException {
+  private void backUpAndLoseACluster() throws IOException, InterruptedException {
     String data = " --data " + path("lost");
     try {
       done("up --secure --nodes 1 --memory 256 --port " + ScratchCluster.freePorts(2) + data);
@@ -80,13 +81,27 @@ final class DisasterRecoveryTest {
       done("table create salaries --partitions 1" + data);
       done("table create carts --strategy leaderless --partitions 1" + data);
       done("put stock lamp {\"count\":3,\"price\":19.90}" + data);
-      done("put carts ann lamp" + data);
+
       done("user create shop --write stock,carts --save " + path("shop") + data);
-      done("backup " + path("backups") + data);
+      done("backup key create " + path("backup.key"));
+      String schedule = "backup schedule set --continuous --wait --key-file " + path("backup.key");
+      done(schedule + " --to " + path("backups") + data);
+      done("put carts ann lamp" + data);
+      awaitRestorePoint();
       Files.copy(path("lost/certificates/authority/ca.key"), path("ca.key"));
     } finally {
       done("down --wipe --yes" + data);
       Folders.delete(path("lost"));
+    }
+  }
+
+  /// Waits until the archive has the cart, which its backup lacks.
+  private void awaitRestorePoint() throws InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
+    String read = "backup cat " + path("backups") + " carts --key-file " + path("backup.key");
+    while (!done(read).contains("lamp")) {
+      assertTrue(System.nanoTime() - deadline < 0, "the cart was not archived");
+      Thread.sleep(Duration.ofSeconds(2));
     }
   }
 
@@ -110,7 +125,8 @@ final class DisasterRecoveryTest {
             })
         .replace("db1.internal:7400", "127.0.0.1:" + port)
         .replace("/backups/gamut", path("backups").toString())
-        .replace("/secure/ca.key", path("ca.key").toString())
+        .replace("/secure/", directory + "/")
+        .replace("--key-file /etc/", "--key-file \"$PWD\"/db1.internal/etc/")
         .replace("/var/lib/gamut/data", "data")
         .replace("\"memoryMebibytes\": 768", "\"memoryMebibytes\": 256");
   }
