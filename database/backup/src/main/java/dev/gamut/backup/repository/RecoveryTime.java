@@ -30,7 +30,8 @@ public final class RecoveryTime {
   private static final DateTimeFormatter MILLIS =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS xxx", Locale.ROOT);
   private static final String FORMS =
-      "Write '2026-12-26 14:02' for local time, '2026-12-26 14:02:30 UTC', '2026-12-26 14:02 +01:00',"
+      "Write '2026-12-26 14:02' for local time, '2026-12-26 14:02:30 UTC',"
+          + " '2026-12-26 14:02 +01:00',"
           + " '2026-12-26 14:02 Europe/Berlin', '10 minutes ago' or 'now'.";
 
   private RecoveryTime() {}

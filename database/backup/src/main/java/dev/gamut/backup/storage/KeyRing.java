@@ -66,7 +66,8 @@ public final class KeyRing {
       throw damaged.isEmpty()
           ? BackupException.refused(
               "wrong key: " + secret + " does not unlock " + storage.location(),
-              "Use the key of this repository. After `gamut backup key rotate`, only the new key works.")
+              "Use the key of this repository. After `gamut backup key rotate`,"
+                  + " only the new key works.")
           : BackupException.refused(
               damaged.getFirst()
                   + " in "

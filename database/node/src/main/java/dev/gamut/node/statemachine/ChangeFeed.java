@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
 /// position.
 ///
 /// The state, format 1: `format u8 = 1 · kept millis LEB128 · from LEB128 · stretches LEB128 ·
-/// (last index LEB128 · bytes LEB128 · first millis LEB128 · last millis LEB128)…`. Format 2 adds
-/// `since millis LEB128` after the format, and format 3 adds `keys only u8 · values from LEB128`
-/// after that. See `docs/internals/formats/store.md`.
+/// (last index LEB128 · bytes LEB128 · first millis LEB128 · last millis LEB128)…`. Format 2
+/// adds `since millis LEB128` after the format, and format 3 adds
+/// `keys only u8 · values from LEB128` after that. See `docs/internals/formats/store.md`.
 public final class ChangeFeed {
   private static final int FORMAT = 1;
   private static final int FORMAT_SINCE = 2;

@@ -22,7 +22,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Print the items of a table in a backup.",
       "",
-      "The output has one item per line, in key order, and can be read by `gamut import`. No cluster"
+      "The output has one item per line, in key order, and can be read by `gamut import`."
+          + " No cluster"
           + " is needed."
     },
     footer = {

@@ -97,7 +97,8 @@ public final class BackupCommand extends DataCommand {
       paramLabel = "checksum|size",
       description =
           "How to verify stored data before reusing it. size avoids downloading it, but does not"
-              + " detect corruption. Default: size for the tables of which only the changes are read,"
+              + " detect corruption. Default: size for the tables of which only"
+              + " the changes are read,"
               + " otherwise checksum.")
   private PieceWriter.@Nullable Verify verify;
 

@@ -32,7 +32,8 @@ import picocli.CommandLine.Command;
       "List the backups in a location, the oldest first, and the recoverable time ranges.",
       "",
       "Tables that a backup does not contain completely are marked as partial or missing. Only the"
-          + " manifests are read; `gamut backup check` verifies the data. Any time within a range can be used with `gamut restore --at`."
+          + " manifests are read; `gamut backup check` verifies the data."
+          + " Any time within a range can be used with `gamut restore --at`."
     },
     footer = {
       "",

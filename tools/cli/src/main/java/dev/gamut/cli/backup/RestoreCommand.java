@@ -94,7 +94,8 @@ public final class RestoreCommand extends DataCommand {
       names = "--backup",
       paramLabel = "ID",
       description =
-          "The backup's id or a prefix of it, or the id of a restore point. Default: the backup of an"
+          "The backup's id or a prefix of it, or the id of a restore point."
+              + " Default: the backup of an"
               + " interrupted restore of these tables, otherwise the newest backup or restore point"
               + " that is complete for them.")
   private @Nullable String id;
@@ -160,7 +161,8 @@ public final class RestoreCommand extends DataCommand {
     return (at.isGiven()
             ? "Run the command again without --at to continue."
             : "Run the same command again to continue.")
-        + " `gamut restore --list` shows the progress, and `gamut restore --abandon` removes what was loaded.";
+        + " `gamut restore --list` shows the progress, and `gamut restore --abandon`"
+        + " removes what was loaded.";
   }
 
   private void checkUsage() {

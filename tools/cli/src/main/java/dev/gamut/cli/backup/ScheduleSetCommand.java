@@ -28,7 +28,8 @@ import picocli.CommandLine.Option;
       "Make the cluster back itself up, or replace its schedule.",
       "",
       "One node runs the schedule, and another takes over if it fails. The nodes use their own AWS"
-          + " credentials, and read the key file from their own disks. The command waits until a node"
+          + " credentials, and read the key file from their own disks."
+          + " The command waits until a node"
           + " has opened the location. If it cannot, the previous schedule stays in effect."
     },
     footer = {
@@ -135,7 +136,8 @@ final class ScheduleSetCommand extends DataCommand {
     if (keyFile == null && KeyOptions.isInEnvironment()) {
       throw CommandException.usage(
           "a backup key is set in the environment, but the nodes do not receive it",
-          "Add --key-file with the path of the key on the nodes, or unset the variable for no encryption.");
+          "Add --key-file with the path of the key on the nodes, or unset the"
+              + " variable for no encryption.");
     }
     boolean isS3 = Backups.isS3(location);
     if (location.isBlank()) {

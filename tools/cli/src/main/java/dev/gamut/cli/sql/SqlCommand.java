@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
           + " 1\"",
       "  gamut sql \"describe orders\"                         the columns and their types",
       "  gamut sql --backup /backups/gamut \"from stock where count = 0\"",
-      "  gamut sql --backup s3://bucket/gamut --at '10 minutes ago' \"select count(*) from orders\"",
+      "  gamut sql --backup s3://bucket/gamut --at '10 minutes ago' \"from orders\"",
       "  gamut sql \"from orders\" --to orders.parquet         or .csv, .json",
       "  gamut sql \"from orders\" --to orders.csv --spreadsheet",
       "  gamut sql \"from orders join 'prices.csv' using (sku)\"    files are tables, too",

@@ -225,7 +225,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       calls.scans().sendHome(call);
       return;
     }
-    if (calls.isOpen() && machine.rules().replica() && settles(call)) {
+    if (calls.isOpen() && machine.rules().replica() && PaxosParticipant.isAskedToSettle(call)) {
       paxos.completeDecisions(descriptor, call, this::resume);
       return;
     }
@@ -235,12 +235,6 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     } else {
       step(recall);
     }
-  }
-
-  private static boolean settles(NodeCall call) {
-    Operation operation = call.request().operation();
-    return (operation instanceof Operation.ScanReplica scan && scan.settles())
-        || (operation instanceof ReadChangedKeys keys && keys.settles());
   }
 
   private void resume(NodeCall call) {

@@ -35,6 +35,7 @@ import dev.gamut.protocol.paxos.GarbageCollectionConfig;
 import dev.gamut.protocol.paxos.PaxosCodec;
 import dev.gamut.protocol.paxos.PaxosMessage;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TrackedChanges;
 import java.util.List;
@@ -124,6 +125,12 @@ final class PaxosParticipant implements PaxosHost {
   /// Has a key's last proposal decided, or something after it.
   void decide(Bytes encodedKey) {
     conditional.decide(encodedKey, () -> {});
+  }
+
+  static boolean isAskedToSettle(NodeCall call) {
+    Operation operation = call.request().operation();
+    return (operation instanceof Operation.ScanReplica scan && scan.settles())
+        || (operation instanceof ReadChangedKeys keys && keys.settles());
   }
 
   /// Passes a replica scan on once the items have every write that this acceptor has helped to
