@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -24,10 +23,11 @@ public final class Concurrently {
 
   /// Returns the results in the order of the inputs, or throws the first failure.
   public static <T, R> List<R> map(List<T> inputs, Request<T, R> request) throws IOException {
-    if (inputs.size() == 1) {
-      return Collections.singletonList(request.send(inputs.getFirst()));
-    }
     List<R> results = new ArrayList<>(inputs.size());
+    if (inputs.size() == 1) {
+      results.add(request.send(inputs.getFirst()));
+      return results;
+    }
     ArrayDeque<Future<R>> pending = new ArrayDeque<>();
     try (ExecutorService threads =
         Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory())) {

@@ -60,7 +60,7 @@ final class RestoredPoint {
       Item wanted = expected.get(key);
       Item found = restored.get(key);
       boolean isSame =
-          wanted == null || found == null
+          (wanted == null || found == null)
               ? requireNonNullElse(wanted, found).deadlineMillis() <= expiredMillis
               : wanted.single().version().equals(found.single().version())
                   && wanted.single().value().bytes().equals(found.single().value().bytes())
