@@ -19,6 +19,9 @@ public record BackupSchedule(
     long keepMillis,
     boolean isContinuous,
     String keyFile) {
+  /// The lock of the node that runs the schedule.
+  public static final String LOCK = "gamut.backup";
+
   public static final long EVERY_MILLIS_MIN = 10_000;
   public static final long MILLIS_MAX = 100 * 366 * 86_400_000L;
   private static final int PATH_LENGTH_MAX = 1_000;

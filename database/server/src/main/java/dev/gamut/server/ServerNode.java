@@ -290,6 +290,12 @@ public final class ServerNode implements AutoCloseable {
     return askSoon(world.loops().getFirst(), () -> errorMillis - node.clockAheadMillis());
   }
 
+  /// Returns the time by the clocks of most nodes, in milliseconds since 1970.
+  public CompletableFuture<Long> clusterMillis() {
+    return askSoon(
+        world.loops().getFirst(), () -> System.currentTimeMillis() - node.clockAheadMillis());
+  }
+
   /// See [Node#allKnow].
   public CompletableFuture<Boolean> allKnow(int operation) {
     return askSoon(world.loops().getFirst(), () -> node.allKnow(operation));

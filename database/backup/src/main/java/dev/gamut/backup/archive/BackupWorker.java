@@ -87,6 +87,11 @@ final class BackupWorker implements AutoCloseable {
     return hasThrown && backups.failures >= 4;
   }
 
+  /// Lets the next backup start without waiting for the pause after a failure.
+  void endPause() {
+    backups.retryNanos = System.nanoTime();
+  }
+
   /// Starts a backup, unless the worker is busy or waits after a failure.
   void backUp(BackupJob.Owner owner) {
     if (running == null && backups.mayStart()) {
@@ -95,11 +100,11 @@ final class BackupWorker implements AutoCloseable {
   }
 
   /// Returns whether a prune was started.
-  boolean prune(long horizonMillis) {
+  boolean prune(Retention.Policy policy) {
     if (running != null || !prunes.mayStart()) {
       return false;
     }
-    running = thread.submit(() -> prunes.ended(logged(runPrune(horizonMillis))));
+    running = thread.submit(() -> prunes.ended(logged(runPrune(policy))));
     return true;
   }
 
@@ -117,9 +122,7 @@ final class BackupWorker implements AutoCloseable {
   private String runBackup(BackupJob.Owner owner) {
     hasThrown = true;
     try (ClusterClient client = host.connect(Priority.BATCH);
-        Backups repository =
-            ScheduleRepository.open(
-                schedule, BackupStorage.Access.BACKUP, retry -> backups.error = retry)) {
+        Backups repository = ScheduleRepository.reopen(schedule, BackupStorage.Access.BACKUP)) {
       BackupJob.Done done =
           new BackupJob(client, repository, BackupJob.Options.DEFAULT, _ -> {}).run(owner);
       hasThrown = false;
@@ -147,12 +150,9 @@ final class BackupWorker implements AutoCloseable {
     }
   }
 
-  private String runPrune(long horizonMillis) {
-    try (Backups repository =
-        ScheduleRepository.open(schedule, BackupStorage.Access.PRUNE, _ -> {})) {
-      PruneRun.Plan plan =
-          new PruneRun(repository, Retention.Policy.since(horizonMillis), _ -> {})
-              .run(InstantSource.system());
+  private String runPrune(Retention.Policy policy) {
+    try (Backups repository = ScheduleRepository.reopen(schedule, BackupStorage.Access.PRUNE)) {
+      PruneRun.Plan plan = new PruneRun(repository, policy, _ -> {}).run(InstantSource.system());
       host.info(
           LogLine.of(
               "backups-pruned",

@@ -15,6 +15,9 @@ public interface ScheduleHost {
   /// Returns whether the node still holds the lock, and the schedule has not been replaced.
   boolean isCurrent();
 
+  /// Returns milliseconds since 1970 by the clocks of most nodes, even if this node's is wrong.
+  long millis();
+
   /// Logs a [dev.gamut.base.LogLine].
   void info(String line);
 

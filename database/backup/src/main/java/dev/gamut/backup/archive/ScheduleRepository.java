@@ -6,19 +6,20 @@ import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.repository.Backups.Saved;
 import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.RestorePoint;
-import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.BackupStorage.Access;
+import dev.gamut.backup.storage.FolderStorage;
 import dev.gamut.backup.storage.KeyRing;
 import dev.gamut.backup.storage.Layout;
 import dev.gamut.backup.storage.Secret;
 import dev.gamut.model.BackupSchedule;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,18 +33,27 @@ final class ScheduleRepository implements AutoCloseable {
   private Backups backups;
   private List<String> keyFiles = List.of();
 
-  ScheduleRepository(BackupSchedule schedule) throws IOException {
+  /// @param isEstablished whether the schedule has already stored a backup
+  ScheduleRepository(BackupSchedule schedule, boolean isEstablished) throws IOException {
     this.schedule = schedule;
-    this.backups = open(schedule, BackupStorage.Access.ARCHIVE, _ -> {});
+    this.backups =
+        isEstablished ? reopen(schedule, Access.ARCHIVE) : open(schedule, Access.ARCHIVE);
   }
 
   /// Reads the key file again, so that it can be replaced without a restart.
-  static Backups open(
-      BackupSchedule schedule, BackupStorage.Access access, Consumer<String> retries)
-      throws IOException {
+  private static Backups open(BackupSchedule schedule, Access access) throws IOException {
     Secret secret =
         schedule.keyFile().isEmpty() ? null : Secret.ofFile(Path.of(schedule.keyFile()));
-    return Backups.open(schedule.location(), access, secret, retries);
+    return Backups.open(schedule.location(), access, secret, _ -> {});
+  }
+
+  /// Opens an existing repository. A new one below an empty mount point would be lost with the
+  /// node.
+  static Backups reopen(BackupSchedule schedule, Access access) throws IOException {
+    if (!Backups.isS3(schedule.location())) {
+      FolderStorage.requireRepository(Path.of(schedule.location()));
+    }
+    return open(schedule, access);
   }
 
   Backups backups() {
@@ -59,8 +69,10 @@ final class ScheduleRepository implements AutoCloseable {
         if (!outlines.containsKey(id)) {
           outlines.put(id, new Saved(id, backups.read(id).outline()));
         }
-      } catch (BackupException | NoSuchFileException _) {
-        // Nothing builds on a damaged or just pruned backup.
+      } catch (InterruptedIOException | ClosedByInterruptException stopped) {
+        throw stopped;
+      } catch (BackupException | IOException _) {
+        // Nothing builds on a damaged, unreadable or just pruned backup.
       }
     }
   }
@@ -69,7 +81,7 @@ final class ScheduleRepository implements AutoCloseable {
   void refreshKeys() throws IOException {
     List<String> now = KeyRing.files(backups.storage());
     if (!now.equals(keyFiles) || (now.isEmpty() && !schedule.keyFile().isEmpty())) {
-      Backups reopened = open(schedule, BackupStorage.Access.ARCHIVE, _ -> {});
+      Backups reopened = reopen(schedule, Access.ARCHIVE);
       backups.close();
       backups = reopened;
       keyFiles = now;

@@ -11,6 +11,7 @@ import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.RestorePoint;
+import dev.gamut.backup.repository.Retention;
 import dev.gamut.base.LogLine;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
@@ -60,6 +61,7 @@ public final class ScheduleRun {
   private int failedPoints;
   private boolean hasPoint;
   private boolean needsBase;
+  private List<Integer> withoutBase = List.of();
   private long prunedAfterMillis = -1;
   private long lastBackupMillis;
 
@@ -87,7 +89,7 @@ public final class ScheduleRun {
             client,
             lineage.archive(),
             last,
-            System::currentTimeMillis,
+            host::millis,
             new SecureRandom()::nextLong,
             ChangeCapture.PAGE_COUNT);
     for (Backups.Saved base : repository.archive(lineage).bases()) {
@@ -103,7 +105,8 @@ public final class ScheduleRun {
   public static void run(ScheduleHost host, BackupSchedule schedule, BackupStatus last)
       throws InterruptedException {
     try (ClusterClient client = host.connect(Priority.INTERACTIVE)) {
-      try (ScheduleRepository repository = new ScheduleRepository(schedule)) {
+      try (ScheduleRepository repository =
+          new ScheduleRepository(schedule, last.backupMillis() > 0)) {
         new BackupJob(client, repository.backups(), BackupJob.Options.DEFAULT, _ -> {}).admit();
         new ScheduleRun(host, schedule, client, repository, last.error()).loop();
       } catch (IOException | RuntimeException | LinkageError e) {
@@ -147,11 +150,7 @@ public final class ScheduleRun {
     try {
       RestorePoint point = archiver.takePoint(repository.backups().storage(), host::requireCurrent);
       failedPoints = 0;
-      error =
-          point.manifest().isComplete()
-              ? ""
-              : "the last restore point is incomplete: "
-                  + String.join("; ", point.manifest().missing());
+      error = fault(point);
       evaluate(point, started);
     } catch (IOException | BackupException e) {
       failedPoints++;
@@ -167,6 +166,17 @@ public final class ScheduleRun {
     pointError = error;
   }
 
+  private String fault(RestorePoint point) {
+    if (point.millis() - host.millis() > BackupStatus.GAP_MILLIS) {
+      return "restore points have times in the future, because a clock was ahead: "
+          + point.id()
+          + ". Correct the clocks, and move the schedule to a new location.";
+    }
+    return point.manifest().isComplete()
+        ? ""
+        : "the last restore point is incomplete: " + String.join("; ", point.manifest().missing());
+  }
+
   private void evaluate(RestorePoint point, long startedNanos) {
     Archive archive = repository.archive(lineage);
     List<TableBackup> available =
@@ -177,10 +187,16 @@ public final class ScheduleRun {
       nextPointNanos = startedNanos + EARLY_POINT_NANOS;
     } else {
       hasPoint = true;
-      needsBase =
+      List<Integer> lacking =
           available.stream()
-              .anyMatch(
-                  table -> archiver.isTracked(table) && archive.basesOf(point, table).isEmpty());
+              .filter(table -> archiver.isTracked(table) && archive.basesOf(point, table).isEmpty())
+              .map(table -> table.tracking().table())
+              .toList();
+      if (!withoutBase.containsAll(lacking)) {
+        worker.endPause();
+      }
+      withoutBase = lacking;
+      needsBase = !lacking.isEmpty();
     }
     if (archive.isComplete(point)) {
       completeMillis = point.millis();
@@ -205,19 +221,21 @@ public final class ScheduleRun {
   }
 
   private boolean isDue() {
-    return Math.abs(System.currentTimeMillis() - lastBackupMillis) >= schedule.everyMillis();
+    return Math.abs(host.millis() - lastBackupMillis) >= schedule.everyMillis();
   }
 
   private void startWork() {
     if ((needsBase || isDue()) && (hasPoint || !schedule.isContinuous())) {
       worker.backUp(new Owner());
     }
-    long horizon = System.currentTimeMillis() - schedule.keepMillis();
+    long horizon = host.millis() - schedule.keepMillis();
 
     boolean isPruneDue =
         schedule.keepMillis() > 0
             && (lastBackupMillis != prunedAfterMillis || worker.hasPruneFailed());
-    if (isPruneDue && repository.hasExpired(horizon) && worker.prune(horizon)) {
+    if (isPruneDue
+        && repository.hasExpired(horizon)
+        && worker.prune(Retention.Policy.since(horizon, lineage))) {
       prunedAfterMillis = lastBackupMillis;
     }
   }

@@ -104,6 +104,9 @@ public final class BackupJob {
             InstantSource.system())) {
       identify(catalog);
       PieceWriter pieces = writer.pieces();
+      if (options.isFull()) {
+        pieces.partitions().clear();
+      }
       var incremental =
           new IncrementalReads(
               pieces,

@@ -32,7 +32,12 @@ import java.util.function.Function;
 public record ChangeCapture(
     Calls calls, List<Reply.PartitionView> views, List<NodeId> down, int pageCount, Sink sink) {
   public static final int PAGE_COUNT = 2_000;
-  private static final int CONCURRENT_PARTITIONS = 8;
+
+  /// The size of the responses that are requested together.
+  private static final int ROUND_BYTES = 8 * TableReader.PAGE_BYTES;
+
+  /// Most partitions have few changes, so small first pages let one round cover many partitions.
+  static final int FIRST_PAGE_BYTES = TableReader.PAGE_BYTES / 8;
 
   /// Receives changed items. A later item of the same key replaces an earlier one.
   public interface Sink {
@@ -95,12 +100,14 @@ public record ChangeCapture(
     while (!running.isEmpty() || waiting.hasNext()) {
       Map<PartitionCapture, Integer> counts = new LinkedHashMap<>();
       List<Call> all = new ArrayList<>();
-      while (counts.size() < CONCURRENT_PARTITIONS && (!running.isEmpty() || waiting.hasNext())) {
+      for (int bytes = 0; bytes < ROUND_BYTES && (!running.isEmpty() || waiting.hasNext()); ) {
+        int size = running.isEmpty() ? FIRST_PAGE_BYTES : TableReader.PAGE_BYTES;
         PartitionCapture capture = running.isEmpty() ? waiting.next() : running.remove();
         List<Call> next = capture.next();
         if (!next.isEmpty()) {
           counts.put(capture, next.size());
           all.addAll(next);
+          bytes += size;
         }
       }
       List<Reply> replies = calls.askAllDuring(all, delivery);

@@ -24,6 +24,7 @@ final class ViewCapture implements PartitionCapture {
   private Bytes after;
   private Bytes from = Bytes.EMPTY;
   private @Nullable Captured result;
+  private boolean isFirst = true;
 
   /// @param view null if the snapshot has none, which it reports as a gap
   ViewCapture(
@@ -55,12 +56,13 @@ final class ViewCapture implements PartitionCapture {
                 after,
                 from,
                 capture.pageCount(),
-                TableReader.PAGE_BYTES,
+                isFirst ? ChangeCapture.FIRST_PAGE_BYTES : TableReader.PAGE_BYTES,
                 capture.calls().timeoutNanos()));
   }
 
   @Override
   public void accept(List<Reply> replies) throws IOException {
+    isFirst = false;
     if (!(replies.getFirst() instanceof Reply.Part(TrackedChanges changes))) {
       fail(TableReader.describe(replies.getFirst()));
       return;

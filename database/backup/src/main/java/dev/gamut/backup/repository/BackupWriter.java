@@ -6,7 +6,8 @@ import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Layout;
 import dev.gamut.base.Text;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,8 +64,10 @@ public final class BackupWriter implements AutoCloseable {
       Manifest each;
       try {
         each = backups.read(id);
-      } catch (BackupException | NoSuchFileException _) {
-        continue; // A damaged or just pruned backup is no reason to make no new one.
+      } catch (InterruptedIOException | ClosedByInterruptException stopped) {
+        throw stopped;
+      } catch (BackupException | IOException _) {
+        continue; // A damaged, unreadable or just pruned backup is no reason to make no new one.
       }
       if (lineage.descendsFrom(id, each) || lineage.isRelatedTo(each.lineage())) {
         own.add(each);
@@ -92,7 +95,8 @@ public final class BackupWriter implements AutoCloseable {
                 : " (" + lineage.cluster() + ")"),
         Text.format(
             "If this cluster replaces that one, first run `gamut restore %s --cluster`. Otherwise"
-                + " use another location, or add --new-lineage to store both clusters here.",
+                + " use another location, or run `gamut backup` with --new-lineage once, to store"
+                + " both clusters here.",
             location));
   }
 

@@ -16,8 +16,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A backup repository: the manifests in a [BackupStorage].
@@ -116,9 +118,20 @@ public final class Backups implements AutoCloseable {
     return ManifestCodec.decode(id, encoded);
   }
 
-  /// Reads all manifests.
+  /// Reads all manifests, and keeps outlines that have all [Manifest#pieces]. Backups have most of
+  /// those in common, so each is in memory once.
   Inventory inventory() throws IOException {
-    return inventory(manifest -> manifest);
+    Map<Manifest.Piece, Manifest.Piece> pieces = new HashMap<>();
+    Map<List<Manifest.Piece>, List<Manifest.Piece>> lists = new HashMap<>();
+    Function<List<Manifest.Region>, List<Manifest.Piece>> shared =
+        regions ->
+            lists.computeIfAbsent(
+                regions.stream()
+                    .flatMap(region -> region.pieces().stream())
+                    .map(piece -> pieces.computeIfAbsent(piece, first -> first))
+                    .collect(Collectors.toUnmodifiableList()),
+                first -> first);
+    return inventory(manifest -> manifest.outline(shared));
   }
 
   /// Reads all manifests, and keeps only the [Manifest#outline] of each.

@@ -38,6 +38,11 @@ public final class KnownPartitions {
     known.put(new Id(table, validity.state()), new Known(validity, regions));
   }
 
+  /// Makes the backup read every partition.
+  public void clear() {
+    known.clear();
+  }
+
   /// Returns the saved partition that has exactly these contents, or null.
   public @Nullable Known find(TableSpec table, TableReader.Contents contents) {
     Known found = known.get(new Id(table, contents.state()));

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The contents of one backup. [ManifestCodec] stores it as `docs/internals/formats/backup.md`
@@ -177,11 +178,11 @@ public record Manifest(
           spec, indexes, regions, partitions, other, conversion, fences, tracking);
     }
 
-    private TableBackup outline() {
+    private TableBackup outline(Function<List<Region>, List<Piece>> pieces) {
       List<Region> total =
           regions.isEmpty()
               ? regions
-              : List.of(new Region("", "", items(), bytes(), regions.getFirst().pieces()));
+              : List.of(new Region("", "", items(), bytes(), pieces.apply(regions)));
       return new TableBackup(
           spec,
           indexes,
@@ -292,7 +293,12 @@ public record Manifest(
   /// Returns a small copy for listing and choosing backups. It has the same tables, statuses and
   /// totals, but no fences, flags or users, and its regions cannot be read.
   public Manifest outline() {
-    List<TableBackup> outlines = tables.stream().map(TableBackup::outline).toList();
+    return outline(regions -> regions.getFirst().pieces());
+  }
+
+  /// @param pieces returns the chunks to retain of a table's regions
+  Manifest outline(Function<List<Region>, List<Piece>> pieces) {
+    List<TableBackup> outlines = tables.stream().map(table -> table.outline(pieces)).toList();
     return new Manifest(
         lineage,
         release,

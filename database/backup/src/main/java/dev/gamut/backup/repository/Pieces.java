@@ -37,8 +37,15 @@ public final class Pieces {
   static final int TEXT_BYTES_MAX = 128 << 20;
 
   private final BackupStorage storage;
+  private final @Nullable ChunkCache cache;
 
   public Pieces(BackupStorage storage) {
+    this(storage, null);
+  }
+
+  /// @param cache for the chunks of restore points; null if only one table is read
+  public Pieces(BackupStorage storage, @Nullable ChunkCache cache) {
+    this.cache = cache;
     this.storage = storage;
   }
 
@@ -69,7 +76,9 @@ public final class Pieces {
   }
 
   String text(Piece piece) throws IOException {
-    byte[] stored = read(piece.file(), piece);
+    ChunkCache shared = piece.archived().isEmpty() ? null : cache;
+    byte[] cached = shared == null ? null : shared.get(piece.file());
+    byte[] stored = cached != null ? cached : read(piece.file(), piece);
     byte[] bytes = stored != null ? stored : read(Layout.quarantined(piece.digest()), piece);
     if (bytes == null) {
       throw BackupException.refused(
@@ -79,6 +88,9 @@ public final class Pieces {
     }
     if (!matches(piece, bytes)) {
       throw Backups.damaged(piece.file(), "SHA-256 checksum mismatch");
+    }
+    if (shared != null && cached == null) {
+      shared.put(piece.file(), bytes);
     }
     return new String(decompress(piece.file(), bytes), StandardCharsets.UTF_8);
   }

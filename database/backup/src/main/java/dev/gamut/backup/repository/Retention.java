@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Decides which backups `prune` deletes: those that enough newer, retained backups can replace.
 ///
@@ -36,15 +37,21 @@ public final class Retention {
   /// @param forgottenClusters clusters whose backups those of any other cluster can replace
   /// @param horizonMillis if not [Long#MAX_VALUE], the time back to which the cluster must stay
   ///   restorable. Only backups up to then replace others, also those with tables dropped since
+  /// @param owner if not null, only the backups of this cluster are deleted, and those of its
+  ///   ancestors that ended where it started
   public record Policy(
-      int keep, Set<String> forgottenTables, Set<String> forgottenClusters, long horizonMillis) {
+      int keep,
+      Set<String> forgottenTables,
+      Set<String> forgottenClusters,
+      long horizonMillis,
+      @Nullable Lineage owner) {
     public Policy(int keep, Set<String> forgottenTables, Set<String> forgottenClusters) {
-      this(keep, forgottenTables, forgottenClusters, Long.MAX_VALUE);
+      this(keep, forgottenTables, forgottenClusters, Long.MAX_VALUE, null);
     }
 
     /// Returns the policy that retains what is needed to restore any time since the given one.
-    public static Policy since(long millis) {
-      return new Policy(1, Set.of(), Set.of(), millis);
+    public static Policy since(long millis, Lineage owner) {
+      return new Policy(1, Set.of(), Set.of(), millis, owner);
     }
   }
 
@@ -71,7 +78,12 @@ public final class Retention {
     List<Saved> kept = new ArrayList<>();
     Map<String, String> reasons = new LinkedHashMap<>();
     Set<String> damaged = new TreeSet<>();
+    Set<String> foreign = foreignArchives(backups);
     for (Saved backup : backups.reversed()) {
+      if (foreign.contains(backup.manifest().lineage().archive())) {
+        kept.add(backup);
+        continue;
+      }
       List<String> obstacles = new ArrayList<>();
       List<Manifest> replacements = new ArrayList<>();
       for (Saved newer : kept) {
@@ -97,6 +109,21 @@ public final class Retention {
       kept.add(backup);
     }
     return new Decision(removed.reversed(), kept.reversed(), reasons, List.copyOf(damaged));
+  }
+
+  /// Returns the clusters, by the names of their archives, whose history the owner does not have.
+  private Set<String> foreignArchives(List<Saved> backups) {
+    Lineage owner = policy.owner();
+    Set<String> foreign = new HashSet<>();
+    for (Saved each : backups) {
+      Lineage writer = each.manifest().lineage();
+      if (owner != null
+          && (!owner.descendsFrom(each.id(), each.manifest())
+              || archiveEnds.getOrDefault(writer.archive(), 0L) > owner.forkMillis(writer))) {
+        foreign.add(writer.archive());
+      }
+    }
+    return foreign;
   }
 
   /// Returns why a newer manifest does not cover an older one; empty if it does.

@@ -1,8 +1,5 @@
 package dev.gamut.backup.repository;
 
-import static java.util.Objects.requireNonNullElse;
-
-import dev.gamut.backup.BackupException;
 import dev.gamut.base.Bytes;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -11,9 +8,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -144,26 +138,7 @@ final class SortedChanges implements AutoCloseable {
   }
 
   private static Run write(Cursor changes, int level) throws IOException {
-    String chosen = requireNonNullElse(System.getenv("TMPDIR"), "");
-    Path directory = Path.of(chosen.isEmpty() ? System.getProperty("java.io.tmpdir") : chosen);
-    try {
-      return write(changes, level, Files.createTempFile(directory, "gamut-changes", null));
-    } catch (IOException e) {
-      throw new IOException(
-          e.getMessage(),
-          BackupException.unavailable(
-              "cannot sort the changes in " + directory + ": " + e,
-              "Free space there, or set TMPDIR to a directory with space for the changed items."));
-    }
-  }
-
-  private static Run write(Cursor changes, int level, Path path) throws IOException {
-    FileChannel file =
-        FileChannel.open(
-            path,
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.DELETE_ON_CLOSE);
+    FileChannel file = TemporaryFiles.open();
     try {
       DataOutputStream out =
           new DataOutputStream(
@@ -179,7 +154,7 @@ final class SortedChanges implements AutoCloseable {
       return new Run(file, count, level);
     } catch (IOException e) {
       file.close();
-      throw e;
+      throw TemporaryFiles.failure(e);
     }
   }
 

@@ -72,6 +72,19 @@ public final class FolderStorage implements BackupStorage {
     return new FolderStorage(root, access == Access.ARCHIVE ? null : lock(root, access));
   }
 
+  /// Fails if a directory that was a repository no longer is one.
+  public static void requireRepository(Path root) throws IOException {
+    if (!Files.isDirectory(root.resolve(Layout.MANIFESTS))) {
+      String problem = root + " no longer contains the backups";
+      throw new IOException(
+          problem,
+          BackupException.unavailable(
+              problem,
+              "Check that it is mounted. To start a new repository there, remove any backup"
+                  + " schedule and set it again."));
+    }
+  }
+
   /// Returns null where there is no lock file to read, or the file system has no locks.
   private static @Nullable FileChannel lock(Path root, BackupStorage.Access access)
       throws IOException {
@@ -146,6 +159,7 @@ public final class FolderStorage implements BackupStorage {
 
   @Override
   public void write(String name, byte[] bytes) throws IOException {
+    requireRepository(root);
     Path file = root.resolve(name).toAbsolutePath();
     createDirectory(Objects.requireNonNull(file.getParent(), name));
     Path temporary = file.resolveSibling(Layout.temporary(UUID.randomUUID()));

@@ -5,12 +5,14 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
@@ -22,14 +24,29 @@ public final class S3Storage implements BackupStorage {
   public static final String SCHEME = "s3://";
   private static final Pattern LOCATION = Pattern.compile("s3://([^/]+)/?(.*?)/?");
 
+  /// A request that hangs is repeated before the delay becomes a gap between restore points.
+  private static final Duration ARCHIVE_ATTEMPT_MAX = Duration.ofSeconds(10);
+
   private final S3Client client;
   private final S3Requests requests;
   private final String location;
   private final String bucket;
   private final String prefix;
 
+  /// Applied to writes and listings.
+  private final AwsRequestOverrideConfiguration timeouts;
+
   private S3Storage(
-      S3Client client, S3Requests requests, String location, String bucket, String prefix) {
+      S3Client client,
+      S3Requests requests,
+      String location,
+      String bucket,
+      String prefix,
+      Access access) {
+    this.timeouts =
+        AwsRequestOverrideConfiguration.builder()
+            .apiCallAttemptTimeout(access == Access.ARCHIVE ? ARCHIVE_ATTEMPT_MAX : null)
+            .build();
     this.client = client;
     this.requests = requests;
     this.location = location;
@@ -53,7 +70,8 @@ public final class S3Storage implements BackupStorage {
             S3Requests.Timer.SYSTEM,
             progress);
     S3Storage storage =
-        new S3Storage(settings.client(), requests, location, parts.group(1), parts.group(2));
+        new S3Storage(
+            settings.client(), requests, location, parts.group(1), parts.group(2), access);
     try {
       if (!access.creates() && storage.list(Layout.MANIFESTS).isEmpty()) {
         throw BackupStorage.noBackups(location);
@@ -86,7 +104,11 @@ public final class S3Storage implements BackupStorage {
             "write " + name,
             () ->
                 client.putObject(
-                    put -> put.bucket(bucket).key(prefix + name).contentMD5(md5),
+                    put ->
+                        put.bucket(bucket)
+                            .key(prefix + name)
+                            .contentMD5(md5)
+                            .overrideConfiguration(timeouts),
                     RequestBody.fromBytes(bytes)));
   }
 
@@ -102,6 +124,8 @@ public final class S3Storage implements BackupStorage {
   public List<Stored> list(String directory, String from, String to) throws IOException {
     List<Stored> found = new ArrayList<>();
     String token = null;
+    String last = "";
+    boolean isSorted = true;
     do {
       ListObjectsV2Request request =
           ListObjectsV2Request.builder()
@@ -112,17 +136,20 @@ public final class S3Storage implements BackupStorage {
                       ? prefix + from.substring(0, from.length() - 1)
                       : null)
               .continuationToken(token)
+              .overrideConfiguration(timeouts)
               .build();
       ListObjectsV2Response page =
           requests.send("list " + directory, () -> client.listObjectsV2(request));
       for (S3Object each : page.contents()) {
         String name = each.key().substring(prefix.length());
-        if (name.compareTo(to) >= 0 && !to.equals(LAST)) {
-          return found;
-        }
-        if (Layout.isOwnFile(name) && name.compareTo(from) >= 0) {
+        isSorted &= name.compareTo(last) >= 0;
+        last = name;
+        if (Layout.isOwnFile(name) && name.compareTo(from) >= 0 && name.compareTo(to) < 0) {
           found.add(new Stored(name, each.size(), each.lastModified().toEpochMilli()));
         }
+      }
+      if (isSorted && last.compareTo(to) >= 0 && !to.equals(LAST)) {
+        return found;
       }
       token = page.nextContinuationToken();
       if (Boolean.TRUE.equals(page.isTruncated()) && (token == null || token.isEmpty())) {

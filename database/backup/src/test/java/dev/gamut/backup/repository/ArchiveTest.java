@@ -37,7 +37,8 @@ final class ArchiveTest {
 
   private PruneRun.Plan pruneUntil(int seconds) throws IOException {
     return archive.repository.prune(
-        archive.backups.storage(), Retention.Policy.since(TestArchive.millis(seconds)));
+        archive.backups.storage(),
+        Retention.Policy.since(TestArchive.millis(seconds), TestRepository.CLUSTER));
   }
 
   @Test
@@ -124,6 +125,19 @@ final class ArchiveTest {
     assertEquals("a=2 c=3 d=4", archive.read(40));
     assertEquals(List.of("40-40"), archive.windows());
     assertEquals(List.of(), archive.archive().ids(0, TestArchive.millis(30)));
+  }
+
+  @Test
+  void aScheduleDoesNotPruneAnotherClusterOrAnOriginalThatHasContinued() throws IOException {
+    String base = archive.base(35);
+    archive.point(40);
+    Lineage copy = archive.repository.restored(base, "copy");
+    for (Lineage owner : List.of(new Lineage("other", "3", List.of()), copy)) {
+      PruneRun.Plan plan =
+          archive.repository.prune(
+              archive.backups.storage(), Retention.Policy.since(TestArchive.millis(999), owner));
+      assertEquals(List.of(), plan.decision().removed());
+    }
   }
 
   /// Such a time is restored from the last point before the base backup.

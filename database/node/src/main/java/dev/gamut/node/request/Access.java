@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
+import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Flag;
 import dev.gamut.model.FollowedTables;
@@ -17,6 +18,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
+import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.LockRequest;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.BackupChange;
@@ -270,6 +272,9 @@ public final class Access {
       case Operation.GetConflicts conflicts -> of(user, Right.READ, conflicts.partition());
       case Operation.ChooseLeader choice -> of(user, Right.ADMINISTER, choice.partition());
       case Operation.OfLocks(LockRequest.List _) -> of(user, Right.READ, LocksTable.NAME);
+      case Operation.OfLocks(LockRequest.Acquire(Claim claim, _))
+          when claim.lock().equals(BackupSchedule.LOCK) ->
+          NODES_ONLY;
       case Operation.OfLocks(LockRequest.Change _), Operation.OfLocks(LockRequest.Renew _) ->
           of(user, Right.WRITE, LocksTable.NAME);
       case Operation.OfTransaction(TransactionRequest asked) ->

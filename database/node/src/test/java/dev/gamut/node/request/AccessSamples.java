@@ -3,6 +3,7 @@ package dev.gamut.node.request;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.BackupStatus;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
@@ -18,6 +19,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
 import dev.gamut.model.Value;
+import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockRequest;
 import dev.gamut.model.lock.LocksTable;
@@ -134,6 +136,8 @@ final class AccessSamples {
             Need.NODE));
     all.add(new Sample(of(new TransactionRequest.Forget(List.of())), Need.NODE));
     all.add(new Sample(new Operation.OfLocks(new LockRequest.List("", 1)), Need.READ_LOCKS));
+    Claim schedule = new Claim(new ClaimId(1, 1), BackupSchedule.LOCK, "owner", 1, 10_000);
+    all.add(new Sample(new Operation.OfLocks(new LockRequest.Acquire(schedule, false)), Need.NODE));
     all.add(
         new Sample(
             new Operation.OfLocks(new LockRequest.Release(new ClaimId(1, 1))), Need.WRITE_LOCKS));

@@ -1,5 +1,6 @@
 package dev.gamut.server.gateway;
 
+import dev.gamut.backup.BackupException;
 import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.archive.ScheduleHost;
 import dev.gamut.backup.archive.ScheduleRun;
@@ -15,7 +16,9 @@ import dev.gamut.server.ServerNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,8 +26,6 @@ import org.slf4j.LoggerFactory;
 /// Competes for the lock of the backup schedule whenever the catalog has one, and runs the schedule
 /// while this node holds the lock.
 public final class BackupScheduler implements AutoCloseable {
-  /// The name of the lock, which `gamut locks` shows.
-  private static final String LOCK = "gamut.backup";
 
   private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
   private static final Duration LEASE = Duration.ofSeconds(8);
@@ -63,7 +64,11 @@ public final class BackupScheduler implements AutoCloseable {
       while (!isClosed) {
         if (schedule() != null) {
           try (Gamut gamut = GatewayClient.connectAsNode(node, Priority.INTERACTIVE)) {
-            compete(gamut.lock(LOCK).withLease(LEASE).withOwner("node " + node.config().nodeId()));
+            compete(
+                gamut
+                    .lock(BackupSchedule.LOCK)
+                    .withLease(LEASE)
+                    .withOwner("node " + node.config().nodeId()));
           }
         }
         Thread.sleep(POLL);
@@ -109,6 +114,18 @@ public final class BackupScheduler implements AutoCloseable {
     @Override
     public ClusterClient connect(Priority priority) {
       return new Client(node, GatewayClient.connectAsNode(node, priority), priority);
+    }
+
+    @Override
+    public long millis() {
+      try {
+        return node.clusterMillis().get(TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        throw BackupException.unavailable("the node is stopping", "");
+      } catch (ExecutionException | TimeoutException e) {
+        throw BackupException.unavailable("cannot read the node's clock: " + e, "");
+      }
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.gamut.backup.repository.BackupSelector;
 import dev.gamut.backup.repository.BackupSelector.Incomplete;
 import dev.gamut.backup.repository.BackupSelector.Selection;
 import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.ChunkCache;
 import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
@@ -149,8 +150,10 @@ public final class RestoreCommand extends DataCommand {
       UnfinishedRestores.list(calls.catalog(), output);
       return ExitCode.DONE;
     }
-    try (Backups backups = key.open(location, BackupStorage.Access.READ, output::progress)) {
-      return restore(calls, backups);
+    try (Backups backups = key.open(location, BackupStorage.Access.READ, output::progress);
+        ChunkCache cache = new ChunkCache()) {
+      return restore(
+          calls, backups, new Pieces(backups.storage(), names.size() == 1 ? null : cache));
     } finally {
       output.endProgress();
     }
@@ -205,7 +208,7 @@ public final class RestoreCommand extends DataCommand {
     }
   }
 
-  private ExitCode restore(RestoreCalls calls, Backups backups)
+  private ExitCode restore(RestoreCalls calls, Backups backups, Pieces pieces)
       throws IOException, InterruptedException {
     Catalog catalog = calls.catalog();
     Selection backup = select(backups, catalog);
@@ -214,8 +217,7 @@ public final class RestoreCommand extends DataCommand {
       output.progress("using " + at.describe(backup));
     }
     Map<String, TableBackup> targets = targets(backup.manifest());
-    RestoreRun run =
-        new RestoreRun(calls, new Pieces(backups.storage()), backup.id(), targets, output);
+    RestoreRun run = new RestoreRun(calls, pieces, backup.id(), targets, output);
     ClusterRestore cluster = new ClusterRestore(calls, run, backup.id(), backup.manifest());
     if (isOfCluster) {
       cluster.requireEmpty(catalog);

@@ -121,15 +121,16 @@ final class ScheduleTest {
     try (RestoreFixture fixture = new RestoreFixture(EmbeddedConfig.inMemory())) {
       Table table = fixture.client().openTable(TableSpec.consensus("t"));
       fixture.run("backup", "schedule", "set", "--to", location, "--continuous", "--wait");
-      Path archive = Path.of(location, "archive");
-      Path moved = Files.move(archive, directory.resolve("moved"));
-      Files.writeString(archive, "not a directory");
+      Path mount = Path.of(location);
+      Path moved = Files.move(mount, directory.resolve("unmounted"));
+      Files.createDirectory(mount);
       table.put("during", "1");
       var _ = await(fixture, schedule -> schedule.path("state").asString().equals("failing"));
       assertTrue(fixture.attempt("status").out().contains("cannot archive a restore point"));
 
-      Files.delete(archive);
-      Files.move(moved, archive);
+      // Fails unless the mount point has stayed empty.
+      Files.delete(mount);
+      Files.move(moved, mount);
       var _ = awaitPoint(fixture);
       fixture.run("restore", location, "t", "--as", "copy");
       assertEquals(Map.of("during", "1"), fixture.items("copy"));
