@@ -148,7 +148,7 @@ public final class PiecesTarget implements FuzzTarget {
     }
 
     @Override
-    public List<Stored> list(String directory) {
+    public List<Stored> list(String directory, String from, String to) {
       return files.entrySet().stream()
           .filter(file -> file.getKey().startsWith(directory))
           .map(file -> new Stored(file.getKey(), file.getValue().length, 0))
