@@ -11,9 +11,19 @@ import dev.gamut.base.MalformedException;
 ///
 /// @param witnessIndex the log index of a change at about this position; 0 for none. If a replica
 ///   has another change there, its disk was rolled back
-/// @param witnessMillis the time of that change
+/// @param witnessMillis the time of that change; without one, the time at which tracking started,
+///   or 0
 public record TrackedPosition(PartitionPosition position, long witnessIndex, long witnessMillis) {
   private static final int FORMAT = 1;
+
+  /// Returns a position between two pages of one read, which needs no witness.
+  public static TrackedPosition within(PartitionPosition position) {
+    return new TrackedPosition(position, position.index() + 1, 0);
+  }
+
+  public boolean isWithinRead() {
+    return witnessIndex > 0 && witnessMillis == 0;
+  }
 
   public Bytes encode() {
     return new ByteWriter()

@@ -83,6 +83,7 @@ public final class IncrementalReads {
             .orElse(null);
     boolean isUsable =
         base != null
+            && base.name().equals(table.name())
             && !base.tracking().positions().isEmpty()
             && base.items() >= ITEMS_MIN
             && Math.abs(reader.cutMillis() - base.tracking().readMillis()) < FULL_READ_MILLIS

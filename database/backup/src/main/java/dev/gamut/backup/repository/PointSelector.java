@@ -24,7 +24,8 @@ final class PointSelector {
   private final @Nullable Lineage reader;
   private final boolean allowsIncomplete;
 
-  private record Found(Archive archive, RestorePoint point) {}
+  /// @param skipped see [Selection#skipped]
+  private record Found(Archive archive, RestorePoint point, List<String> skipped) {}
 
   /// @param tables null for the whole cluster
   /// @param reader the cluster that the command is connected to, whose own history is preferred
@@ -53,7 +54,7 @@ final class PointSelector {
             archive.backups().listHint());
       }
     }
-    return select(new Found(archive, point), List.of());
+    return select(new Found(archive, point, List.of()));
   }
 
   /// Returns the newest usable point that is later than a backup, or null if there is none.
@@ -73,7 +74,7 @@ final class PointSelector {
           point != null && (backup == null || point.millis() > backup.snapshotMillis());
           point = archive.previousSpan(point)) {
         if (isUsable(archive, point)) {
-          return select(new Found(archive, point), skipped(archive, requireNonNull(newest), point));
+          return select(new Found(archive, point, skipped(archive, requireNonNull(newest), point)));
         }
       }
     }
@@ -97,10 +98,12 @@ final class PointSelector {
     List<Found> found = new ArrayList<>();
     List<String> obstacles = List.of();
     for (Archive archive : archives) {
+      RestorePoint newest = null;
       for (String id : archive.ids(millis - BackupStatus.GAP_MILLIS, millis + 1).reversed()) {
         RestorePoint point = archive.read(id);
+        newest = newest == null ? point : newest;
         if (isUsable(archive, point)) {
-          found.add(new Found(archive, point));
+          found.add(new Found(archive, point, skipped(archive, newest, point)));
           break;
         }
         obstacles = obstacles.isEmpty() ? obstacles(archive, point) : obstacles;
@@ -109,7 +112,7 @@ final class PointSelector {
     List<Found> own =
         found.stream().filter(each -> isOwn(each.archive(), each.point().millis())).toList();
     if (own.size() == 1 || found.size() == 1) {
-      return select(own.size() == 1 ? own.getFirst() : found.getFirst(), List.of());
+      return select(own.size() == 1 ? own.getFirst() : found.getFirst());
     }
     if (found.isEmpty()) {
       throw notRecoverable(time, obstacles, backups);
@@ -171,7 +174,7 @@ final class PointSelector {
     return obstacles;
   }
 
-  private Selection select(Found found, List<String> skipped) throws IOException {
+  private Selection select(Found found) throws IOException {
     RestorePoint point = found.point();
     Manifest manifest = found.archive().resolve(point, names(point));
     List<String> missing = tables == null ? manifest.missing() : manifest.missing(tables);
@@ -180,7 +183,7 @@ final class PointSelector {
           Text.format("restore point %s is incomplete: %s", point.id(), String.join("; ", missing)),
           "Choose another time. " + found.archive().backups().listHint());
     }
-    return new Selection(point.id(), manifest, missing, skipped, point.startedMillis());
+    return new Selection(point.id(), manifest, missing, found.skipped(), point.startedMillis());
   }
 
   private BackupException notRecoverable(

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -50,6 +51,15 @@ public final class PruneRun {
   /// @param garbage the files that no remaining backup needs
   /// @param archived the files of restore points whose base backups are deleted
   public record Plan(Retention.Decision decision, List<Stored> garbage, List<Stored> archived) {
+    /// Returns the ids of the restore points that are deleted, the oldest first.
+    public List<String> points() {
+      return archived.stream()
+          .map(file -> Layout.pointId(file.name()))
+          .filter(Objects::nonNull)
+          .sorted()
+          .toList();
+    }
+
     public long freedBytes() {
       return Stream.concat(garbage.stream(), archived.stream()).mapToLong(Stored::bytes).sum();
     }

@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// key that PBKDF2 derives from a [Secret]. See `docs/internals/formats/backup.md`.
 public final class KeyRing {
   private static final int FORMAT = 1;
-  private static final int ITERATIONS = 600_000;
+
   private static final int ITERATIONS_MAX = 20_000_000;
   private static final int SALT_BYTES = 16;
   private static final int ENTRY_BYTES = Long.BYTES + 2 * Gcm.KEY_BYTES;
@@ -163,14 +163,15 @@ public final class KeyRing {
                 .put(key.naming().toByteArray()));
     byte[] salt = Gcm.random(SALT_BYTES);
     byte[] sealed =
-        Gcm.seal(new byte[0], derive(secret, salt, ITERATIONS), Layout.KEYS, plain.array());
+        Gcm.seal(
+            new byte[0], derive(secret, salt, secret.iterations()), Layout.KEYS, plain.array());
     Map<String, Object> fields =
         JsonFields.of(
             "format", FORMAT,
-            "iterations", ITERATIONS,
+            "iterations", secret.iterations(),
             "salt", Base64.getEncoder().encodeToString(salt),
             "keys", Base64.getEncoder().encodeToString(sealed),
-            "checksum", checksum(ITERATIONS, salt, sealed));
+            "checksum", checksum(secret.iterations(), salt, sealed));
     String file = Layout.key(UUID.randomUUID());
     byte[] encoded = Json.write(fields).getBytes(StandardCharsets.UTF_8);
     storage.write(file, encoded);

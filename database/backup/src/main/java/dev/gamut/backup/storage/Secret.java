@@ -22,11 +22,14 @@ public final class Secret {
 
   private static final int FILE_BYTES_MAX = 64 << 10;
   private static final int GENERATED_BYTES = 32;
+  private static final int ITERATIONS = 600_000;
 
   private final String value;
   private final String source;
+  private final int iterations;
 
-  private Secret(String value, String source) {
+  private Secret(String value, String source, int iterations) {
+    this.iterations = iterations;
     this.value = value;
     this.source = source;
   }
@@ -38,7 +41,7 @@ public final class Secret {
       throw BackupException.usage(
           source + " is empty", "Create a key with `gamut backup key create FILE`.");
     }
-    return new Secret(Normalizer.normalize(value, Normalizer.Form.NFC), source);
+    return new Secret(Normalizer.normalize(value, Normalizer.Form.NFC), source, ITERATIONS);
   }
 
   /// Reads a file with text, whose encoding and line ends do not matter, or with random bytes.
@@ -96,6 +99,15 @@ public final class Secret {
           source + " has fewer than " + LENGTH_MIN + " characters",
           "Use a longer passphrase, or create a key with `gamut backup key create FILE`.");
     }
+  }
+
+  /// Returns the PBKDF2 iterations of the key files that are written for this secret.
+  int iterations() {
+    return iterations;
+  }
+
+  Secret withIterations(int count) {
+    return new Secret(value, source, count);
   }
 
   char[] characters() {

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 final class EncryptedStorageTest {
-  private static final Secret OLD = Secret.ofText("the old passphrase", "OLD");
-  private static final Secret NEW = Secret.ofText("the new passphrase", "NEW");
+  private static final Secret OLD = Secret.ofText("the old passphrase", "OLD").withIterations(10);
+  private static final Secret NEW = Secret.ofText("the new passphrase", "NEW").withIterations(10);
   private static final byte[] TEXT = "confidential".getBytes(StandardCharsets.UTF_8);
   private static final String FIRST = Layout.piece("11".repeat(32));
   private static final String SECOND = Layout.piece("22".repeat(32));

@@ -8,6 +8,7 @@ import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,12 @@ public final class DegradedCall {
 
   /// Why a call is refused by what its table gives up; null when it is not.
   public static Result.@Nullable Refused refusal(NodeCall call, Degradation given) {
-    return given.scansAreOff() && call.request().operation() instanceof Operation.PagedRead
+    Operation operation = call.request().operation();
+    // Archiving reads only what was written, and must continue under load.
+    boolean isOfArchive =
+        operation instanceof ReadChangedKeys
+            || (operation instanceof Operation.ScanReplica scan && !scan.keys().isEmpty());
+    return given.scansAreOff() && operation instanceof Operation.PagedRead && !isOfArchive
         ? Result.Refused.lasting(
             Result.Reason.OVERLOADED,
             "the table rejects scans and queries while its nodes are overloaded or its flag"

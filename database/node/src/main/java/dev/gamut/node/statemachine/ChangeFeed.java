@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
 /// The state, format 1: `format u8 = 1 · kept millis LEB128 · from LEB128 · stretches LEB128 ·
 /// (last index LEB128 · bytes LEB128 · first millis LEB128 · last millis LEB128)…`. Format 2
 /// adds `since millis LEB128` after the format, and format 3 adds
-/// `keys only u8 · values from LEB128` after that. See `docs/internals/formats/store.md`.
+/// `keys only u8 · values from LEB128 · tracked since millis LEB128` after that.
+  /// See `docs/internals/formats/store.md`.
 public final class ChangeFeed {
   private static final int FORMAT = 1;
   private static final int FORMAT_SINCE = 2;
@@ -77,6 +78,9 @@ public final class ChangeFeed {
   private long sinceMillis;
 
   private boolean isKeysOnly;
+
+  /// The time of the entry that started tracking for backups; otherwise 0.
+  private long trackedMillis;
 
   /// Records up to this index may lack values.
   private long valuesFrom;
@@ -150,9 +154,14 @@ public final class ChangeFeed {
     return from;
   }
 
-  /// Returns the time of the [#last] change, or 0 if there is none.
+  /// Returns the time of the [#last] change. If there is none, returns when tracking started, or 0.
   public long lastMillis() {
-    return stretches.isEmpty() ? 0 : stretches.getLast().lastMillis();
+    return stretches.isEmpty() ? trackedMillis : stretches.getLast().lastMillis();
+  }
+
+  /// Returns when tracking for backups started; 0 if a change feed existed before.
+  public long trackedMillis() {
+    return trackedMillis;
   }
 
   /// Has readers from the start begin behind an entry.
@@ -207,7 +216,8 @@ public final class ChangeFeed {
   /// @param seen by it before
   public void keep(
       long millis, boolean keysOnly, Frontier seen, LogEntry entry, Store.Batch batch) {
-    if (millis == keptMillis && keysOnly == isKeysOnly) {
+    boolean omitsValues = keysOnly && millis > 0;
+    if (millis == keptMillis && omitsValues == isKeysOnly) {
       return;
     }
     if (!isKept()) {
@@ -216,9 +226,11 @@ public final class ChangeFeed {
     }
     if (!isTracked()) {
       from = entry.index();
+      trackedMillis = omitsValues ? entry.time().millis() : 0;
     }
-    isKeysOnly = keysOnly;
+    isKeysOnly = omitsValues;
     if (millis == 0) {
+      trackedMillis = 0;
       stretches.clear();
       bytes = 0;
       Bytes all = StoreKeys.changes(descriptor);
@@ -341,14 +353,17 @@ public final class ChangeFeed {
   }
 
   private Bytes encode() {
-    int format = isKeysOnly || valuesFrom > from ? FORMAT_KEYS : isYoung() ? FORMAT_SINCE : FORMAT;
+    int format =
+        isKeysOnly || valuesFrom > from || trackedMillis > 0
+            ? FORMAT_KEYS
+            : isYoung() ? FORMAT_SINCE : FORMAT;
     ByteWriter out = new ByteWriter(64).u8(format);
     if (format >= FORMAT_SINCE) {
       out.varint(sinceMillis);
     }
     if (format == FORMAT_KEYS) {
       // A lower value is omitted from the other formats, so replicas may disagree about it.
-      out.bool(isKeysOnly).varint(from());
+      out.bool(isKeysOnly).varint(from()).varint(trackedMillis);
     }
     out.varint(keptMillis).varint(from).varint(stretches.size());
     for (Stretch stretch : stretches) {
@@ -367,6 +382,7 @@ public final class ChangeFeed {
     from = 0;
     isKeysOnly = false;
     valuesFrom = 0;
+    trackedMillis = 0;
     changed = false;
     if (state.isEmpty()) {
       return;
@@ -380,6 +396,7 @@ public final class ChangeFeed {
     if (format == FORMAT_KEYS) {
       isKeysOnly = in.bool();
       valuesFrom = in.varint();
+      trackedMillis = in.varint();
     }
     keptMillis = in.varint();
     from = in.varint();

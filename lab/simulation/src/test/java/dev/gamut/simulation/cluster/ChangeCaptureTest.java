@@ -49,6 +49,11 @@ final class ChangeCaptureTest {
     Map<String, Bytes> positions = Map.of();
 
     Follower(TableSpec table, boolean isTracked) {
+      this(table, isTracked, 0);
+    }
+
+    Follower(TableSpec table, boolean isTracked, long delayNanos) {
+      cluster.world.runFor(delayNanos);
       cluster.change(new BackupChange.TrackChanges(isTracked));
       cluster.create(table.withPartitions(1));
       cluster.world.runFor(3 * SECOND);
@@ -205,6 +210,15 @@ final class ChangeCaptureTest {
           restored.positions = lost.positions;
           assertTrue(restored.capture().isBroken(), NOT_BROKEN);
         });
+  }
+
+  @Test
+  void aPositionWithoutChangesFromAnotherTableWithTheSameIdIsReportedAsLost() {
+    Follower lost = new Follower(TableSpec.consensus("t").forNodes(3), true);
+    Follower other = new Follower(TableSpec.consensus("t").forNodes(3), true, SECOND);
+    List.of("b", "c", "d").forEach(key -> other.put(key, "1"));
+    other.positions = lost.positions;
+    assertTrue(other.capture().isBroken(), NOT_BROKEN);
   }
 
   @Test

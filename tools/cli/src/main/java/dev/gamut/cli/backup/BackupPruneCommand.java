@@ -3,14 +3,17 @@ package dev.gamut.cli.backup;
 import dev.gamut.backup.repository.BackupText;
 import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.repository.PruneRun;
+import dev.gamut.backup.repository.RecoveryTime;
 import dev.gamut.backup.repository.Retention;
 import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.Layout;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -86,21 +89,43 @@ final class BackupPruneCommand extends RepositoryCommand {
             BackupText.size(plan.freedBytes()),
             decision.kept().size()));
     decision.removed().forEach(id -> lines.add("  " + verb + " " + id));
+    List<String> points = plan.points();
+    if (!points.isEmpty()) {
+      lines.add(
+          Text.format(
+              "  %s %s, from %s to %s",
+              verb,
+              Text.count(points.size(), "restore point"),
+              time(points.getFirst()),
+              time(points.getLast())));
+    }
     decision.reasons().forEach((id, why) -> lines.add("  keeping " + id + ": " + why));
     output.sayDone(
         String.join("\n", lines),
         JsonFields.of(
-            "removed", decision.removed(),
-            "freedBytes", plan.freedBytes(),
-            "left", decision.kept().size(),
-            "dryRun", isDryRun,
-            "retained", decision.reasons(),
-            "damagedPieces", decision.damaged()));
+            "removed",
+            decision.removed(),
+            "removedPoints",
+            points.size(),
+            "freedBytes",
+            plan.freedBytes(),
+            "left",
+            decision.kept().size(),
+            "dryRun",
+            isDryRun,
+            "retained",
+            decision.reasons(),
+            "damagedPieces",
+            decision.damaged()));
     if (decision.damaged().isEmpty()) {
       return ExitCode.DONE;
     }
     decision.damaged().forEach(file -> output.progress(file + " is missing or damaged"));
     output.progress("Make a new backup, and run `gamut backup check " + location + " --all`.");
     return ExitCode.UNAVAILABLE;
+  }
+
+  private static String time(String point) {
+    return RecoveryTime.selecting(Layout.millis(point), ZoneId.systemDefault());
   }
 }

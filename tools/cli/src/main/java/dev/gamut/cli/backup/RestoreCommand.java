@@ -236,7 +236,7 @@ public final class RestoreCommand extends DataCommand {
         cluster.restore();
         if (backup.isPoint() || backup.manifest().link() != null) {
           run.note(
-              "the backup schedule is not restored: set it again with `gamut backup schedule set`");
+              "a restore does not include the backup schedule: check `gamut backup schedule show`");
         }
       } else {
         kept = restoreTables(calls, run, targets, hasFences);

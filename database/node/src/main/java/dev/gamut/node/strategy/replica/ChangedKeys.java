@@ -106,6 +106,7 @@ public final class ChangedKeys {
       return;
     }
     if (asked.position().origin() != end.position().origin()
+        || asked.isWithinRead()
         || Defect.TRUST_ROLLED_BACK_FEED.isPlanted()) {
       then.accept(asked.position());
       return;
@@ -114,11 +115,20 @@ public final class ChangedKeys {
         asked,
         isSameHistory -> {
           if (isSameHistory) {
-            then.accept(asked.position());
+            then.accept(afterWitness(asked));
           } else {
             answer.accept(TrackedChanges.of(State.DIVERGED, end.encode()));
           }
         });
+  }
+
+  /// No change lay between a position and its witness, but a rollback to there may have put some.
+  private PartitionPosition afterWitness(TrackedPosition asked) {
+    PartitionPosition position = asked.position();
+    long verified = Math.max(asked.witnessIndex(), from.getAsLong());
+    return verified < position.index()
+        ? new PartitionPosition(verified, 0, position.origin(), position.seen())
+        : position;
   }
 
   private void verify(TrackedPosition asked, Consumer<Boolean> isSameHistory) {
@@ -126,6 +136,9 @@ public final class ChangedKeys {
     long reached = end.position().index();
     if (asked.position().index() > reached) {
       isSameHistory.accept(false);
+    } else if (witness == 0) {
+      // After a rollback, another table can have the same id.
+      isSameHistory.accept(asked.witnessMillis() == feed.trackedMillis());
     } else if (witness <= from.getAsLong()) {
       isSameHistory.accept(true);
     } else if (witness > reached) {
@@ -167,7 +180,7 @@ public final class ChangedKeys {
         return TrackedChanges.ofKeys(State.END, keys, end.encode());
       }
       if (last != null && keys.size() >= countMax) {
-        return TrackedChanges.ofKeys(State.MORE, keys, new TrackedPosition(last, 0, 0).encode());
+        return TrackedChanges.ofKeys(State.MORE, keys, TrackedPosition.within(last).encode());
       }
       ChangeRecord record = decode(entry);
       record.changes().forEach(change -> keys.add(change.encodedKey()));
@@ -180,7 +193,7 @@ public final class ChangedKeys {
     }
     return page.next() == null || last == null
         ? TrackedChanges.ofKeys(State.END, keys, end.encode())
-        : TrackedChanges.ofKeys(State.MORE, keys, new TrackedPosition(last, 0, 0).encode());
+        : TrackedChanges.ofKeys(State.MORE, keys, TrackedPosition.within(last).encode());
   }
 
   private static ChangeRecord decode(Store.Entry entry) {
