@@ -283,7 +283,9 @@ public final class ScheduleRun {
     Throwable explained = failure.getCause() instanceof BackupException cause ? cause : failure;
     return switch (explained) {
       case BackupException known ->
-          known.text() + (known.remedy().isEmpty() ? "" : ". " + known.remedy().replace('\n', ' '));
+          known.remedy().isEmpty()
+              ? known.text()
+              : known.text().replaceFirst("\\.$", "") + ". " + known.remedy().replace('\n', ' ');
       case AccessDeniedException denied -> "permission denied: " + denied.getMessage();
       case FileSystemException other when other.getReason() == null -> other.toString();
       case IOException other -> String.valueOf(other.getMessage());

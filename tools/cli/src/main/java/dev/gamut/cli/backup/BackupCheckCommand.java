@@ -83,6 +83,7 @@ final class BackupCheckCommand extends RepositoryCommand {
   private final List<String> damaged = new ArrayList<>();
   private long items;
   private int points;
+  private long changes;
 
   @Override
   ExitCode run(Backups backups) throws IOException, InterruptedException {
@@ -94,6 +95,7 @@ final class BackupCheckCommand extends RepositoryCommand {
       List<String> found = new ArrayList<>();
       try {
         Manifest manifest = point == null ? backups.read(each) : point.manifest();
+        changes += manifest.changeCount();
         manifest.missing().forEach(what -> missing.add(prefix + what));
         for (TableBackup table : manifest.tables()) {
           check(table, pieces, found);
@@ -122,6 +124,7 @@ final class BackupCheckCommand extends RepositoryCommand {
     }
     Selection point =
         new BackupSelector(backups, id, at.time(), BackupSelector.Incomplete.REJECT).forCluster();
+    point.skipped().forEach(output::progress);
     output.progress("checking " + at.describe(point));
     return point;
   }
@@ -177,17 +180,16 @@ final class BackupCheckCommand extends RepositoryCommand {
         found.add("table " + table.name() + ": " + fault);
       }
     }
-    List<Manifest.Piece> changes =
+    List<Manifest.Piece> chunks =
         table.tracking().changes().stream()
             .map(Tracking.Changes::piece)
             .filter(checkedChanges::add)
             .toList();
-    List<Boolean> areIntact = Concurrently.map(changes, pieces::isIntact);
-    for (int i = 0; i < changes.size(); i++) {
+    List<Boolean> areIntact = Concurrently.map(chunks, pieces::isIntact);
+    for (int i = 0; i < chunks.size(); i++) {
       if (!areIntact.get(i)) {
-        checkedChanges.remove(changes.get(i));
-        found.add(
-            "table " + table.name() + ": " + changes.get(i).file() + " is missing or damaged");
+        checkedChanges.remove(chunks.get(i));
+        found.add("table " + table.name() + ": " + chunks.get(i).file() + " is missing or damaged");
       }
     }
   }
@@ -196,11 +198,14 @@ final class BackupCheckCommand extends RepositoryCommand {
     faults.forEach(output::progress);
     missing.forEach(each -> output.progress("missing: " + each));
     String restored = isTried ? ", and were restored" : "";
+    String saved =
+        Text.format("%,d items", items)
+            + (changes == 0 ? "" : Text.format(" and %,d later changes", changes));
     String verdict =
         !faults.isEmpty()
             ? Text.count(faults.size(), "fault")
             : missing.isEmpty()
-                ? Text.format("all %,d items are intact%s", items, restored)
+                ? Text.format("all %s are intact%s", saved, restored)
                 : Text.format("not complete; the %,d saved items are intact%s", items, restored);
     output.say(
         (all ? Text.count(ids.size(), "backup") : ids.getFirst())
@@ -214,6 +219,8 @@ final class BackupCheckCommand extends RepositoryCommand {
             ids,
             "items",
             items,
+            "changes",
+            changes,
             "restorePoints",
             points,
             "faults",

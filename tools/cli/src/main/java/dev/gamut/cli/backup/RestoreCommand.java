@@ -160,9 +160,11 @@ public final class RestoreCommand extends DataCommand {
   }
 
   /// A relative time would select another restore point in the next run.
-  private String resume() {
+  private String resume(Selection backup) {
     return (at.isGiven()
-            ? "Run the command again without --at to continue."
+            ? "To continue, run the command again with --backup "
+                + backup.id()
+                + " instead of --at."
             : "Run the same command again to continue.")
         + " `gamut restore --list` shows the progress, and `gamut restore --abandon`"
         + " removes what was loaded.";
@@ -242,9 +244,9 @@ public final class RestoreCommand extends DataCommand {
         kept = restoreTables(calls, run, targets, hasFences);
       }
     } catch (BackupException failure) {
-      throw failure.refusal() == Refusal.FORBIDDEN ? failure : failure.adding(resume());
+      throw failure.refusal() == Refusal.FORBIDDEN ? failure : failure.adding(resume(backup));
     } catch (IOException failure) {
-      output.progress("The restore is unfinished. " + resume());
+      output.progress("The restore is unfinished. " + resume(backup));
       throw failure;
     }
     report(backup, run, targets, kept);
@@ -256,7 +258,14 @@ public final class RestoreCommand extends DataCommand {
     BackupSelector selector =
         new BackupSelector(
             backups, chosen, at.time(), allowsIncomplete ? Incomplete.ALLOW : Incomplete.REJECT);
-    return isOfCluster ? selector.forCluster() : selector.forTables(names, Lineage.of(catalog));
+    Selection selected =
+        isOfCluster ? selector.forCluster() : selector.forTables(names, Lineage.of(catalog));
+    if (replaces && selected.isPoint() && chosen == null && !at.isGiven()) {
+      throw CommandException.usage(
+          "--replace needs a time, because the newest restore point has the current data",
+          "Add --at TIME with a time before the mistake, or --at now.");
+    }
+    return selected;
   }
 
   /// Returns the backup that an interrupted run of this restore was reading, or null. A rerun must

@@ -106,6 +106,10 @@ final class ScheduleTest {
       tables.forEach(table -> expected.keySet().forEach(table::delete));
       var _ = awaitPoint(fixture);
       assertEquals(1, fixture.attempt("restore", location, "a", "--replace").exit(), "no key");
+      assertEquals(
+          2,
+          fixture.attempt("restore", location, "a", "--replace", "--key-file", key).exit(),
+          "no time");
       fixture.run(
           "restore", location, "a", "b", "c", "--at", before, "--replace", "--key-file", key);
       for (String table : List.of("a", "b", "c")) {
