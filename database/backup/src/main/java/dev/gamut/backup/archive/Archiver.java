@@ -101,6 +101,11 @@ public final class Archiver {
     return last;
   }
 
+  /// Makes the next point independent of all earlier ones. It needs a new base backup.
+  public void startOver() {
+    last = null;
+  }
+
   /// Returns whether the next point can have all changes of a table of the last one.
   public boolean isTracked(TableBackup table) {
     return !untracked.contains(table.tracking().table());

@@ -5,7 +5,6 @@ import dev.gamut.backup.repository.Archive;
 import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.repository.Backups.Saved;
 import dev.gamut.backup.repository.Lineage;
-import dev.gamut.backup.repository.RestorePoint;
 import dev.gamut.backup.storage.BackupStorage.Access;
 import dev.gamut.backup.storage.FolderStorage;
 import dev.gamut.backup.storage.KeyRing;
@@ -21,12 +20,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The repository of a schedule, as the node that runs it knows it. Used by one thread.
 final class ScheduleRepository implements AutoCloseable {
-  /// Points that are tried when archiving resumes, in case the last one is damaged.
-  private static final int RESUME_POINTS = 3;
 
   private final BackupSchedule schedule;
   private final Map<String, Saved> outlines = new TreeMap<>();
@@ -116,18 +112,13 @@ final class ScheduleRepository implements AutoCloseable {
         > 1;
   }
 
-  /// Returns the restore point from which archiving continues, or null to start anew.
-  @Nullable RestorePoint lastPoint(Lineage lineage) throws IOException {
+  /// Returns whether the given restore points exist, as far as they follow the last base backup.
+  boolean hasPoints(Lineage lineage, List<String> ids) throws IOException {
     Archive archive = archive(lineage);
-    String id = archive.lastBefore(Long.MAX_VALUE);
-    for (int i = 0; i < RESUME_POINTS && id != null; i++) {
-      try {
-        return archive.read(id);
-      } catch (BackupException _) {
-        id = archive.lastBefore(Layout.millis(id));
-      }
-    }
-    return null;
+    String first = archive.bases().isEmpty() ? "" : Archive.follows(archive.bases().getLast());
+    List<String> needed = ids.stream().filter(id -> id.compareTo(first) >= 0).toList();
+    return needed.isEmpty()
+        || archive.ids(Layout.millis(needed.getFirst()), Long.MAX_VALUE).containsAll(needed);
   }
 
   @Override

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -51,6 +52,10 @@ public final class ScheduleRun {
   private final Lineage lineage;
   private final Archiver archiver;
   private final BackupWorker worker;
+
+  /// The points that were stored since the last refresh.
+  private final List<String> unverified = new ArrayList<>();
+
   private BackupStatus reported = BackupStatus.NONE;
   private String pointError;
   private String keyError = "";
@@ -83,7 +88,10 @@ public final class ScheduleRun {
           "Remove a flag if their limit is reached.");
     }
     refreshBackups();
-    RestorePoint last = schedule.isContinuous() ? repository.lastPoint(lineage) : null;
+    RestorePoint last =
+        schedule.isContinuous()
+            ? repository.archive(lineage).lastIntactBefore(Long.MAX_VALUE)
+            : null;
     archiver =
         new Archiver(
             client,
@@ -149,6 +157,7 @@ public final class ScheduleRun {
     String error;
     try {
       RestorePoint point = archiver.takePoint(repository.backups().storage(), host::requireCurrent);
+      unverified.add(point.id());
       failedPoints = 0;
       error = fault(point);
       evaluate(point, started);
@@ -208,6 +217,12 @@ public final class ScheduleRun {
     try {
       repository.refreshKeys();
       refreshBackups();
+      if (!repository.hasPoints(lineage, unverified)) {
+        host.warn(
+            LogLine.of("archive-failed", "reason", "recent restore points have been deleted"));
+        archiver.startOver();
+      }
+      unverified.clear();
       keyError = "";
     } catch (IOException | BackupException e) {
       nextRefreshNanos = System.nanoTime() + POINT_NANOS;

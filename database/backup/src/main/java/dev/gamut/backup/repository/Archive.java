@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// @param bases the oldest first; outlines are sufficient
 public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
   private static final int POINTS_READ_AHEAD = 256;
+  private static final int DAMAGED_POINTS_MAX = 3;
 
   /// Searched for the last point, before everything since the last base backup.
   private static final long RECENT_MILLIS = 600_000;
@@ -111,13 +112,26 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
     }
   }
 
+  /// Returns the last point before a time, skipping a few damaged ones; null if there is none.
+  public @Nullable RestorePoint lastIntactBefore(long toMillis) throws IOException {
+    String id = lastBefore(toMillis);
+    for (int i = 0; i < DAMAGED_POINTS_MAX && id != null; i++) {
+      try {
+        return read(id);
+      } catch (BackupException _) {
+        id = lastBefore(Layout.millis(id));
+      }
+    }
+    return null;
+  }
+
   /// Returns the last point of the previous span, or null if it has been pruned or there is none.
   public @Nullable RestorePoint previousSpan(RestorePoint point) throws IOException {
     String id = point.span().previous();
     try {
-      return id.isEmpty() ? null : RestorePoint.read(backups.storage(), name(), id);
-    } catch (NoSuchFileException _) {
-      return null;
+      return id.isEmpty() ? lastIntactBefore(point.span().fromMillis()) : read(id);
+    } catch (BackupException _) {
+      return lastIntactBefore(Layout.millis(id));
     }
   }
 

@@ -124,7 +124,14 @@ public final class BackupSelector {
     }
     Selection backup =
         tables == null ? backupOfCluster(inventory) : backupOfTables(inventory, tables, reader);
-    return requireNonNullElse(points.latest(backup.manifest()), backup);
+    try {
+      return requireNonNullElse(points.latest(backup.manifest()), backup);
+    } catch (BackupException failure) {
+      throw failure.adding(
+          "To use an earlier restore point, add --at TIME. To use the last backup, specify its"
+              + " id: "
+              + backup.id());
+    }
   }
 
   private Selection backupOfCluster(Backups.Inventory inventory) throws IOException {

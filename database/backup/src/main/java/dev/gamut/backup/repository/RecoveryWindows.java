@@ -1,5 +1,6 @@
 package dev.gamut.backup.repository;
 
+import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.storage.Layout;
 import dev.gamut.model.BackupStatus;
@@ -27,8 +28,8 @@ public final class RecoveryWindows {
 
   public static RecoveryWindows of(Archive archive) throws IOException {
     RecoveryWindows windows = new RecoveryWindows(archive);
-    String last = archive.lastBefore(Long.MAX_VALUE);
-    for (RestorePoint point = last == null ? null : archive.read(last);
+
+    for (RestorePoint point = archive.lastIntactBefore(Long.MAX_VALUE);
         point != null;
         point = archive.previousSpan(point)) {
       windows.addSpan(point);
@@ -97,12 +98,20 @@ public final class RecoveryWindows {
         millis + searched <= last.millis();
         searched = range, range *= 4) {
       for (String id : archive.ids(millis + searched, millis + range)) {
-        if (archive.read(id).startedMillis() > millis) {
+        if (startedAfter(id, millis)) {
           firstPoints.put(millis, Layout.millis(id));
           return Layout.millis(id);
         }
       }
     }
     return last.millis();
+  }
+
+  private boolean startedAfter(String id, long millis) throws IOException {
+    try {
+      return archive.read(id).startedMillis() > millis;
+    } catch (BackupException _) {
+      return false; // `gamut backup check` reports the damage.
+    }
   }
 }

@@ -65,8 +65,8 @@ public final class EncryptedStorage implements BackupStorage {
   static BackupException notEncrypted(BackupStorage storage) {
     return BackupException.refused(
         storage.location() + " is not encrypted, or has lost its directory " + Layout.KEYS,
-        "Omit the key to use this repository as it is. Encrypted backups need a new,"
-            + " empty location.");
+        "If it was encrypted, restore that directory from a copy. Otherwise omit the key:"
+            + " encrypted backups need a new, empty location.");
   }
 
   @Override

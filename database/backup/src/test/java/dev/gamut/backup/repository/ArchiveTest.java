@@ -108,6 +108,14 @@ final class ArchiveTest {
     assertEquals("a=1 b=1", archive.read(10));
   }
 
+  @Test
+  void aDamagedLastPointIsReportedWithTheAlternativesAndHidesNoRange() throws IOException {
+    archive.repository.flipBit(
+        Layout.point(archive.archive().name(), archive.points.getLast().id()));
+    assertTrue(assertRejected(-1, "damaged").remedy().contains("--at"));
+    assertEquals(List.of("10-20"), archive.windows());
+  }
+
   private List<String> faults() throws IOException {
     Archive all = archive.archive();
     return ArchiveCheck.after(all, all.bases().getFirst(), _ -> {}).faults();
