@@ -26,13 +26,16 @@ final class ForbiddenTextRules {
     refuse("Thread\\.sleep|TimeUnit\\.\\w+\\.sleep", ForbiddenTextRules::isTest);
   }
 
-  /// What lives in real time: processes that are killed or run out of disk, and the load on them.
+  /// What lives in real time: processes that are killed or run out of disk, the load on them, and
+  /// the restore points that nodes take every ten seconds.
   private static final List<String> REAL_TIME =
       List.of(
           "/RealProcessesTest.java",
           "/RecordedLoad.java",
           "/FullDiskTest.java",
           "/JoiningNodesTest.java",
+          "/ScheduleTest.java",
+          "/DisasterRecoveryTest.java",
           "/BulkLoad.java",
           "/Leaders.java");
 

@@ -22,6 +22,9 @@ final class Sources {
 
   private static final Set<String> NOT_OURS = Set.of("target", ".git", ".gamut", ".idea", ".cache");
 
+  /// Its manifest has the name of a JSON file, but is not text.
+  private static final Path ENCRYPTED_SAMPLE = Path.of("backup", "archive-1");
+
   private Sources() {}
 
   /// One file, by its path from the root, with its lines.
@@ -73,7 +76,8 @@ final class Sources {
 
     @Override
     public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-      boolean skip = NOT_OURS.contains(folder.getFileName().toString());
+      boolean skip =
+          NOT_OURS.contains(folder.getFileName().toString()) || folder.endsWith(ENCRYPTED_SAMPLE);
       return skip ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
     }
 
