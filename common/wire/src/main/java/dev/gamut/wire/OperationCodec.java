@@ -55,11 +55,7 @@ final class OperationCodec {
       case Operation.ReadView view -> ViewCodec.write(view, out.u8(47));
       case Operation.ScanReplica scan -> ViewCodec.write(scan, out);
       case Operation.CloseView of -> out.u8(48).varint(of.partition().value()).i64(of.view());
-      case CatalogChange.CreateTable(TableSpec spec) when spec.isOfFirstFormat() ->
-          spec.write(out.u8(5));
-      case CatalogChange.CreateTable(TableSpec spec) when spec.hasSettings() ->
-          spec.writeWithSettings(out.u8(28));
-      case CatalogChange.CreateTable(TableSpec spec) -> spec.writeAll(out.u8(17));
+      case CatalogChange.CreateTable(TableSpec spec) -> writeCreate(spec, out);
       case CatalogChange.CreateIndex(String table, IndexSpec index) ->
           index.write(out.u8(index.scope() == IndexSpec.Scope.GLOBAL ? 43 : 18).text(table));
       case CatalogChange.DropIndex of -> out.u8(19).text(of.table()).text(of.index());
@@ -99,6 +95,16 @@ final class OperationCodec {
       case Operation.OfTransaction(TransactionRequest request) ->
           request.write(out.u8(Operation.OfTransaction.NUMBER));
       case Operation.ChooseLeader of -> writeReplica(of.partition(), of.leader(), out.u8(26));
+    }
+  }
+
+  private static void writeCreate(TableSpec spec, ByteWriter out) {
+    if (spec.isOfFirstFormat()) {
+      spec.write(out.u8(5));
+    } else if (spec.hasSettings()) {
+      spec.writeWithSettings(out.u8(28));
+    } else {
+      spec.writeAll(out.u8(17));
     }
   }
 

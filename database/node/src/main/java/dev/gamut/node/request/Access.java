@@ -18,7 +18,6 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
-import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.LockRequest;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.BackupChange;
@@ -265,22 +264,15 @@ public final class Access {
       case Operation.ReadView of -> of(user, Right.READ, of.partition());
       case ReadViewChanges of -> of(user, Right.READ, of.partition());
       case Operation.CloseView of -> of(user, Right.READ, of.partition());
-      case Operation.KeepChanges _, Operation.ScanStored _ -> NODES_ONLY;
       case Operation.OfCopy(CopyRequest step) -> ofLoad(user, partition, step);
       case Operation.Put _, Operation.Delete _, Operation.Update _ ->
           of(user, Right.WRITE, partition);
       case Operation.GetConflicts conflicts -> of(user, Right.READ, conflicts.partition());
       case Operation.ChooseLeader choice -> of(user, Right.ADMINISTER, choice.partition());
-      case Operation.OfLocks(LockRequest.List _) -> of(user, Right.READ, LocksTable.NAME);
-      case Operation.OfLocks(LockRequest.Acquire(Claim claim, _))
-          when claim.lock().equals(BackupSchedule.LOCK) ->
-          NODES_ONLY;
-      case Operation.OfLocks(LockRequest.Change _), Operation.OfLocks(LockRequest.Renew _) ->
-          of(user, Right.WRITE, LocksTable.NAME);
-      case Operation.OfTransaction(TransactionRequest asked) ->
-          asked instanceof TransactionRequest.Commit(List<Step> steps)
-              ? ofSteps(user, partition, steps)
-              : NODES_ONLY;
+      case Operation.OfLocks(LockRequest asked) -> ofLocks(user, asked);
+      case Operation.OfTransaction(TransactionRequest.Commit(List<Step> steps)) ->
+          ofSteps(user, partition, steps);
+      case Operation.KeepChanges _, Operation.ScanStored _, Operation.OfTransaction _ -> NODES_ONLY;
       case CatalogChange.CreateTable(var spec) -> of(user, toCreate(spec), spec.name());
       case CatalogChange.CopyTable(var wanted) -> of(user, Right.ADMINISTER, wanted.name());
       case CatalogChange.ProceedCopy(TableId table, CatalogChange.CopyStep step, _) ->
@@ -376,6 +368,14 @@ public final class Access {
     return RestoreCheck.isLoad(step) && (table == null || restored.contains(table))
         ? of(user, Right.ADMINISTER, partition)
         : NODES_ONLY;
+  }
+
+  private Result.@Nullable Refused ofLocks(User user, LockRequest request) {
+    return switch (request) {
+      case LockRequest.List _ -> of(user, Right.READ, LocksTable.NAME);
+      case LockRequest.Acquire of when of.claim().lock().equals(BackupSchedule.LOCK) -> NODES_ONLY;
+      case LockRequest.Change _, LockRequest.Renew _ -> of(user, Right.WRITE, LocksTable.NAME);
+    };
   }
 
   /// Whoever takes the first lock makes the table of locks, and the first consumer its own.
