@@ -1,6 +1,5 @@
 package dev.gamut.backup.repository;
 
-import dev.gamut.backup.read.TableReader;
 import dev.gamut.backup.storage.Layout;
 import dev.gamut.base.Invariant;
 import dev.gamut.model.LastBackup;
@@ -212,7 +211,7 @@ public record Manifest(
 
   /// The snapshots that contain exactly the saved items of a partition.
   ///
-  /// @param state see [TableReader.Contents]
+  /// @param state see `TableReader.Contents`
   /// @param fromMillis the time of the snapshot that was read: an earlier one may have more items
   /// @param untilMillis when the first item expires; [Long#MAX_VALUE] if none does
   public record Validity(String state, long fromMillis, long untilMillis) {
