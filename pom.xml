@@ -50,6 +50,8 @@
   <properties>
     <revision>0.4.0</revision>
     <java.release>25</java.release>
+    <!-- The modules that applications depend on set java.release to this. -->
+    <client.java.release>21</client.java.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
     <!-- One place for every version; why each library is there: docs/internals/dependencies.md. -->
@@ -427,7 +429,7 @@
           <version>3.5.4</version>
           <configuration>
             <!-- This collector takes a tenth less processor time than the usual one. -->
-            <argLine>${surefire.compiler} ${surefire.argLine} -XX:+UseSerialGC -Dgamut.testMode=true -ea -Xmx2g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
+            <argLine>${surefire.compiler} ${surefire.argLine} -XX:+UseSerialGC -Dgamut.testMode=true -ea -Xmx2g --enable-native-access=ALL-UNNAMED  -Dsun.misc.unsafe.memory.access=allow</argLine>
             <!-- Two classes at a time, each alone in its JVM: what one plants or clogs there, no
                  other sees. In an order that is the same everywhere. -->
             <forkCount>${forkCount}</forkCount>

@@ -11,6 +11,7 @@
   <description>The public gRPC service definition and the Java stubs generated from it.</description>
 
   <properties>
+    <java.release>${client.java.release}</java.release>
     <module.name>dev.gamut.api</module.name>
   </properties>
 

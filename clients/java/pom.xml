@@ -11,6 +11,7 @@
   <description>The Java client.</description>
 
   <properties>
+    <java.release>${client.java.release}</java.release>
     <module.name>dev.gamut.client</module.name>
     <javadoc.skip>false</javadoc.skip>
   </properties>

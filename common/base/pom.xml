@@ -11,6 +11,7 @@
   <description>Byte strings, identifiers, hybrid logical time, binary encoding and invariant checks.</description>
 
   <properties>
+    <java.release>${client.java.release}</java.release>
     <module.name>dev.gamut.base</module.name>
     <javadoc.skip>false</javadoc.skip>
   </properties>

@@ -11,6 +11,7 @@
   <description>The implementations of the I/O interfaces on the operating system: Netty, TLS, files and clocks.</description>
 
   <properties>
+    <java.release>${client.java.release}</java.release>
     <module.name>dev.gamut.real</module.name>
   </properties>
 

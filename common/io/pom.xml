@@ -11,6 +11,7 @@
   <description>Interfaces to the disk, network, clock and event loop, which the simulator can replace.</description>
 
   <properties>
+    <java.release>${client.java.release}</java.release>
     <module.name>dev.gamut.world</module.name>
   </properties>
 

@@ -11,6 +11,7 @@
   <description>The data model: keys, values, table specifications, consistency levels and the catalog.</description>
 
   <properties>
+    <java.release>${client.java.release}</java.release>
     <module.name>dev.gamut.model</module.name>
     <javadoc.skip>false</javadoc.skip>
   </properties>

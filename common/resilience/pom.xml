@@ -11,6 +11,7 @@
   <description>Circuit breakers, bulkheads, retry budgets and backoff, for Gamut and for applications.</description>
 
   <properties>
+    <java.release>${client.java.release}</java.release>
     <module.name>dev.gamut.resilience</module.name>
     <javadoc.skip>false</javadoc.skip>
   </properties>

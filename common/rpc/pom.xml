@@ -11,6 +11,7 @@
   <description>Request channels from a client or node to a node, with flow control and circuit breakers.</description>
 
   <properties>
+    <java.release>${client.java.release}</java.release>
     <module.name>dev.gamut.channel</module.name>
   </properties>
 

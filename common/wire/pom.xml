@@ -11,6 +11,7 @@
   <description>The binary protocol between clients and nodes and between nodes.</description>
 
   <properties>
+    <java.release>${client.java.release}</java.release>
     <module.name>dev.gamut.wire</module.name>
   </properties>
 

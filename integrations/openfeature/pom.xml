@@ -11,6 +11,7 @@
   <description>An OpenFeature provider for feature flags stored in Gamut.</description>
 
   <properties>
+    <java.release>${client.java.release}</java.release>
     <module.name>dev.gamut.openfeature</module.name>
     <javadoc.skip>false</javadoc.skip>
   </properties>

@@ -11,6 +11,7 @@
   <description>OpenTelemetry tracing for the Java client.</description>
 
   <properties>
+    <java.release>${client.java.release}</java.release>
     <module.name>dev.gamut.opentelemetry</module.name>
     <javadoc.skip>false</javadoc.skip>
   </properties>

@@ -10,6 +10,10 @@
   <artifactId>gamut-testing</artifactId>
   <description>Test support: seeded generators, golden files and the script runner.</description>
 
+  <properties>
+    <java.release>${client.java.release}</java.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.gamut</groupId>

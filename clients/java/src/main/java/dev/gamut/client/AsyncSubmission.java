@@ -16,7 +16,7 @@ final class AsyncSubmission<T> extends Submission {
     this.result = result;
     if (observed != null) {
       // Whoever cancels the future, or gives it a time limit, no longer waits for the reply.
-      var _ = future.whenComplete((_, failure) -> observed.ended(null, failure));
+      var unused = future.whenComplete((unused2, failure) -> observed.ended(null, failure));
     }
   }
 

@@ -121,8 +121,8 @@ public final class ChangeConsumer {
       }
     } catch (ExecutionException e) {
       switch (e.getCause()) {
-        case GamutException.InterruptedCallException _ -> Thread.currentThread().interrupt();
-        case GamutException.ClosedException _ when Thread.currentThread().isInterrupted() -> {}
+        case GamutException.InterruptedCallException unused -> Thread.currentThread().interrupt();
+        case GamutException.ClosedException unused when Thread.currentThread().isInterrupted() -> {}
         case GamutException failure -> throw failure;
         case Error error -> throw error;
         case null, default -> throw new IllegalStateException(e.getCause());
@@ -222,7 +222,7 @@ public final class ChangeConsumer {
         threads.sleep(POLL);
       }
       if (positions.isOver(stage)) {
-        boolean _ = ended.complete(null);
+        boolean unused = ended.complete(null);
       }
     }
 
@@ -235,18 +235,18 @@ public final class ChangeConsumer {
       while (!ended.isDone()) {
         try {
           step.run();
-        } catch (InterruptedException | GamutException.InterruptedCallException _) {
+        } catch (InterruptedException | GamutException.InterruptedCallException unused) {
           // It was closed, or interrupted by its handler.
-          var _ = Thread.interrupted();
+          var unused2 = Thread.interrupted();
         } catch (GamutException e) {
           if (e.mayPass() || e instanceof GamutException.FencedException) {
             // Fenced: another program has the partition since.
             scheduler.awaitUninterruptibly(ended, FAILURE_PAUSE_MIN);
           } else {
-            boolean _ = ended.completeExceptionally(e);
+            boolean unused = ended.completeExceptionally(e);
           }
         } catch (RuntimeException | Error e) {
-          boolean _ = ended.completeExceptionally(e);
+          boolean unused = ended.completeExceptionally(e);
         }
       }
     }
@@ -263,7 +263,7 @@ public final class ChangeConsumer {
       }
       try (HeldLock lock = threads.whileIdle(lock(partition)::acquire)) {
         held.add(partition);
-        boolean _ = lock.run(_ -> follow(partition, lock));
+        boolean unused = lock.run(unused2 -> follow(partition, lock));
       } finally {
         held.remove(partition);
       }
@@ -367,7 +367,7 @@ public final class ChangeConsumer {
     private void saveOnce(PartitionProgress progress) {
       boolean wasInterrupted = Thread.interrupted();
       try {
-        boolean _ = progress.trySave();
+        boolean unused = progress.trySave();
       } catch (GamutException e) {
         scheduler
             .logger()
@@ -430,7 +430,7 @@ public final class ChangeConsumer {
     private void pause(Duration time) {
       try {
         scheduler.get(ended, time.toNanos());
-      } catch (ExecutionException | TimeoutException _) {
+      } catch (ExecutionException | TimeoutException unused) {
         // The caller checks whether the run has ended.
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -463,7 +463,7 @@ public final class ChangeConsumer {
 
     @Override
     public void close() {
-      boolean _ = ended.complete(null);
+      boolean unused = ended.complete(null);
       threads.stop();
       try (registration) {
         // The partitions' threads save their positions and release their locks.
@@ -472,7 +472,7 @@ public final class ChangeConsumer {
           // A handler may ignore the interrupt, and then its thread saves nothing.
           active.forEach(this::saveOnce);
           threads.interruptAll();
-          boolean _ = threads.awaitTermination(GRACE_AFTER_INTERRUPT);
+          boolean unused2 = threads.awaitTermination(GRACE_AFTER_INTERRUPT);
         }
       }
       while (!threads.awaitTermination(GRACE)) {

@@ -70,7 +70,7 @@ final class ChangePublisher implements Flow.Publisher<ChangeEvent> {
       }
       if (!isEnded && wanted > 0 && !isAsking) {
         isAsking = true;
-        var _ = source.next(WAIT).thenAccept(this::arrived);
+        var unused = source.next(WAIT).thenAccept(this::arrived);
       }
     }
 

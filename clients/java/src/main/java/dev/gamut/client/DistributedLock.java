@@ -120,7 +120,7 @@ public final class DistributedLock {
   private record Attempt(LockAnswer answer, @Nullable HeldLock lock) {
     void giveUp() {
       if (lock != null) {
-        var _ = lock.giveUp();
+        var unused = lock.giveUp();
       }
     }
   }
@@ -166,9 +166,9 @@ public final class DistributedLock {
     try {
       return await(asked);
     } catch (GamutException e) {
-      var _ = gamut.send(new LockCall.Release(claim.id(), timeout));
+      var unused = gamut.send(new LockCall.Release(claim.id(), timeout));
       // An answer may be on its way, or the claim may be made only now.
-      var _ = asked.thenAccept(Attempt::giveUp);
+      var unused2 = asked.thenAccept(Attempt::giveUp);
       throw e;
     }
   }

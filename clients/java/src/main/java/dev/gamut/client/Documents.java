@@ -261,7 +261,7 @@ public final class Documents<T> {
                   changed.set(after);
                   return Optional.ofNullable(after).map(codec::encode);
                 });
-    return written.flatMap(_ -> Optional.ofNullable(changed.get()));
+    return written.flatMap(unused -> Optional.ofNullable(changed.get()));
   }
 
   private static <T> T given(T changed) {

@@ -415,7 +415,7 @@ public final class Gamut implements AutoCloseable, Locks {
   }
 
   void change(CatalogChange change) {
-    Reply.Changed _ =
+    Reply.Changed unused =
         Results.as(Reply.Changed.class, call(new Call.Change(change, CHANGE_DEADLINE.toNanos())));
   }
 
@@ -484,7 +484,8 @@ public final class Gamut implements AutoCloseable, Locks {
     submission.principal = principal;
     mailbox.submit(submission);
     if (givenUp != null && cancellation != null) {
-      var _ = givenUp.whenComplete((_, _) -> world.loop().post(cancellation::cancel));
+      var unused =
+          givenUp.whenComplete((unused2, unused3) -> world.loop().post(cancellation::cancel));
     }
     return submission.future;
   }

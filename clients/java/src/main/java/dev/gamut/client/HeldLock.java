@@ -51,7 +51,7 @@ public final class HeldLock implements AutoCloseable {
     this.keeper =
         new LeaseKeeper(
             (call, done) -> {
-              var _ = gamut.send(call, reply -> tell(done, reply));
+              var unused = gamut.send(call, reply -> tell(done, reply));
             },
             world.loop(),
             world.clock(),
@@ -199,7 +199,9 @@ public final class HeldLock implements AutoCloseable {
       isClosed = true;
     }
     gamut.world().loop().post(keeper::stop);
-    return gamut.send(new LockCall.Release(claim.id(), CLOSE_MAX.toNanos())).handle((_, _) -> true);
+    return gamut
+        .send(new LockCall.Release(claim.id(), CLOSE_MAX.toNanos()))
+        .handle((unused, unused2) -> true);
   }
 
   @Override

@@ -59,7 +59,7 @@ public sealed interface Locks permits Gamut {
     Gamut gamut = (Gamut) this;
     Reply reply =
         gamut.call(new LockCall.Release(requireGiven(claim, "claim"), gamut.deadline().toNanos()));
-    if (reply instanceof Reply.LockIs(LockAnswer answer, _)) {
+    if (reply instanceof Reply.LockIs(LockAnswer answer, var unused)) {
       return answer.state() == LockAnswer.State.RELEASED;
     }
     throw Results.failure(reply);

@@ -76,7 +76,7 @@ public final class Query<T> implements Iterable<T> {
             wanted.from(),
             wanted.to(),
             wanted.limit());
-    var _ = changed.range();
+    var unused = changed.range();
     return with(changed);
   }
 

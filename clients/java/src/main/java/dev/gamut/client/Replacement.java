@@ -77,7 +77,7 @@ final class Replacement {
     }
     for (PerItem<WriteResult> result : results) {
       // Throws what kept an item from being written.
-      WriteResult _ = result.get();
+      WriteResult unused = result.get();
     }
   }
 
@@ -104,7 +104,7 @@ final class Replacement {
   private WriteResult await(CompletableFuture<WriteResult> sent) {
     try {
       return scheduler.get(sent);
-    } catch (InterruptedException _) {
+    } catch (InterruptedException unused) {
       Thread.currentThread().interrupt();
       throw new GamutException.InterruptedCallException(
           "interrupted while waiting for the response; a write may still be applied");
@@ -144,7 +144,7 @@ final class Replacement {
 
   static boolean putIf(TableAttempt attempt, Key key, Value value, WriteOptions options) {
     WriteResult result = attempt.table().put(key, value, options);
-    if (result instanceof WriteResult.Applied(Version version, _)) {
+    if (result instanceof WriteResult.Applied(Version version, var unused)) {
       awaitVisible(attempt, key, version);
     }
     return isApplied(result);
@@ -163,13 +163,13 @@ final class Replacement {
     long time = Math.min(VISIBLE_NANOS_MAX, table.deadline().toNanos());
     ReadOptions atomic = ReadOptions.DEFAULT.at(Level.atomic()).within(Duration.ofNanos(time));
     if (mayLag && Defect.FAIL_AFTER_APPLIED_WRITE.isPlanted()) {
-      ReadResult _ = table.get(key, atomic);
+      ReadResult unused = table.get(key, atomic);
     }
     long end = table.scheduler().nanoTime() + time;
     while (mayLag && table.scheduler().nanoTime() < end) {
       try {
         mayLag = !table.get(key, atomic).context().seen().covers(decided.dot());
-      } catch (GamutException _) {
+      } catch (GamutException unused) {
         // An exception would tell the caller that nothing changed.
         return;
       }
@@ -181,15 +181,15 @@ final class Replacement {
   /// @throws GamutException.UnknownOutcomeException if it may have been applied
   static boolean isApplied(WriteResult result) {
     return switch (result) {
-      case WriteResult.Applied _ -> true;
-      case WriteResult.Rejected _ -> false;
-      case WriteResult.Unknown(Outcome.Cause cause, _) ->
+      case WriteResult.Applied unused -> true;
+      case WriteResult.Rejected unused -> false;
+      case WriteResult.Unknown(Outcome.Cause cause, var unused) ->
           throw new GamutException.UnknownOutcomeException(cause);
     };
   }
 
   /// A rejected delete has succeeded too: the value that it was to remove no longer exists.
   private static void requireKnown(WriteResult deleted) {
-    boolean _ = isApplied(deleted);
+    boolean unused = isApplied(deleted);
   }
 }

@@ -83,8 +83,8 @@ final class RerunQueue {
 
   private void awaitRemoval(CompletableFuture<Boolean> removal, long waitNanos) {
     try {
-      Boolean _ = scheduler.get(removal, waitNanos);
-    } catch (TimeoutException | ExecutionException _) {
+      Boolean unused = scheduler.get(removal, waitNanos);
+    } catch (TimeoutException | ExecutionException unused) {
       // The caller checks the queue and its deadline again.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

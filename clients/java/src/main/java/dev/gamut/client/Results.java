@@ -69,7 +69,7 @@ final class Results {
       case Reply.Failed(Failure failure) -> GamutException.of(failure);
       case Reply.ChangesGone(Failure failure, ChangePosition oldest) ->
           new GamutException.ChangesGoneException(failure.message(), oldest);
-      case Reply.Written(Outcome.Unknown(Outcome.Cause cause), _) ->
+      case Reply.Written(Outcome.Unknown(Outcome.Cause cause), var unused) ->
           new GamutException.UnknownOutcomeException(cause);
       default -> throw Invariant.unreachable("a reply to another call: " + reply);
     };

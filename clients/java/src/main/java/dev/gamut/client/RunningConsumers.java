@@ -26,7 +26,7 @@ final class RunningConsumers {
       if (stopsOnShutdown) {
         Runtime.getRuntime().addShutdownHook(registration.hook);
       }
-    } catch (IllegalStateException _) {
+    } catch (IllegalStateException unused) {
       // The JVM is already shutting down, and the consumer was started regardless.
     }
     return registration;
@@ -65,7 +65,7 @@ final class RunningConsumers {
       stopped.complete(null);
       try {
         Runtime.getRuntime().removeShutdownHook(hook);
-      } catch (IllegalStateException _) {
+      } catch (IllegalStateException unused) {
         // The hook is running.
       }
     }

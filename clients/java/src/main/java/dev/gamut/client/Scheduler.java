@@ -54,7 +54,7 @@ interface Scheduler {
 
         @Override
         public void start(Runnable task) {
-          Thread _ = Thread.startVirtualThread(task);
+          Thread unused = Thread.startVirtualThread(task);
         }
 
         @Override
@@ -124,10 +124,10 @@ interface Scheduler {
     boolean isInterrupted = false;
     while (!future.isDone() && endNanos - nanoTime() > 0) {
       try {
-        var _ = get(future, endNanos - nanoTime());
-      } catch (InterruptedException _) {
+        var unused = get(future, endNanos - nanoTime());
+      } catch (InterruptedException unused) {
         isInterrupted = true;
-      } catch (ExecutionException | TimeoutException _) {
+      } catch (ExecutionException | TimeoutException unused) {
         break;
       }
     }

@@ -106,7 +106,7 @@ final class SimulatedScheduler implements Scheduler {
     try {
       awaitCompletion(future);
       return future.get();
-    } catch (InterruptedException _) {
+    } catch (InterruptedException unused) {
       Thread.currentThread().interrupt();
       throw new GamutException.InterruptedCallException("interrupted while waiting for a response");
     } catch (ExecutionException e) {
@@ -119,7 +119,7 @@ final class SimulatedScheduler implements Scheduler {
     CompletableFuture<Boolean> isOver = new CompletableFuture<>();
     Loop.Timer timer =
         world.loop().schedule(nanoTime() + timeoutNanos, () -> isOver.complete(true));
-    var _ = future.whenComplete((_, _) -> isOver.complete(true));
+    var unused = future.whenComplete((unused2, unused3) -> isOver.complete(true));
     awaitCompletion(isOver);
     timer.cancel();
   }
@@ -128,12 +128,12 @@ final class SimulatedScheduler implements Scheduler {
   private void awaitCompletion(CompletableFuture<?> future) throws InterruptedException {
     Thread thread = Thread.currentThread();
     if (!thread.isInterrupted()) {
-      Boolean _ =
+      Boolean unused =
           steps.await(
               resume -> {
                 Runnable wake = () -> world.loop().post(() -> resume.accept(true));
                 waiting.put(thread, wake);
-                var _ = future.whenComplete((_, _) -> wake.run());
+                var unused2 = future.whenComplete((unused3, unused4) -> wake.run());
               });
       waiting.remove(thread);
     }

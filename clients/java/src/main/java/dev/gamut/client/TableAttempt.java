@@ -45,7 +45,7 @@ record TableAttempt(Table table, TableSpec spec) {
 
   /// Runs steps that have no result, see [#run].
   static void perform(Table table, Intent intent, Consumer<TableAttempt> steps) {
-    Boolean _ =
+    Boolean unused =
         run(
             table,
             intent,
@@ -65,7 +65,7 @@ record TableAttempt(Table table, TableSpec spec) {
           failure instanceof GamutException.NoSuchTableException
               ? table.known()
               : table.described();
-    } catch (GamutException.UnavailableException | GamutException.OverloadedException _) {
+    } catch (GamutException.UnavailableException | GamutException.OverloadedException unused) {
       throw failure;
     }
     if (current.id().equals(chosen.id())) {

@@ -75,7 +75,7 @@ final class TableConversion {
     dev.gamut.model.Table found;
     try {
       found = table.described();
-    } catch (GamutException.UnavailableException | GamutException.OverloadedException _) {
+    } catch (GamutException.UnavailableException | GamutException.OverloadedException unused) {
       // The conversion has started, so this must not be reported as "nothing changed".
       return false;
     }

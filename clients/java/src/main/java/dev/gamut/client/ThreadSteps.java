@@ -23,7 +23,7 @@ final class ThreadSteps implements Steps {
 
   @Override
   public <T> void start(Supplier<T> work, Consumer<T> done) {
-    Thread _ =
+    Thread unused =
         Thread.startVirtualThread(
             () -> {
               T result = work.get();

@@ -103,7 +103,7 @@ public final class Transaction {
           "the transaction has ended; do not use it or its tables outside the"
               + " transaction function");
     }
-    return items.computeIfAbsent(new ItemKey(table.name(), key), _ -> new Touched());
+    return items.computeIfAbsent(new ItemKey(table.name(), key), unused -> new Touched());
   }
 
   /// A key that is about to be written.
@@ -121,7 +121,7 @@ public final class Transaction {
   private Touched replace(Table table, Key key, Condition condition) {
     Touched item = write(table, key, condition);
     if (item.write instanceof Call.Update) {
-      Optional<Value> _ = get(table, key);
+      Optional<Value> unused = get(table, key);
     }
     return item;
   }
@@ -204,7 +204,7 @@ public final class Transaction {
   private static Value changed(Call.Update update, Item.@Nullable Sibling held) {
     long atMillis = held == null ? 0 : held.version().time().millis();
     return switch (update.change().apply(held, atMillis, Limits.VALUE_SIZE_MAX)) {
-      case DocumentChange.Changed(Value document, _) -> document;
+      case DocumentChange.Changed(Value document, var unused) -> document;
       case DocumentChange.Impossible(String why) ->
           throw refused(update.table(), update.key(), why);
     };
@@ -230,7 +230,7 @@ public final class Transaction {
     items.values().forEach(item -> item.write = null);
     try {
       return commit() || trouble != null;
-    } catch (GamutException _) {
+    } catch (GamutException unused) {
       return true;
     }
   }
@@ -265,7 +265,7 @@ public final class Transaction {
     }
     Call.Transact transact = new Call.Transact(parts, terms());
     Reply reply = gamut.call(transact);
-    if (!(reply instanceof Reply.Written(Outcome outcome, _))) {
+    if (!(reply instanceof Reply.Written(Outcome outcome, var unused))) {
       trouble = Results.failure(reply);
       if (trouble instanceof GamutException.UnavailableException) {
         return false;
@@ -273,13 +273,15 @@ public final class Transaction {
       throw trouble;
     }
     return switch (outcome) {
-      case Outcome.Applied _ -> true;
+      case Outcome.Applied unused2 -> true;
       case Outcome.Aborted aborted when aborted.isCollision() -> false;
       // Whatever became of it, nothing was to be done.
-      case Outcome.Unknown _ when !isWritten -> false;
+      case Outcome.Unknown unused2 when !isWritten -> false;
       case Outcome.Aborted aborted -> throw refused(transact, aborted);
-      case Outcome.Rejected _, Outcome.Changed _, Outcome.Impossible _, Outcome.Unknown _ ->
-          throw Results.failure(reply);
+      case Outcome.Rejected unused2 -> throw Results.failure(reply);
+      case Outcome.Changed unused2 -> throw Results.failure(reply);
+      case Outcome.Impossible unused2 -> throw Results.failure(reply);
+      case Outcome.Unknown unused2 -> throw Results.failure(reply);
     };
   }
 

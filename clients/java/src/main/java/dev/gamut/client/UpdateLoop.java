@@ -185,7 +185,7 @@ final class UpdateLoop {
   /// Replaces whatever is there, siblings included.
   void replace(TableAttempt attempt, Value value) {
     if (attempt.takesOnlyConditions()) {
-      Optional<Value> _ = decide(attempt, null, _ -> Optional.of(value));
+      Optional<Value> unused = decide(attempt, null, unused2 -> Optional.of(value));
       return;
     }
     while (!isWritten(attempt, value, replacing(attempt))) {
@@ -289,7 +289,7 @@ final class UpdateLoop {
     if (attempt.keepsSiblings()
         && options.condition() instanceof Condition.Seen
         && Defect.IGNORE_REJECTED_UPDATE.isPlanted()) {
-      boolean _ = Replacement.isApplied(table.put(key, value, options.within(left())));
+      boolean unused = Replacement.isApplied(table.put(key, value, options.within(left())));
       return true;
     }
     return Replacement.isApplied(attempt.table().put(key, value, options.within(left())));

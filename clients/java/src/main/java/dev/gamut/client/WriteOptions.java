@@ -39,7 +39,7 @@ public record WriteOptions(
     Invariant.requireGiven(condition, "condition");
     Quorums.requireOfRequest(quorum);
     if (ttl != null && !ttl.isZero()) {
-      var _ = Value.ttlMillis(ttl);
+      var unused = Value.ttlMillis(ttl);
     }
   }
 
@@ -117,7 +117,7 @@ public record WriteOptions(
 
   /// A condition of one item, with the fence of these options.
   Condition fenced(Condition other) {
-    return condition instanceof Condition.Fenced(String lock, long token, _)
+    return condition instanceof Condition.Fenced(String lock, long token, var unused)
             && !(other instanceof Condition.Fenced)
         ? new Condition.Fenced(lock, token, other)
         : other;

@@ -45,10 +45,10 @@ public sealed interface WriteResult {
     Optional<Receipt> receipt = Optional.ofNullable(given);
     return switch (outcome) {
       case Outcome.Applied(Version version) -> new Applied(version, receipt);
-      case Outcome.Changed(Version version, _) -> new Applied(version, receipt);
+      case Outcome.Changed(Version version, var unused) -> new Applied(version, receipt);
       case Outcome.Rejected(Version current) -> new Rejected(current, receipt);
-      case Outcome.Impossible(Version current, _) -> new Rejected(current, receipt);
-      case Outcome.Aborted _ -> throw Invariant.unreachable("the outcome of a transaction");
+      case Outcome.Impossible(Version current, var unused) -> new Rejected(current, receipt);
+      case Outcome.Aborted unused -> throw Invariant.unreachable("the outcome of a transaction");
       case Outcome.Unknown(Outcome.Cause cause) -> new Unknown(cause, receipt);
     };
   }

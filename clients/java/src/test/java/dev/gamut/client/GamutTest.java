@@ -269,7 +269,7 @@ final class GamutTest {
   @Test
   void aBlockingCallOnTheClientsOwnThreadIsRefused() throws Exception {
     CompletableFuture<Object> result =
-        carts.async().get(Key.of("k")).thenApply(_ -> blockingCall());
+        carts.async().get(Key.of("k")).thenApply(unused -> blockingCall());
     // When the future was complete before the action was attached, this thread ran it.
     Object got = result.get();
     assertTrue(got instanceof IllegalStateException || got.equals("went through"));

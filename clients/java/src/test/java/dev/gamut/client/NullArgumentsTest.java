@@ -175,7 +175,7 @@ final class NullArgumentsTest {
             Map.entry(SessionView.class, new SessionMarks(SessionToken.EMPTY)),
             Map.entry(Flag.class, Flag.on("f")),
             Map.entry(Degradation.class, Degradation.NONE),
-            Map.entry(Consumer.class, (Consumer<Object>) _ -> {})));
+            Map.entry(Consumer.class, (Consumer<Object>) unused -> {})));
     return samples;
   }
 

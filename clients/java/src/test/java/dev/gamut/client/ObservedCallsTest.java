@@ -113,12 +113,12 @@ final class ObservedCallsTest {
 
   @Test
   void whatATransactionThrowsEndsIt() {
-    gamut.transaction(_ -> {});
+    gamut.transaction(unused -> {});
     assertThrows(
         ArithmeticException.class,
         () ->
             gamut.transaction(
-                _ -> {
+                unused -> {
                   throw new ArithmeticException();
                 }));
     assertEquals(List.of("ended", "ArithmeticException"), ends);
@@ -164,7 +164,7 @@ final class ObservedCallsTest {
       assertTrue(table.put("k", "v").isApplied());
       assertEquals("v", table.get("k").text().orElseThrow());
       assertEquals("v", table.as(Codec.text()).async().get("k").join().orElseThrow());
-      other.transaction(_ -> {});
+      other.transaction(unused -> {});
     }
   }
 

@@ -60,7 +60,7 @@ final class ThreadStepsTest {
   @Test
   void whoWaitsForALoopThatEndedIsGivenUp() {
     CompletableFuture<Boolean> isGivenUp = new CompletableFuture<>();
-    Consumer<Consumer<String>> unanswered = _ -> {};
+    Consumer<Consumer<String>> unanswered = unused -> {};
     steps.start(
         () -> {
           try {
@@ -70,7 +70,7 @@ final class ThreadStepsTest {
             throw e;
           }
         },
-        _ -> {});
+        unused -> {});
     steps.end();
     assertTrue(isGivenUp.join());
   }

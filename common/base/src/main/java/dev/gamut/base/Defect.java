@@ -490,7 +490,7 @@ public enum Defect {
   /// Not synchronized: concurrent hits may be undercounted, but never as zero.
   private static final long[] HITS = new long[PLANTED.length];
 
-  private static Consumer<Defect> observer = _ -> {};
+  private static Consumer<Defect> observer = unused -> {};
 
   /// Whether this bug is enabled. Call it last in a condition, so that a hit means that the bug
   /// changed the behavior.

@@ -138,7 +138,7 @@ public enum DefensiveBranch {
   /// A client refreshes its catalog after a node has rejected its route.
   STALE_ROUTE_REFRESHED;
 
-  private static Consumer<DefensiveBranch> observer = _ -> {};
+  private static Consumer<DefensiveBranch> observer = unused -> {};
 
   /// Records that this branch was taken.
   public void taken() {

@@ -28,9 +28,9 @@ final class TestModeTest {
       try {
         Defect.plant(Set.of(Defect.SKIP_SYNC));
       } catch (IllegalStateException e) {
-        IO.print(e.getMessage() + "; ");
+        System.out.print(e.getMessage() + "; ");
       }
-      IO.print("enabled: " + Defect.SKIP_SYNC.isPlanted());
+      System.out.print("enabled: " + Defect.SKIP_SYNC.isPlanted());
     }
   }
 

@@ -45,7 +45,7 @@ public final class BatonSteps implements Steps {
                   () -> {
                     try {
                       work.run();
-                    } catch (Ended _) {
+                    } catch (Ended unused) {
                       // Nothing is left to do.
                     } catch (Throwable e) {
                       thrown = e;
@@ -112,7 +112,7 @@ public final class BatonSteps implements Steps {
       return world.get();
     }
     FutureTask<T> task = new FutureTask<>(world::get);
-    Thread _ = Thread.startVirtualThread(task);
+    Thread unused = Thread.startVirtualThread(task);
     try {
       return task.get();
     } catch (InterruptedException e) {

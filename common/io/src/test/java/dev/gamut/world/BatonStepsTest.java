@@ -45,7 +45,8 @@ final class BatonStepsTest {
     steps.start(
         () ->
             steps
-                .<Integer, String>awaitAll(List.of(1, 2, 3), (_, answer) -> questions.add(answer))
+                .<Integer, String>awaitAll(
+                    List.of(1, 2, 3), (unused, answer) -> questions.add(answer))
                 .toString(),
         log::add);
     answer(2, "c");
@@ -89,7 +90,7 @@ final class BatonStepsTest {
               () -> {
                 Thread.currentThread().interrupt();
                 for (int turn = 0; turn < 1_000; turn++) {
-                  new BatonSteps().start(() -> "done", _ -> {});
+                  new BatonSteps().start(() -> "done", unused -> {});
                 }
                 if (Thread.interrupted()) {
                   ended.incrementAndGet();

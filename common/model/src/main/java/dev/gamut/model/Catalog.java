@@ -314,7 +314,7 @@ public final class Catalog {
   /// Returns this catalog as an administrator may see it, without the digests of tokens.
   public Catalog withoutDigests() {
     TreeMap<String, User> shown = new TreeMap<>(users);
-    shown.replaceAll((_, user) -> user.withoutDigest());
+    shown.replaceAll((unused, user) -> user.withoutDigest());
     return withoutUsers().with(version, shown);
   }
 
@@ -331,7 +331,7 @@ public final class Catalog {
   /// Returns the same version with every table changed. The change must keep the name.
   Catalog withEach(UnaryOperator<Table> change) {
     SortedMap<String, Table> changed = new TreeMap<>(tables);
-    changed.replaceAll((_, table) -> change.apply(table));
+    changed.replaceAll((unused, table) -> change.apply(table));
     return withTables(version, changed, counters);
   }
 

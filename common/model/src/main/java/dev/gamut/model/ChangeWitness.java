@@ -35,7 +35,7 @@ public record ChangeWitness(long origin, long index, long millis, long readTo) {
       PartitionPosition behind = PartitionPosition.read(position);
       return new ChangeWitness(
           behind.origin(), behind.lastRead(), time.millis(), behind.lastRead());
-    } catch (MalformedException _) {
+    } catch (MalformedException unused) {
       return null;
     }
   }

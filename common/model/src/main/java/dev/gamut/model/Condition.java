@@ -102,7 +102,7 @@ public sealed interface Condition {
     private static long tokenBehind(int colon, String text) {
       try {
         return Long.parseLong(text, colon + 1, text.length(), 10);
-      } catch (NumberFormatException _) {
+      } catch (NumberFormatException unused) {
         return -1;
       }
     }

@@ -267,8 +267,11 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
       case String text -> Bytes.utf8(JsonSyntax.quoted(text));
       case Boolean flag -> Bytes.utf8(flag.toString());
       case BigDecimal number -> Bytes.utf8(ExactNumbers.text(number));
-      case Byte _, Short _, Integer _, Long _, java.math.BigInteger _ ->
-          Bytes.utf8(value.toString());
+      case Byte unused -> Bytes.utf8(value.toString());
+      case Short unused -> Bytes.utf8(value.toString());
+      case Integer unused -> Bytes.utf8(value.toString());
+      case Long unused -> Bytes.utf8(value.toString());
+      case java.math.BigInteger unused -> Bytes.utf8(value.toString());
       case Double number when Double.isFinite(number) ->
           Bytes.utf8(BigDecimal.valueOf(number).toString());
       default ->
@@ -325,9 +328,10 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
       size += STEP_SIZE + step.field().length();
       size +=
           switch (step) {
-            case Set(_, Bytes json) -> json.length();
-            case Append(_, Bytes json) -> json.length();
-            case Add _, Remove _ -> 0;
+            case Set(var unused, Bytes json) -> json.length();
+            case Append(var unused, Bytes json) -> json.length();
+            case Add unused -> 0;
+            case Remove unused -> 0;
           };
     }
     return size;

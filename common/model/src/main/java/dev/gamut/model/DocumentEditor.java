@@ -55,8 +55,8 @@ final class DocumentEditor {
       List<Bytes> path = FieldReader.names(step.field());
       switch (step) {
         case DocumentChange.Add add -> add(path, add, numbers);
-        case DocumentChange.Set(_, Bytes json) -> set(path, json);
-        case DocumentChange.Remove _ -> remove(path);
+        case DocumentChange.Set(var unused, Bytes json) -> set(path, json);
+        case DocumentChange.Remove unused -> remove(path);
         case DocumentChange.Append append -> append(path, append);
       }
       if (fault == null && text.length() > sizeMax) {

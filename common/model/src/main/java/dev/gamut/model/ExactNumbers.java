@@ -24,7 +24,7 @@ public final class ExactNumbers {
     try {
       BigDecimal number = new BigDecimal(json);
       return isExact(number) ? number : null;
-    } catch (NumberFormatException _) {
+    } catch (NumberFormatException unused) {
       return null;
     }
   }

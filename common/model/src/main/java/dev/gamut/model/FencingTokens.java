@@ -27,7 +27,7 @@ public record FencingTokens(long floor, SortedMap<String, Long> tokens) {
   public FencingTokens merge(FencingTokens other) {
     SortedMap<String, Long> merged = new TreeMap<>(tokens);
     merged.putAll(other.tokens);
-    merged.replaceAll((lock, _) -> Math.max(lowest(lock), other.lowest(lock)));
+    merged.replaceAll((lock, unused) -> Math.max(lowest(lock), other.lowest(lock)));
     return new FencingTokens(Math.max(floor, other.floor), merged);
   }
 

@@ -53,9 +53,12 @@ public final class IndexValues {
       }
       case BigDecimal number -> number(number);
       case BigInteger number -> number(new BigDecimal(number));
-      case Double _, Float _ -> number(new BigDecimal(value.toString()));
-      case Long _, Integer _, Short _, Byte _ ->
-          number(BigDecimal.valueOf(((Number) value).longValue()));
+      case Double unused -> number(new BigDecimal(value.toString()));
+      case Float unused -> number(new BigDecimal(value.toString()));
+      case Long unused -> number(BigDecimal.valueOf(((Number) value).longValue()));
+      case Integer unused -> number(BigDecimal.valueOf(((Number) value).longValue()));
+      case Short unused -> number(BigDecimal.valueOf(((Number) value).longValue()));
+      case Byte unused -> number(BigDecimal.valueOf(((Number) value).longValue()));
       default ->
           throw new IllegalArgumentException(
               "an index value must be a string, number or boolean, not "

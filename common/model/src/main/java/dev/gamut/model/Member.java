@@ -60,7 +60,7 @@ public record Member(NodeId id, String address, String httpAddress, String site,
   public static SortedMap<String, List<NodeId>> sites(Collection<Member> members) {
     SortedMap<String, List<NodeId>> sites = new TreeMap<>();
     for (Member member : members) {
-      sites.computeIfAbsent(member.site(), _ -> new ArrayList<>()).add(member.id());
+      sites.computeIfAbsent(member.site(), unused -> new ArrayList<>()).add(member.id());
     }
     return sites;
   }

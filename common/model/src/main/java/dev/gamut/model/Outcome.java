@@ -102,8 +102,11 @@ public sealed interface Outcome {
   default @Nullable Version written() {
     return switch (this) {
       case Applied(Version version) -> version;
-      case Changed(Version version, _) -> version;
-      case Rejected _, Impossible _, Aborted _, Unknown _ -> null;
+      case Changed(Version version, var unused) -> version;
+      case Rejected unused -> null;
+      case Impossible unused -> null;
+      case Aborted unused -> null;
+      case Unknown unused -> null;
     };
   }
 

@@ -174,6 +174,6 @@ public record Table(
         format >= Catalog.FORMAT_OPTIONS
             ? TableSettings.readAll(in)
             : format >= Catalog.FORMAT_FLAGS ? TableSettings.read(in) : TableSettings.NONE;
-    return in.valid("a table", _ -> new Table(id, spec.with(settings), partitions, indexes));
+    return in.valid("a table", unused -> new Table(id, spec.with(settings), partitions, indexes));
   }
 }

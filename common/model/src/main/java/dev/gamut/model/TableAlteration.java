@@ -161,7 +161,7 @@ public record TableAlteration(SortedMap<String, String> options) {
       options.forEach(
           (name, value) -> {
             if (TableOptions.isKnown(name)) {
-              var _ = TableOptions.named(name).parse(value);
+              var unused = TableOptions.named(name).parse(value);
             }
           });
       return null;

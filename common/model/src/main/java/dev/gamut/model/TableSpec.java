@@ -406,7 +406,9 @@ public record TableSpec(
     if (ttl < 0 || ttl > Limits.TTL_MILLIS_MAX) {
       throw new MalformedException("invalid TTL: " + ttl + " ms");
     }
-    return ttl == 0 ? spec : in.valid("a time to live", _ -> spec.withTtl(Duration.ofMillis(ttl)));
+    return ttl == 0
+        ? spec
+        : in.valid("a time to live", unused -> spec.withTtl(Duration.ofMillis(ttl)));
   }
 
   /// Serializes this definition like [#writeAll], followed by its settings.

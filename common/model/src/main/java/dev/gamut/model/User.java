@@ -94,7 +94,8 @@ public record User(String name, Bytes digest, SortedMap<String, Right> rights, l
   /// The same without these rights. Who may no longer write a table still reads it.
   public User revoked(Map<String, Right> less) {
     TreeMap<String, Right> changed = new TreeMap<>(rights);
-    less.forEach((table, right) -> changed.computeIfPresent(table, (_, has) -> has.without(right)));
+    less.forEach(
+        (table, right) -> changed.computeIfPresent(table, (unused, has) -> has.without(right)));
     return new User(name, digest, changed, changedMillis);
   }
 
@@ -138,6 +139,6 @@ public record User(String name, Bytes digest, SortedMap<String, Right> rights, l
     Bytes digest = in.bytes();
     SortedMap<String, Right> rights = readRights(in);
     long changedMillis = in.varint();
-    return in.valid("a user", _ -> new User(name, digest, rights, changedMillis));
+    return in.valid("a user", unused -> new User(name, digest, rights, changedMillis));
   }
 }

@@ -202,7 +202,7 @@ final class DocumentChangeTest {
             change = Change.set(name, amount);
           }
           case 2 -> {
-            lists.computeIfAbsent("l" + name, _ -> new ArrayList<>()).add(amount);
+            lists.computeIfAbsent("l" + name, unused -> new ArrayList<>()).add(amount);
             change = Change.append("l" + name, amount);
           }
           case 3 -> {

@@ -323,7 +323,7 @@ public final class ModelSamples {
                 "bounded=2s | eventual",
                 "whenOverloaded",
                 degradation(entropy)));
-    all.keySet().removeIf(_ -> entropy.chance(0.5));
+    all.keySet().removeIf(unused -> entropy.chance(0.5));
     return TableAlteration.parse(all);
   }
 

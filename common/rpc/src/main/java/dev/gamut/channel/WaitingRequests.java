@@ -33,7 +33,7 @@ final class WaitingRequests {
   }
 
   private void line(ChannelRequest request) {
-    lines.computeIfAbsent(request.table(), _ -> new ArrayDeque<>()).add(request);
+    lines.computeIfAbsent(request.table(), unused -> new ArrayDeque<>()).add(request);
   }
 
   boolean isEmpty() {

@@ -89,12 +89,16 @@ public sealed interface CatalogChange extends Operation
           catalog.table(from) == null
               && has(catalog, to, found -> NameGeneration.of(found.spec()) != 0);
       // A restore repeats its steps, which does no harm.
-      case OfRestore _ -> false;
+      case OfRestore unused -> false;
       // Clients do not see the backup state.
-      case BackupChange _ -> false;
+      case BackupChange unused -> false;
       // Clients do not see users.
-      case SetUser _, ChangeRights _, RemoveUser _, GrantClient _, CountFrom _ -> false;
-      case AddMember(NodeId node, String address, _, _) -> {
+      case SetUser unused -> false;
+      case ChangeRights unused -> false;
+      case RemoveUser unused -> false;
+      case GrantClient unused -> false;
+      case CountFrom unused -> false;
+      case AddMember(NodeId node, String address, var unused, var unused2) -> {
         Member found = catalog.member(node);
         yield found != null && found.address().equals(address);
       }
@@ -104,7 +108,7 @@ public sealed interface CatalogChange extends Operation
       }
       case RemoveMember(NodeId node) -> catalog.member(node) == null;
       // Repeated it does no harm, and a node goes on with it.
-      case OfNodes _ -> true;
+      case OfNodes unused -> true;
     };
   }
 

@@ -160,18 +160,24 @@ public sealed interface CopyRequest {
   /// Bytes of items that it brings.
   default int size() {
     return switch (this) {
-      case Adopt(_, List<Adopted> items) -> {
+      case Adopt(var unused, List<Adopted> items) -> {
         long size = 0;
         for (Adopted each : items) {
           size += each.size();
         }
         yield (int) Math.min(size, Integer.MAX_VALUE);
       }
-      case AdoptState(_, _, Bytes state) -> state.length();
-      case NoteProgress(_, _, Bytes progress) -> progress.length();
-      case MergeOutcomes(_, List<Bytes> pages) -> pages.stream().mapToInt(Bytes::length).sum();
-      case ReadOutcomes _, ReadLosses _, LockAll _, Converge _, UnlockAll _, DropItems _, Open _ ->
-          0;
+      case AdoptState(var unused, var unused2, Bytes state) -> state.length();
+      case NoteProgress(var unused, var unused2, Bytes progress) -> progress.length();
+      case MergeOutcomes(var unused, List<Bytes> pages) ->
+          pages.stream().mapToInt(Bytes::length).sum();
+      case ReadOutcomes unused -> 0;
+      case ReadLosses unused -> 0;
+      case LockAll unused -> 0;
+      case Converge unused -> 0;
+      case UnlockAll unused -> 0;
+      case DropItems unused -> 0;
+      case Open unused -> 0;
     };
   }
 

@@ -25,7 +25,7 @@ final class KeyFigure {
     String[] parts = figure.split("/", 4);
     try {
       return parts.length < 4 ? null : new PartitionId(Long.parseLong(parts[2]));
-    } catch (IllegalArgumentException _) {
+    } catch (IllegalArgumentException unused) {
       return null;
     }
   }

@@ -68,7 +68,7 @@ public record KeyLoad(Key key, long readsPerSecond, long writesPerSecond) {
           encodedKey,
           new KeyLoad(key, isRead ? perSecond : 0, isRead ? 0 : perSecond),
           KeyLoad::with);
-    } catch (MalformedException | IllegalArgumentException _) {
+    } catch (MalformedException | IllegalArgumentException unused) {
       // Where a scan began there need not be a key.
     }
   }

@@ -85,7 +85,7 @@ public record NodeStatus(
 
   /// Its figures without those that name keys, which are many and in no form for people.
   public Map<String, Long> plainFigures() {
-    return withKeysOf(_ -> false).figures;
+    return withKeysOf(unused -> false).figures;
   }
 
   /// The release that it runs; null for a node of a release before those that say it.

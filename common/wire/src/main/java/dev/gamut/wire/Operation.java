@@ -35,80 +35,89 @@ public sealed interface Operation
 
   default OperationKind kind() {
     return switch (this) {
-      case Get _ -> OperationKind.GET;
-      case Put _ -> OperationKind.PUT;
-      case Delete _ -> OperationKind.DELETE;
-      case Update _ -> OperationKind.UPDATE;
-      case Scan _, ScanStored _, ScanReplica _, ReadChangedKeys _ -> OperationKind.SCAN;
-      case Query _ -> OperationKind.QUERY;
-      case ReadChanges _ -> OperationKind.READ_CHANGES;
-      case KeepChanges _ -> OperationKind.KEEP_CHANGES;
-      case OfCut _, CloseView _ -> OperationKind.CUT;
-      case ReadView _, ReadViewChanges _ -> OperationKind.READ_VIEW;
-      case BackupChange _ -> OperationKind.SCHEDULE_BACKUPS;
-      case CatalogChange.CreateIndex _ -> OperationKind.CREATE_INDEX;
-      case CatalogChange.DropIndex _ -> OperationKind.DROP_INDEX;
-      case CatalogChange.CreateTable _ -> OperationKind.CREATE_TABLE;
-      case CatalogChange.DropTable _ -> OperationKind.DROP_TABLE;
-      case CatalogChange.ForgetTable _ -> OperationKind.FORGET_TABLE;
-      case CatalogChange.RenameTable _ -> OperationKind.RENAME_TABLE;
-      case CatalogChange.OfRestore _ -> OperationKind.RESTORE_TABLE;
-      case CatalogChange.CopyTable _ -> OperationKind.COPY_TABLE;
-      case CatalogChange.ProceedCopy _ -> OperationKind.PROCEED_COPY;
-      case OfCopy(CopyRequest.Adopt _) -> OperationKind.ADOPT;
-      case OfCopy _ -> OperationKind.SWITCH_TABLE;
-      case CatalogChange.AlterTable _ -> OperationKind.ALTER_TABLE;
-      case CatalogChange.SetFlag _ -> OperationKind.SET_FLAG;
-      case CatalogChange.RemoveFlag _ -> OperationKind.REMOVE_FLAG;
-      case CatalogChange.SetUser _, CatalogChange.ChangeRights _ -> OperationKind.SET_USER;
-      case CatalogChange.RemoveUser _ -> OperationKind.REMOVE_USER;
-      case CatalogChange.CountFrom _ -> OperationKind.COUNT_FROM;
-      case CatalogChange.PreSplitTable _ -> OperationKind.CUT_TABLE;
-      case CatalogChange.MoveReplica _ -> OperationKind.MOVE_REPLICA;
-      case CatalogChange.ResizePartition _ -> OperationKind.RESIZE_PARTITION;
-      case CatalogChange.AdvanceMove _ -> OperationKind.ADVANCE_MOVE;
-      case CatalogChange.RebuildReplica _ -> OperationKind.REBUILD_REPLICA;
-      case CatalogChange.Rebuilt _ -> OperationKind.REBUILT;
-      case CatalogChange.AnnounceMember _, CatalogChange.AcceptReplicas _ ->
-          OperationKind.ANNOUNCE_MEMBER;
-      case CatalogChange.AddMember _ -> OperationKind.ADD_MEMBER;
-      case CatalogChange.SetMemberState _ -> OperationKind.SET_MEMBER_STATE;
-      case CatalogChange.RemoveMember _ -> OperationKind.REMOVE_MEMBER;
-      case CatalogChange.MemberJoined _ -> OperationKind.MEMBER_JOINED;
-      case CatalogChange.GrantClient _ -> OperationKind.GRANT_CLIENT;
-      case GetCatalog _, NewestCatalog _ -> OperationKind.GET_CATALOG;
-      case GetStatus _ -> OperationKind.GET_STATUS;
-      case GetConflicts _ -> OperationKind.GET_CONFLICTS;
-      case OfLocks _ -> OperationKind.LOCK;
+      case Get unused -> OperationKind.GET;
+      case Put unused -> OperationKind.PUT;
+      case Delete unused -> OperationKind.DELETE;
+      case Update unused -> OperationKind.UPDATE;
+      case Scan unused -> OperationKind.SCAN;
+      case ScanStored unused -> OperationKind.SCAN;
+      case ScanReplica unused -> OperationKind.SCAN;
+      case ReadChangedKeys unused -> OperationKind.SCAN;
+      case Query unused -> OperationKind.QUERY;
+      case ReadChanges unused -> OperationKind.READ_CHANGES;
+      case KeepChanges unused -> OperationKind.KEEP_CHANGES;
+      case OfCut unused -> OperationKind.CUT;
+      case CloseView unused -> OperationKind.CUT;
+      case ReadView unused -> OperationKind.READ_VIEW;
+      case ReadViewChanges unused -> OperationKind.READ_VIEW;
+      case BackupChange unused -> OperationKind.SCHEDULE_BACKUPS;
+      case CatalogChange.CreateIndex unused -> OperationKind.CREATE_INDEX;
+      case CatalogChange.DropIndex unused -> OperationKind.DROP_INDEX;
+      case CatalogChange.CreateTable unused -> OperationKind.CREATE_TABLE;
+      case CatalogChange.DropTable unused -> OperationKind.DROP_TABLE;
+      case CatalogChange.ForgetTable unused -> OperationKind.FORGET_TABLE;
+      case CatalogChange.RenameTable unused -> OperationKind.RENAME_TABLE;
+      case CatalogChange.OfRestore unused -> OperationKind.RESTORE_TABLE;
+      case CatalogChange.CopyTable unused -> OperationKind.COPY_TABLE;
+      case CatalogChange.ProceedCopy unused -> OperationKind.PROCEED_COPY;
+      case OfCopy(CopyRequest.Adopt unused) -> OperationKind.ADOPT;
+      case OfCopy unused -> OperationKind.SWITCH_TABLE;
+      case CatalogChange.AlterTable unused -> OperationKind.ALTER_TABLE;
+      case CatalogChange.SetFlag unused -> OperationKind.SET_FLAG;
+      case CatalogChange.RemoveFlag unused -> OperationKind.REMOVE_FLAG;
+      case CatalogChange.SetUser unused -> OperationKind.SET_USER;
+      case CatalogChange.ChangeRights unused -> OperationKind.SET_USER;
+      case CatalogChange.RemoveUser unused -> OperationKind.REMOVE_USER;
+      case CatalogChange.CountFrom unused -> OperationKind.COUNT_FROM;
+      case CatalogChange.PreSplitTable unused -> OperationKind.CUT_TABLE;
+      case CatalogChange.MoveReplica unused -> OperationKind.MOVE_REPLICA;
+      case CatalogChange.ResizePartition unused -> OperationKind.RESIZE_PARTITION;
+      case CatalogChange.AdvanceMove unused -> OperationKind.ADVANCE_MOVE;
+      case CatalogChange.RebuildReplica unused -> OperationKind.REBUILD_REPLICA;
+      case CatalogChange.Rebuilt unused -> OperationKind.REBUILT;
+      case CatalogChange.AnnounceMember unused -> OperationKind.ANNOUNCE_MEMBER;
+      case CatalogChange.AcceptReplicas unused -> OperationKind.ANNOUNCE_MEMBER;
+      case CatalogChange.AddMember unused -> OperationKind.ADD_MEMBER;
+      case CatalogChange.SetMemberState unused -> OperationKind.SET_MEMBER_STATE;
+      case CatalogChange.RemoveMember unused -> OperationKind.REMOVE_MEMBER;
+      case CatalogChange.MemberJoined unused -> OperationKind.MEMBER_JOINED;
+      case CatalogChange.GrantClient unused -> OperationKind.GRANT_CLIENT;
+      case GetCatalog unused -> OperationKind.GET_CATALOG;
+      case NewestCatalog unused -> OperationKind.GET_CATALOG;
+      case GetStatus unused -> OperationKind.GET_STATUS;
+      case GetConflicts unused -> OperationKind.GET_CONFLICTS;
+      case OfLocks unused -> OperationKind.LOCK;
       case OfTransaction(TransactionRequest request) -> kindOf(request);
-      case ChooseLeader _ -> OperationKind.CHOOSE_LEADER;
+      case ChooseLeader unused -> OperationKind.CHOOSE_LEADER;
     };
   }
 
   private static OperationKind kindOf(TransactionRequest request) {
     return switch (request) {
-      case TransactionRequest.Commit _, TransactionRequest.Prepare _, TransactionRequest.Decide _ ->
-          OperationKind.TRANSACT;
-      case TransactionRequest.Abort _,
-          TransactionRequest.Finish _,
-          TransactionRequest.Forget _,
-          TransactionRequest.AwaitTurn _,
-          TransactionRequest.Close _ ->
-          OperationKind.END_TRANSACTION;
+      case TransactionRequest.Commit unused -> OperationKind.TRANSACT;
+      case TransactionRequest.Prepare unused -> OperationKind.TRANSACT;
+      case TransactionRequest.Decide unused -> OperationKind.TRANSACT;
+      case TransactionRequest.Abort unused -> OperationKind.END_TRANSACTION;
+      case TransactionRequest.Finish unused -> OperationKind.END_TRANSACTION;
+      case TransactionRequest.Forget unused -> OperationKind.END_TRANSACTION;
+      case TransactionRequest.AwaitTurn unused -> OperationKind.END_TRANSACTION;
+      case TransactionRequest.Close unused -> OperationKind.END_TRANSACTION;
     };
   }
 
   /// Whether it changes what is replicated: then a lost answer leaves open whether it has.
   default boolean changes() {
     return switch (this) {
-      case Write _,
-          CatalogChange _,
-          OfLocks(LockRequest.Change _),
-          OfTransaction _,
-          OfCopy _,
-          KeepChanges _ ->
-          true;
-      case Read _, NodeRead _, NewestCatalog _, OfLocks _ -> false;
+      case Write unused -> true;
+      case CatalogChange unused -> true;
+      case OfLocks(LockRequest.Change unused) -> true;
+      case OfTransaction unused -> true;
+      case OfCopy unused -> true;
+      case KeepChanges unused -> true;
+      case Read unused -> false;
+      case NodeRead unused -> false;
+      case NewestCatalog unused -> false;
+      case OfLocks unused -> false;
     };
   }
 

@@ -85,7 +85,8 @@ final class OperationCodec {
       case CatalogChange.RebuildReplica(var partition, var node, long origin, boolean forced) ->
           out.u8(14).varint(partition.value()).varint(node.value()).varint(origin).bool(forced);
       case CatalogChange.Rebuilt of -> writeRebuilt(of, out.u8(15));
-      case CatalogChange.AnnounceMember(Member(var id, var address, var http, var site, _)) ->
+      case CatalogChange.AnnounceMember(
+              Member(var id, var address, var http, var site, var unused)) ->
           out.u8(31).varint(id.value()).text(address).text(http).text(site);
       case CatalogChange.AcceptReplicas of -> writeAcceptance(of, out.u8(59));
       case CatalogChange.MemberChange change -> writeMembers(change, out);
@@ -328,7 +329,7 @@ final class OperationCodec {
       case 38 -> new CatalogChange.MemberJoined(readNode(in));
       case 39 -> {
         User user = User.read(in);
-        yield in.valid("a new token", _ -> new SetUser(user, SetUser.Part.TOKEN));
+        yield in.valid("a new token", unused -> new SetUser(user, SetUser.Part.TOKEN));
       }
       case 40 -> new CatalogChange.ResizePartition(readPartition(in), readNode(in));
       case 41 -> readChanges(in);
@@ -480,20 +481,19 @@ final class OperationCodec {
   static boolean isOfFirstReleases(Operation operation) {
     return switch (operation) {
       case CatalogChange change -> change.number() <= Operation.LAST_NUMBER_OF_FIRST_RELEASES;
-      case Operation.Update _,
-          Operation.ReadChanges _,
-          Operation.KeepChanges _,
-          Operation.OfCut _,
-          Operation.ReadView _,
-          Operation.CloseView _,
-          Operation.OfTransaction _,
-          Operation.OfCopy _,
-          Operation.ScanStored _,
-          Operation.ScanReplica _,
-          ReadViewChanges _,
-          ReadChangedKeys _ ->
-          false;
-      case Operation.NewestCatalog(_, boolean withUsers) -> !withUsers;
+      case Operation.Update unused -> false;
+      case Operation.ReadChanges unused -> false;
+      case Operation.KeepChanges unused -> false;
+      case Operation.OfCut unused -> false;
+      case Operation.ReadView unused -> false;
+      case Operation.CloseView unused -> false;
+      case Operation.OfTransaction unused -> false;
+      case Operation.OfCopy unused -> false;
+      case Operation.ScanStored unused -> false;
+      case Operation.ScanReplica unused -> false;
+      case ReadViewChanges unused -> false;
+      case ReadChangedKeys unused -> false;
+      case Operation.NewestCatalog(var unused, boolean withUsers) -> !withUsers;
       default -> true;
     };
   }

@@ -73,11 +73,13 @@ public record RequestShape(
 
     private static Guard of(Condition condition) {
       return switch (condition) {
-        case Condition.Always _ -> NONE;
-        case Condition.Seen _ -> CONTEXT;
-        case Condition.Fenced _ -> FENCE;
-        case Condition.Absent _, Condition.Present _, Condition.VersionIs _, Condition.ValueIs _ ->
-            CONDITION;
+        case Condition.Always unused -> NONE;
+        case Condition.Seen unused -> CONTEXT;
+        case Condition.Fenced unused -> FENCE;
+        case Condition.Absent unused -> CONDITION;
+        case Condition.Present unused -> CONDITION;
+        case Condition.VersionIs unused -> CONDITION;
+        case Condition.ValueIs unused -> CONDITION;
       };
     }
   }
@@ -108,14 +110,14 @@ public record RequestShape(
 
   private static Kind kindOf(Operation operation) {
     return switch (operation) {
-      case Operation.Get _ -> Kind.GET;
-      case Operation.Put _ -> Kind.PUT;
-      case Operation.Delete _ -> Kind.DELETE;
+      case Operation.Get unused -> Kind.GET;
+      case Operation.Put unused -> Kind.PUT;
+      case Operation.Delete unused -> Kind.DELETE;
       case Operation.Update update -> kindOf(update.change());
-      case Operation.Scan _ -> Kind.SCAN;
-      case Operation.Query _ -> Kind.QUERY;
-      case Operation.ReadChanges _ -> Kind.READ_CHANGES;
-      case Operation.OfTransaction(TransactionRequest.Commit _) -> Kind.TRANSACTION;
+      case Operation.Scan unused -> Kind.SCAN;
+      case Operation.Query unused -> Kind.QUERY;
+      case Operation.ReadChanges unused -> Kind.READ_CHANGES;
+      case Operation.OfTransaction(TransactionRequest.Commit unused) -> Kind.TRANSACTION;
       default -> Kind.OTHER;
     };
   }

@@ -69,7 +69,7 @@ public record SlowDetails(
               parts[5].isEmpty() ? null : Level.Kind.valueOf(parts[5].toUpperCase(Locale.ROOT)),
               parts[6].isEmpty() ? null : Wait.valueOf(parts[6].toUpperCase(Locale.ROOT)),
               micros));
-    } catch (IllegalArgumentException _) {
+    } catch (IllegalArgumentException unused) {
       // Of a later release.
     }
   }

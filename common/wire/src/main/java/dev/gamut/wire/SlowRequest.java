@@ -31,7 +31,7 @@ public record SlowRequest(OperationKind kind, PartitionId partition, Bytes encod
           OperationKind.valueOf(parts[1].toUpperCase(Locale.ROOT)),
           new PartitionId(Long.parseLong(parts[2])),
           KeyFigure.encodedKey(parts[3]));
-    } catch (IllegalArgumentException _) {
+    } catch (IllegalArgumentException unused) {
       return null;
     }
   }

@@ -29,7 +29,7 @@ public record SlowTable(String name, PartitionBy partitionBy) {
         try {
           String name = KeyFigure.encodedKey(parts[3]).toUtf8();
           found.put(partition, new SlowTable(name, PartitionBy.valueOf(parts[1])));
-        } catch (IllegalArgumentException _) {
+        } catch (IllegalArgumentException unused) {
           // A later release may have other kinds of partitioning.
         }
       }

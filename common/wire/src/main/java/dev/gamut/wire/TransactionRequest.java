@@ -248,9 +248,13 @@ public sealed interface TransactionRequest {
   default int size() {
     return switch (this) {
       case Commit(List<Step> steps) -> size(steps);
-      case Prepare(_, _, List<Step> steps, _) -> size(steps);
-      case Decide(List<Step> steps, _, _, _) -> size(steps);
-      case Abort _, Finish _, Forget _, AwaitTurn _, Close _ -> 0;
+      case Prepare(var unused, var unused2, List<Step> steps, var unused3) -> size(steps);
+      case Decide(List<Step> steps, var unused, var unused2, var unused3) -> size(steps);
+      case Abort unused -> 0;
+      case Finish unused -> 0;
+      case Forget unused -> 0;
+      case AwaitTurn unused -> 0;
+      case Close unused -> 0;
     };
   }
 
@@ -268,13 +272,13 @@ public sealed interface TransactionRequest {
     }
     switch (this) {
       case Commit(List<Step> steps) -> writeSteps(steps, out.u8(1));
-      case Prepare(PartitionId home, int request, List<Step> steps, _) ->
+      case Prepare(PartitionId home, int request, List<Step> steps, var unused) ->
           writeSteps(steps, out.u8(2).varint(home.value()).i32(request));
-      case Decide(List<Step> steps, List<PartitionId> others, int request, _) -> {
+      case Decide(List<Step> steps, List<PartitionId> others, int request, var unused) -> {
         writeSteps(steps, out.u8(3));
         out.list(others, partition -> out.varint(partition.value())).i32(request);
       }
-      case Abort(int request, Outcome.Aborted why, _) -> why.write(out.u8(4).i32(request));
+      case Abort(int request, Outcome.Aborted why, var unused) -> why.write(out.u8(4).i32(request));
       case Finish(TransactionId transaction, boolean isCommitted) -> {
         transaction.writeTo(out.u8(5));
         out.bool(isCommitted);

@@ -115,7 +115,7 @@ public final class GamutProvider extends EventProvider {
 
   private void changed(Set<String> names) {
     if (state.get() != State.SHUT_DOWN) {
-      var _ =
+      var unused =
           emitProviderConfigurationChanged(
               ProviderEventDetails.builder().flagsChanged(List.copyOf(names)).build());
     }
@@ -124,10 +124,10 @@ public final class GamutProvider extends EventProvider {
   private void contact(boolean isThere) {
     if (!isThere) {
       if (state.compareAndSet(State.READY, State.STALE)) {
-        var _ = emitProviderStale(details("no node is reachable; using the last known flags"));
+        var unused = emitProviderStale(details("no node is reachable; using the last known flags"));
       }
     } else if (state.compareAndSet(State.STALE, State.READY)) {
-      var _ = emitProviderReady(details("a node is reachable again"));
+      var unused = emitProviderReady(details("a node is reachable again"));
     } else if (state.compareAndSet(State.FAILED, State.READY)) {
       AFTER_FAILURE.execute(() -> emitProviderReady(details("the flags have been loaded")));
     }

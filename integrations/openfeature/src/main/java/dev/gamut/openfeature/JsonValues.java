@@ -23,7 +23,7 @@ final class JsonValues {
   static @Nullable Long longInteger(Object found) {
     try {
       return found instanceof Number ? new BigDecimal(found.toString()).longValueExact() : null;
-    } catch (ArithmeticException _) {
+    } catch (ArithmeticException unused) {
       return null;
     }
   }

@@ -54,7 +54,7 @@ final class GamutProviderTest {
   }
 
   private static String bind(Socket socket) throws IOException {
-    socket.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
+    socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     return "127.0.0.1:" + socket.getLocalPort();
   }
 
@@ -164,8 +164,8 @@ final class GamutProviderTest {
     OpenFeatureAPI api = OpenFeatureAPI.getInstance();
     Client late = api.getClient("late");
     BlockingQueue<ProviderEvent> events = new ArrayBlockingQueue<>(100);
-    late.on(ProviderEvent.PROVIDER_ERROR, _ -> events.add(ProviderEvent.PROVIDER_ERROR));
-    late.on(ProviderEvent.PROVIDER_STALE, _ -> events.add(ProviderEvent.PROVIDER_STALE));
+    late.on(ProviderEvent.PROVIDER_ERROR, unused -> events.add(ProviderEvent.PROVIDER_ERROR));
+    late.on(ProviderEvent.PROVIDER_STALE, unused -> events.add(ProviderEvent.PROVIDER_STALE));
     try (EmbeddedCluster own = Gamut.embedded()) {
       own.client().flags().set(Flag.on("here"));
       own.stop(1);
@@ -174,7 +174,7 @@ final class GamutProviderTest {
         assertThrows(OpenFeatureError.class, () -> api.setProviderAndWait("late", provider));
         assertEquals(ProviderEvent.PROVIDER_ERROR, events.take());
         assertEquals(ProviderState.ERROR, late.getProviderState());
-        late.on(ProviderEvent.PROVIDER_READY, _ -> events.add(ProviderEvent.PROVIDER_READY));
+        late.on(ProviderEvent.PROVIDER_READY, unused -> events.add(ProviderEvent.PROVIDER_READY));
         own.start(1);
         assertEquals(ProviderEvent.PROVIDER_READY, events.take());
         assertEquals(ProviderState.READY, late.getProviderState());

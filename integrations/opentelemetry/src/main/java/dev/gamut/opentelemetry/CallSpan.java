@@ -123,10 +123,10 @@ final class CallSpan implements CallObserver {
   private static @Nullable Refusal refusalIn(Reply reply) {
     return switch (reply) {
       case Reply.Failed(Failure failure) -> failure.reason().refusal();
-      case Reply.Written(Outcome outcome, _) -> refusalIn(outcome);
+      case Reply.Written(Outcome outcome, var unused) -> refusalIn(outcome);
       case Reply.Many(List<Reply> all) ->
           all.stream().map(CallSpan::refusalIn).filter(Objects::nonNull).findFirst().orElse(null);
-      case Reply.LockIs(LockAnswer answer, _) ->
+      case Reply.LockIs(LockAnswer answer, var unused) ->
           switch (answer.state()) {
             case HELD, RELEASED -> null;
             case WAITING, BUSY -> Refusal.LOCK_HELD;
@@ -138,11 +138,13 @@ final class CallSpan implements CallObserver {
 
   private static @Nullable Refusal refusalIn(Outcome outcome) {
     return switch (outcome) {
-      case Outcome.Applied _, Outcome.Changed _ -> null;
-      case Outcome.Rejected _, Outcome.Impossible _ -> Refusal.CONDITION_NOT_MET;
+      case Outcome.Applied unused -> null;
+      case Outcome.Changed unused -> null;
+      case Outcome.Rejected unused -> Refusal.CONDITION_NOT_MET;
+      case Outcome.Impossible unused -> Refusal.CONDITION_NOT_MET;
       case Outcome.Aborted aborted ->
           aborted.isCollision() ? Refusal.TRANSACTION_CONFLICT : Refusal.CONDITION_NOT_MET;
-      case Outcome.Unknown _ -> Refusal.UNKNOWN_OUTCOME;
+      case Outcome.Unknown unused -> Refusal.UNKNOWN_OUTCOME;
     };
   }
 }

@@ -44,20 +44,19 @@ record TracedCall(
       case Call.Put put -> write("put", put.table(), put.key());
       case Call.Delete delete -> write("delete", delete.table(), delete.key());
       case Call.Update update -> write("change", update.table(), update.key());
-      case Call.PutMany(var table, var entries, _) ->
+      case Call.PutMany(var table, var entries, var unused) ->
           new TracedCall("put", table, entries.size(), null, null);
-      case Call.Transact(var parts, _) -> commit(parts);
+      case Call.Transact(var parts, var unused) -> commit(parts);
       case Call.Named named -> of(named.write());
       case TableBoundCall bound -> of(bound.call());
       case LockCall.Acquire acquire -> lock("lock", acquire.claim().lock());
-      case LockCall.Release _ -> lock("unlock", null);
-      case LockCall.Renew _,
-          LockCall.ListLocks _,
-          Call.OfTable _,
-          Call.OfCatalog _,
-          Call.OfCluster _,
-          BackupCall _ ->
-          null;
+      case LockCall.Release unused -> lock("unlock", null);
+      case LockCall.Renew unused -> null;
+      case LockCall.ListLocks unused -> null;
+      case Call.OfTable unused -> null;
+      case Call.OfCatalog unused -> null;
+      case Call.OfCluster unused -> null;
+      case BackupCall unused -> null;
     };
   }
 

@@ -202,7 +202,7 @@ final class GamutTracingTest {
         ArithmeticException.class,
         () ->
             gamut.transaction(
-                _ -> {
+                unused -> {
                   throw new ArithmeticException();
                 }));
     assertEquals("java.lang.ArithmeticException", value(only(), SpanAttributes.ERROR));
@@ -261,7 +261,7 @@ final class GamutTracingTest {
             .build();
     try (OpenTelemetrySdk some = OpenTelemetrySdk.builder().setTracerProvider(provider).build();
         Gamut other = client(GamutTracing.of(some));
-        Scope _ = Context.root().makeCurrent()) {
+        Scope unused = Context.root().makeCurrent()) {
       other.transaction(tx -> tx.in(other.table("carts")).get("k"));
       other.table("carts").get("k");
       assertEquals(List.of("get carts"), names(sampled));

@@ -28,7 +28,7 @@ public final class InjectedBug {
   ///
   /// @param check a regular expression that must occur in the message of the failure or of a cause
   public static void assertDetected(Defect bug, String check, Executable scenario) {
-    assertDetected(bug, check, 1, _ -> scenario.execute());
+    assertDetected(bug, check, 1, unused -> scenario.execute());
   }
 
   /// Runs seeds from 1 to `seeds` with the bug until one fails the expected check. That seed must

@@ -3,6 +3,7 @@ package dev.gamut.testing;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,7 +131,7 @@ public final class TestCertificates {
     return switch (name.substring(0, name.indexOf(':'))) {
       case "dns" -> der(GENERAL_NAME + 2, text);
       case "uri" -> der(GENERAL_NAME + 6, text);
-      case "ip" -> der(GENERAL_NAME + 7, InetAddress.ofLiteral(value).getAddress());
+      case "ip" -> der(GENERAL_NAME + 7, address(value));
       default -> throw new IllegalArgumentException("neither dns, uri nor ip: " + name);
     };
   }
@@ -216,5 +217,13 @@ public final class TestCertificates {
     Path written = file.resolveSibling(file.getFileName() + ".new");
     Files.writeString(written, text);
     Files.move(written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  private static byte[] address(String literal) {
+    try {
+      return InetAddress.getByName(literal).getAddress();
+    } catch (UnknownHostException e) {
+      throw new IllegalArgumentException(literal, e);
+    }
   }
 }

@@ -50,7 +50,7 @@ final class InjectedBugTest {
   @Test
   void theCheckMayBeTheCauseOfTheFailure() {
     SeededScenario scenario =
-        _ -> {
+        unused -> {
           if (BUG.isPlanted()) {
             throw new IOException("the node stopped", new IllegalStateException(CHECK));
           }
@@ -60,39 +60,39 @@ final class InjectedBugTest {
 
   @Test
   void aBugThatIsNeverReachedFails() {
-    assertFails("never reached", _ -> {});
+    assertFails("never reached", unused -> {});
   }
 
   @Test
   void aFailureThatDoesNotReachTheBugIsNoDetection() {
-    assertFails("never reached", _ -> fail(CHECK));
+    assertFails("never reached", unused -> fail(CHECK));
   }
 
   @Test
   void otherBugsStayDisabled() {
-    assertFails("never reached", _ -> assertFalse(Defect.VOTE_TWICE.isPlanted(), CHECK));
+    assertFails("never reached", unused -> assertFalse(Defect.VOTE_TWICE.isPlanted(), CHECK));
   }
 
   @Test
   void aBugThatIsReachedWithoutAFailureFails() {
-    assertFails("reached 3 times but not detected", _ -> assertTrue(BUG.isPlanted()));
+    assertFails("reached 3 times but not detected", unused -> assertTrue(BUG.isPlanted()));
   }
 
   @Test
   void aFailureOfAnotherCheckIsNoDetection() {
-    assertFails("not detected", _ -> assertFalse(BUG.isPlanted(), "the checker is undecided"));
+    assertFails("not detected", unused -> assertFalse(BUG.isPlanted(), "the checker is undecided"));
   }
 
   @Test
   void aScenarioThatAlsoFailsWithoutTheBugFails() {
-    assertFails("also fails without it", _ -> fail(CHECK + ", injected: " + BUG.isPlanted()));
+    assertFails("also fails without it", unused -> fail(CHECK + ", injected: " + BUG.isPlanted()));
   }
 
   @Test
   void aSkippedScenarioFails() {
     assertFails(
         "must not be skipped",
-        _ -> {
+        unused -> {
           throw new TestAbortedException(CHECK);
         });
   }
@@ -100,7 +100,7 @@ final class InjectedBugTest {
   @ParameterizedTest
   @ValueSource(strings = {"", ".", ".*", "lost|", "expected", "but was: <true>"})
   void aCheckThatMatchesUnrelatedFailuresIsRejected(String check) {
-    SeededScenario scenario = _ -> assertFalse(BUG.isPlanted(), CHECK);
+    SeededScenario scenario = unused -> assertFalse(BUG.isPlanted(), CHECK);
     AssertionError error = assertThrows(AssertionError.class, () -> detect(check, scenario));
     assertTrue(String.valueOf(error.getMessage()).contains("does not identify the check"));
   }

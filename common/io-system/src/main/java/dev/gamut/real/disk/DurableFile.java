@@ -55,7 +55,7 @@ public final class DurableFile {
     if ((mode & OTHERS) != 0 && (mode & STICKY) == 0) {
       try {
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
-      } catch (FileSystemException _) {
+      } catch (FileSystemException unused) {
         // Its owner decides, who is somebody else.
       }
     }

@@ -316,7 +316,7 @@ public final class NettyLoop implements Loop, AutoCloseable {
 
   private void closeChannels() {
     for (Channel channel : List.copyOf(channels)) {
-      var _ = channel.close();
+      var unused = channel.close();
     }
   }
 

@@ -48,9 +48,9 @@ final class CallerCheck {
     String reason =
         switch (finding) {
           case Finding.Refused(String text) -> text;
-          case Finding.Known(Caller.Anybody _) ->
+          case Finding.Known(Caller.Anybody unused) ->
               "the caller presented neither a token nor a certificate";
-          case Finding.Known _ -> null;
+          case Finding.Known unused -> null;
         };
     if (reason != null && objections.isNews(address + reason, "")) {
       LOG.warn(LogLine.of("refused-later", "at", address, "reason", reason));

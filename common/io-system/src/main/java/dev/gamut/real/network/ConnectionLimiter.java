@@ -32,6 +32,6 @@ final class ConnectionLimiter {
 
   void leave(String address) {
     total--;
-    counts.computeIfPresent(address, (_, count) -> count == 1 ? null : count - 1);
+    counts.computeIfPresent(address, (unused, count) -> count == 1 ? null : count - 1);
   }
 }

@@ -270,7 +270,7 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
       buffer.writeBytes(source, offset, length);
       traffic.sentBytes(length);
       lastSentNanos = loop.clock().monotonicNanos();
-      var _ = channel.write(buffer, channel.voidPromise());
+      var unused = channel.write(buffer, channel.voidPromise());
     }
   }
 
@@ -285,7 +285,7 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
       closeReason = reason;
     }
     if (channel != null) {
-      var _ = channel.close();
+      var unused = channel.close();
     } else {
       loop.post(() -> failed(reason));
     }
@@ -335,9 +335,9 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
     moving
         .deregister()
         .addListener(
-            _ -> {
+            unused -> {
               loop = target;
-              var _ = target.eventLoop().register(registered);
+              var unused2 = target.eventLoop().register(registered);
             });
   }
 

@@ -58,9 +58,10 @@ final class Relay implements ClientHandshake.Listener {
   private static Hello relayedHello(Hello hello, Caller caller) {
     ConnectionRole role =
         switch (caller) {
-          case Caller.Anybody _, Caller.User _ -> ConnectionRole.RELAYED_CLIENT;
-          case Caller.Administrator _ -> ConnectionRole.RELAYED_ADMINISTRATOR;
-          case Caller.Node _ -> ConnectionRole.RELAYED_NODE;
+          case Caller.Anybody unused -> ConnectionRole.RELAYED_CLIENT;
+          case Caller.User unused -> ConnectionRole.RELAYED_CLIENT;
+          case Caller.Administrator unused -> ConnectionRole.RELAYED_ADMINISTRATOR;
+          case Caller.Node unused -> ConnectionRole.RELAYED_NODE;
         };
     return new Hello(
             hello.versions(),

@@ -94,7 +94,7 @@ final class SiteLinkHandler extends ChannelDuplexHandler {
     if (link.condition().isCut()) {
       promise.tryFailure(new ConnectTimeoutException("connection timed out"));
     } else {
-      var _ = context.connect(remote, local, promise);
+      var unused = context.connect(remote, local, promise);
     }
   }
 
@@ -186,7 +186,7 @@ final class SiteLinkHandler extends ChannelDuplexHandler {
       lose(context, transit);
     } else if (promise != null) {
       countLeaving(context, -size(transit.message()));
-      var _ = context.write(transit.message(), promise);
+      var unused = context.write(transit.message(), promise);
     } else if (transit.message() instanceof Event event) {
       switch (event) {
         case CONNECTED -> context.fireChannelActive();
@@ -204,7 +204,7 @@ final class SiteLinkHandler extends ChannelDuplexHandler {
 
   private static void after(
       ChannelHandlerContext context, long delay, TimeUnit unit, Runnable task) {
-    var _ = context.executor().schedule(task, delay, unit);
+    var unused = context.executor().schedule(task, delay, unit);
   }
 
   // Cuts, and the end.
@@ -244,7 +244,7 @@ final class SiteLinkHandler extends ChannelDuplexHandler {
     if (waiting != null) {
       waiting.tryFailure(new ClosedChannelException());
     }
-    var _ = context.close(promise);
+    var unused = context.close(promise);
     if (hasEnded) {
       context.executor().execute(() -> end(context));
     }

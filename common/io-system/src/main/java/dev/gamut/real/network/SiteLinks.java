@@ -36,7 +36,7 @@ public final class SiteLinks {
     siteByAddress.forEach(
         (address, other) -> {
           if (!other.equals(site)) {
-            byAddress.put(address, bySite.computeIfAbsent(other, _ -> new SiteLink()));
+            byAddress.put(address, bySite.computeIfAbsent(other, unused -> new SiteLink()));
           }
         });
   }

@@ -21,6 +21,7 @@ import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
@@ -114,10 +115,10 @@ public final class SocketOpener {
       loop.post(() -> socket.failed("not an address of the form host:port: " + address));
       return;
     }
-    try {
-      InetAddress literal = InetAddress.ofLiteral(host);
+    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+    if (literal != null) {
       connect(new Target(new InetSocketAddress(literal, port), host, node, true), socket);
-    } catch (IllegalArgumentException notALiteral) {
+    } else {
       // Looking up a name may block for seconds, so it happens beside the loop.
       Thread.ofVirtual().start(() -> lookUp(host, port, node, socket));
     }

@@ -94,7 +94,7 @@ final class TlsOpening extends ChannelInboundHandlerAdapter {
     if (isConnected && !isDone) {
       isDone = true;
       loop.left(context.channel());
-      var _ = context.channel().close();
+      var unused = context.channel().close();
       loop.run(() -> failed.accept(reason));
     }
   }

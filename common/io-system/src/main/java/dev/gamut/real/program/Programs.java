@@ -209,7 +209,7 @@ public final class Programs {
         String stat = Files.readString(Path.of("/proc", "" + process.pid(), "stat"));
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         return (Long.parseLong(fields[13]) + Long.parseLong(fields[14])) / 100.0;
-      } catch (IOException _) {
+      } catch (IOException unused) {
         return 0;
       }
     }
@@ -234,7 +234,7 @@ public final class Programs {
             process.destroyForcibly().waitFor(5, TimeUnit.SECONDS);
           }
         }
-      } catch (InterruptedException _) {
+      } catch (InterruptedException unused) {
         Thread.currentThread().interrupt();
       }
       killAll();
@@ -247,7 +247,7 @@ public final class Programs {
     private void removeLastResort() {
       try {
         Runtime.getRuntime().removeShutdownHook(lastResort);
-      } catch (IllegalStateException _) {
+      } catch (IllegalStateException unused) {
         // This process is ending already, and the hook finds nothing left to end.
       }
     }

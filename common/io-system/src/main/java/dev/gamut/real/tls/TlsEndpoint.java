@@ -244,7 +244,7 @@ public final class TlsEndpoint {
     TlsWorkers.SHARED.execute(
         () -> {
           try {
-            var _ = callerOf(session);
+            var unused = callerOf(session);
           } catch (UntrustedException e) {
             refused.accept(String.valueOf(e.getMessage()));
           }

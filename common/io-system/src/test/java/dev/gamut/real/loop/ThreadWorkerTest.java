@@ -39,7 +39,8 @@ final class ThreadWorkerTest {
     List<String> warnings = new ArrayList<>();
     try (ThreadWorker timed = new ThreadWorker("reader-0", 10, fatal, now::get, warnings::add)) {
       for (long millis : new long[] {999, 999, 6_800, 1}) {
-        timed.submit(() -> now.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis)), loop, _ -> {});
+        timed.submit(
+            () -> now.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis)), loop, unused -> {});
       }
     }
     assertEquals(List.of("disk-operation-slow worker=reader-0 ms=6800"), warnings);
@@ -105,7 +106,7 @@ final class ThreadWorkerTest {
           throw Invariant.unreachable("planted");
         },
         loop,
-        _ -> {});
+        unused -> {});
     assertInstanceOf(Invariant.Violation.class, fatal.await());
   }
 
@@ -145,7 +146,7 @@ final class ThreadWorkerTest {
             return 0;
           },
           loop,
-          _ -> {});
+          unused -> {});
     }
     worker.close();
     assertTrue(ran.await(0, TimeUnit.SECONDS));

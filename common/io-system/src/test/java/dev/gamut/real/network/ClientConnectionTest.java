@@ -154,7 +154,7 @@ final class ClientConnectionTest {
       ClientRecorder client = dial(started.address());
       if (client
               .opened
-              .applyToEither(client.closed.thenApply(_ -> null), c -> c)
+              .applyToEither(client.closed.thenApply(unused -> null), c -> c)
               .get(20, TimeUnit.SECONDS)
           != null) {
         return;
@@ -167,7 +167,7 @@ final class ClientConnectionTest {
   void whoDoesNotReadIsClosed() throws Exception {
     ClientLimits narrow = new ClientLimits(10, 10, 1 << 20, 8 << 20, TimeUnit.MINUTES.toNanos(5));
     ClientRecorder recorder = new ClientRecorder();
-    TestNode started = start(setup().clients(narrow).handlers(_ -> recorder));
+    TestNode started = start(setup().clients(narrow).handlers(unused -> recorder));
     try (RawEnd deaf = RawEnd.dial(started.port)) {
       deaf.send(FrameKind.HELLO, TestNode.clientHello().encode());
       deaf.expect(FrameKind.WELCOME);
@@ -183,7 +183,7 @@ final class ClientConnectionTest {
     List<ClientRecorder> recorders = List.of(new ClientRecorder(), new ClientRecorder());
     AtomicInteger next = new AtomicInteger();
     TestNode started =
-        start(setup().clients(shared).handlers(_ -> recorders.get(next.getAndIncrement())));
+        start(setup().clients(shared).handlers(unused -> recorders.get(next.getAndIncrement())));
     try (RawEnd first = RawEnd.dial(started.port);
         RawEnd second = RawEnd.dial(started.port)) {
       for (RawEnd deaf : List.of(first, second)) {

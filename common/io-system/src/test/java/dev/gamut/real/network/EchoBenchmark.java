@@ -94,7 +94,7 @@ final class EchoBenchmark {
     int size = Integer.parseInt(arguments[2]);
     int seconds = Integer.parseInt(arguments[3]);
     int rounds = Integer.parseInt(arguments[4]);
-    FatalHandler fatal = (_, cause) -> cause.printStackTrace();
+    FatalHandler fatal = (unused, cause) -> cause.printStackTrace();
     Path directory = Files.createTempDirectory("echo");
     boolean isEncrypted = arguments.length > 5 && arguments[5].equals("tls");
     TestCertificates authority = new TestCertificates(directory.resolve("certificates"));
@@ -124,7 +124,7 @@ final class EchoBenchmark {
       NodeIdentity identity =
           new NodeIdentity(cluster, new NodeId(1), 1, Versions.OURS, 4 << 20, "echo");
       world.network(identity, new PeerRecorder());
-      InetSocketAddress address = world.listen((_, _) -> {}, _ -> new Mirror());
+      InetSocketAddress address = world.listen((unused, unused2) -> {}, unused -> new Mirror());
       ClientIdentity self =
           new ClientIdentity(
               Hello.ANY_CLUSTER, Versions.OURS, 4 << 20, 64 << 20, 10_000_000_000L, "echo");

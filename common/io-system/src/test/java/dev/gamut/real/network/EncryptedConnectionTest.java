@@ -102,7 +102,8 @@ final class EncryptedConnectionTest {
 
   private TestNode start(Path folder, boolean acceptsPlain) throws IOException {
     TlsEndpoint tls = TlsEndpoints.of(provider, in(folder), acceptsPlain);
-    TestNode.Setup setup = TestNode.Setup.of(transport).loops(3).handlers(_ -> new Door()).tls(tls);
+    TestNode.Setup setup =
+        TestNode.Setup.of(transport).loops(3).handlers(unused -> new Door()).tls(tls);
     started = new TestNode(1, directory, setup);
     return started;
   }

@@ -51,7 +51,7 @@ final class RelayBenchmark {
       }
       for (Process node : nodes) {
         // A node writes a line once it listens.
-        var _ = node.getInputStream().read();
+        var unused = node.getInputStream().read();
       }
       new Client(arguments).run(nodes);
     } finally {
@@ -130,7 +130,7 @@ final class RelayBenchmark {
     }
 
     void run() throws IOException {
-      world.listen(this::receive, _ -> this);
+      world.listen(this::receive, unused -> this);
       Map<NodeId, String> book = new TreeMap<>();
       for (int i = 1; i <= 3; i++) {
         book.put(new NodeId(i), "127.0.0.1:" + (FIRST_PORT + i));

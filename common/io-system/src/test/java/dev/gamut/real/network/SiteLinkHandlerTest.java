@@ -64,7 +64,7 @@ final class SiteLinkHandlerTest {
           public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             assertInstanceOf(IOException.class, cause);
             heard.add(String.valueOf(cause.getMessage()));
-            var _ = context.close();
+            var unused = context.close();
           }
         };
     EmbeddedChannel channel = new EmbeddedChannel();
@@ -114,12 +114,12 @@ final class SiteLinkHandlerTest {
   void eachDirectionTakesHalfOfTheRoundTripAndKeepsItsOrder() {
     become(80, false);
     EmbeddedChannel channel = connection();
-    var _ = channel.writeOneOutbound(text("a"));
-    var _ = channel.writeOneInbound(text("x"));
+    var unused = channel.writeOneOutbound(text("a"));
+    var unused2 = channel.writeOneInbound(text("x"));
     pass(channel, 30);
     become(20, false);
-    var _ = channel.writeOneOutbound(text("b"));
-    var _ = channel.writeOneInbound(text("y"));
+    var unused3 = channel.writeOneOutbound(text("b"));
+    var unused4 = channel.writeOneInbound(text("y"));
     assertEquals("", sent(channel));
     pass(channel, 10);
     assertEquals("ab", sent(channel));
@@ -132,19 +132,19 @@ final class SiteLinkHandlerTest {
     EmbeddedChannel channel = connection();
     for (int i = 0; i < 4; i++) {
       assertTrue(channel.isWritable());
-      var _ = channel.writeOneOutbound(Unpooled.wrappedBuffer(new byte[1 << 20]));
+      var unused = channel.writeOneOutbound(Unpooled.wrappedBuffer(new byte[1 << 20]));
     }
     assertFalse(channel.isWritable());
     pass(channel, 40);
     assertTrue(channel.isWritable());
     assertEquals(4 << 20, sent(channel).length());
-    var _ = channel.writeOneInbound(Unpooled.wrappedBuffer(new byte[4 << 20]));
+    var unused = channel.writeOneInbound(Unpooled.wrappedBuffer(new byte[4 << 20]));
     assertFalse(channel.config().isAutoRead());
     pass(channel, 40);
     assertTrue(channel.config().isAutoRead());
     become(80, true);
     for (int i = 0; i < 4; i++) {
-      var _ = channel.writeOneOutbound(Unpooled.wrappedBuffer(new byte[1 << 20]));
+      var unused2 = channel.writeOneOutbound(Unpooled.wrappedBuffer(new byte[1 << 20]));
     }
     pass(channel, 1_000);
     assertFalse(channel.isWritable());
@@ -165,8 +165,8 @@ final class SiteLinkHandlerTest {
   void aCutLosesWhatIsOnTheWayWithoutAWordAndItsEndResetsTheConnection() {
     become(80, false);
     EmbeddedChannel channel = connection();
-    var _ = channel.writeOneOutbound(text("a"));
-    var _ = channel.writeOneInbound(text("x"));
+    var unused = channel.writeOneOutbound(text("a"));
+    var unused2 = channel.writeOneInbound(text("x"));
     become(80, true);
     pass(channel, 2_000);
     assertEquals("", sent(channel));
@@ -191,7 +191,7 @@ final class SiteLinkHandlerTest {
   void aConnectionIsGivenUpWhenNothingIsAcknowledgedForTooLong() {
     become(0, true);
     EmbeddedChannel channel = connection();
-    var _ = channel.writeOneOutbound(text("a"));
+    var unused = channel.writeOneOutbound(text("a"));
     pass(channel, UNACKNOWLEDGED_MILLIS - 1);
     assertEquals(List.of(), heard);
     pass(channel, 1);
@@ -202,7 +202,7 @@ final class SiteLinkHandlerTest {
   void theOtherEndsGoodbyeArrivesBehindWhatItSent() {
     become(80, false);
     EmbeddedChannel channel = connection();
-    var _ = channel.writeOneInbound(text("x"));
+    var unused = channel.writeOneInbound(text("x"));
     channel.pipeline().fireChannelInactive();
     assertEquals(List.of(), heard);
     pass(channel, 40);

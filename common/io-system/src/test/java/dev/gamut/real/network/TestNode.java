@@ -62,7 +62,7 @@ public final class TestNode implements AutoCloseable {
           HandshakeLimits.DEFAULT,
           PeerLimits.DEFAULT,
           ClientLimits.DEFAULT,
-          _ -> new Mirror(),
+          unused -> new Mirror(),
           SiteLinks.NONE,
           null);
     }

@@ -40,7 +40,7 @@ sealed interface Ending<T extends @Nullable Object> {
   default String inWords(long tookNanos) {
     return switch (this) {
       case Returned<T>(HttpResponse<?> response) -> "HTTP status " + response.statusCode();
-      case Returned<T> _ -> "a response after " + GuardException.text(tookNanos);
+      case Returned<T> unused -> "a response after " + GuardException.text(tookNanos);
       case Thrown<T>(var thrown) -> thrown.toString();
     };
   }

@@ -17,12 +17,12 @@ record FailureRules(List<Rule<?>> rules) {
 
   private static final FailureRules DEFAULTS =
       new FailureRules(List.of())
-          .and(IOException.class, _ -> true)
+          .and(IOException.class, unused -> true)
           // What HttpURLConnection throws for the status 404.
-          .and(FileNotFoundException.class, _ -> false)
-          .and(FileSystemException.class, _ -> false)
-          .and(TimeoutException.class, _ -> true)
-          .and(GuardException.DeadlineExceededException.class, _ -> true)
+          .and(FileNotFoundException.class, unused -> false)
+          .and(FileSystemException.class, unused -> false)
+          .and(TimeoutException.class, unused -> true)
+          .and(GuardException.DeadlineExceededException.class, unused -> true)
           .and(HttpResponse.class, response -> isFailure(response.statusCode()));
 
   private record Rule<T>(Class<T> type, Predicate<? super T> test) {

@@ -42,7 +42,7 @@ final class FutureCall<T extends @Nullable Object> {
       return CompletableFuture.failedFuture(refused);
     }
     // For a caller who cancels it; whatever else ends the call has done so before.
-    var _ = result.whenComplete((_, _) -> end(Health.UNKNOWN));
+    var unused = result.whenComplete((unused2, unused3) -> end(Health.UNKNOWN));
     schedule(kind.deadlineNanos(), () -> complete(new Thrown<>(timeIsUp()), Health.FAILED));
     if (kind.hedged()) {
       long after = core.hedgeAfterNanos();
@@ -57,7 +57,7 @@ final class FutureCall<T extends @Nullable Object> {
   /// Until there is a result.
   private void schedule(long nanos, Runnable task) {
     Runnable calledOff = core.timers().schedule(nanos, task);
-    var _ = result.whenComplete((_, _) -> calledOff.run());
+    var unused = result.whenComplete((unused2, unused3) -> calledOff.run());
   }
 
   private DeadlineExceededException timeIsUp() {
@@ -81,7 +81,7 @@ final class FutureCall<T extends @Nullable Object> {
     if (isTooLate) {
       cancelRunning();
     }
-    var _ =
+    var unused =
         future.whenComplete(
             (value, failure) ->
                 ended(attempt, core.inTime(attempt, kind, Ending.of(value, failure))));

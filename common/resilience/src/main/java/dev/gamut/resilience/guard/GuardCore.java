@@ -94,7 +94,7 @@ final class GuardCore {
       throw locked(this::breakerOpen);
     }
     if (!takePlace(Math.min(waitNanos, kind.deadlineNanos()))) {
-      throw locked(_ -> bulkheadFull());
+      throw locked(unused -> bulkheadFull());
     }
     // Only who has a place may make the trial call.
     if (!permitsAttempt()) {
@@ -102,7 +102,7 @@ final class GuardCore {
       throw locked(this::breakerOpen);
     }
     locked(
-        _ -> {
+        unused -> {
           budget.earn();
           return true;
         });
@@ -196,7 +196,7 @@ final class GuardCore {
 
   /// After how long a second call is made beside a hedged one. Never, before that is known.
   long hedgeAfterNanos() {
-    return locked(_ -> latency.isKnown() ? latency.nanos() : Long.MAX_VALUE);
+    return locked(unused -> latency.isKnown() ? latency.nanos() : Long.MAX_VALUE);
   }
 
   boolean permitsHedge() {

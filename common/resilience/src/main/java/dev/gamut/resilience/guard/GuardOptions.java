@@ -31,7 +31,7 @@ public final class GuardOptions {
   private RetryBudget.Config budget = RetryBudget.Config.defaults();
   private CircuitBreaker.Config breaker = CircuitBreaker.Config.defaults();
   private FailureRules failures = FailureRules.defaults();
-  private Consumer<? super StateChange> listener = _ -> {};
+  private Consumer<? super StateChange> listener = unused -> {};
 
   private GuardOptions() {}
 

@@ -46,9 +46,9 @@ final class HedgedCall<T extends @Nullable Object, X extends Exception> {
                     result.completeExceptionally(failure);
                   }
                 });
-    var _ =
+    var unused =
         result.whenComplete(
-            (_, _) -> {
+            (unused2, unused3) -> {
               if (result.isCancelled()) {
                 thread.interrupt();
               }

@@ -50,7 +50,7 @@ final class RetryAfter {
       try {
         return OptionalLong.of(
             LocalDateTime.parse(date, form).toInstant(ZoneOffset.UTC).toEpochMilli());
-      } catch (DateTimeException _) {
+      } catch (DateTimeException unused) {
         // It may have the next form.
       }
     }

@@ -66,7 +66,7 @@ final class AsyncGuardTest {
   @Test
   void aServiceThatNeverAnswersOpensTheBreaker() {
     for (int i = 0; i < 20; i++) {
-      var _ = guard.within(ms(10)).callAsync(_ -> new CompletableFuture<>());
+      var unused = guard.within(ms(10)).callAsync(unused2 -> new CompletableFuture<>());
     }
     time.pass(ms(10));
     CompletableFuture<String> refused = guard.callAsync(this::ask);
@@ -80,7 +80,7 @@ final class AsyncGuardTest {
         GuardOptions.defaults()
             .withFailureIf(
                 String.class,
-                _ -> {
+                unused -> {
                   throw broken;
                 });
     Guard guard = Guard.of("stock", options, time, RandomSource.seeded(7));

@@ -73,7 +73,7 @@ final class GuardConcurrencyTest {
   private static boolean callOnce(Guard guard, AtomicInteger running, boolean fails) {
     try {
       guard.call(
-          _ -> {
+          unused -> {
             assertTrue(running.incrementAndGet() <= PLACES, "too many at once");
             Thread.onSpinWait();
             running.decrementAndGet();
@@ -95,7 +95,7 @@ final class GuardConcurrencyTest {
     Guard guard = Guard.of("stock").within(Duration.ofMillis(20));
     CountDownLatch never = new CountDownLatch(1);
     Guard.Call<String, RuntimeException> hang =
-        _ -> {
+        unused -> {
           never.await();
           return "";
         };
@@ -109,9 +109,9 @@ final class GuardConcurrencyTest {
     GuardOptions options = GuardOptions.defaults().withConcurrency(1, Duration.ofMinutes(1));
     Guard guard = Guard.of("stock", options);
     CompletableFuture<String> first = new CompletableFuture<>();
-    CompletableFuture<String> result = guard.callAsync(_ -> first);
+    CompletableFuture<String> result = guard.callAsync(unused -> first);
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      Future<String> second = threads.submit(() -> guard.within(MINUTE).call(_ -> "second"));
+      Future<String> second = threads.submit(() -> guard.within(MINUTE).call(unused -> "second"));
       while (guard.waiting() == 0) {
         Thread.onSpinWait();
       }

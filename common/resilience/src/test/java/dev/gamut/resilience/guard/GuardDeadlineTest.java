@@ -54,7 +54,7 @@ final class GuardDeadlineTest {
             DeadlineExceededException.class,
             () ->
                 guard.call(
-                    _ -> {
+                    unused -> {
                       time.pass(ms(299));
                       assertFalse(Thread.currentThread().isInterrupted());
                       time.pass(ms(1));
@@ -74,7 +74,7 @@ final class GuardDeadlineTest {
     assertEquals(
         "late",
         guard.call(
-            _ -> {
+            unused -> {
               time.pass(ms(400));
               return "late";
             }));
@@ -85,7 +85,7 @@ final class GuardDeadlineTest {
   void withNoTimeLeftNothingIsCalled() {
     Guard guard = guard(GuardOptions.defaults()).within(Duration.ofMillis(-3));
     DeadlineExceededException late =
-        assertThrows(DeadlineExceededException.class, () -> guard.call(_ -> "never asked"));
+        assertThrows(DeadlineExceededException.class, () -> guard.call(unused -> "never asked"));
     assertEquals("stock was not called: the deadline had already passed", late.getMessage());
   }
 
@@ -96,7 +96,7 @@ final class GuardDeadlineTest {
         InterruptedCallException.class,
         () ->
             guard.call(
-                _ -> {
+                unused -> {
                   throw new InterruptedException();
                 }));
     assertTrue(Thread.interrupted());

@@ -25,7 +25,7 @@ final class GuardTest {
   }
 
   static final Guard.Call<String, IOException> REFUSED =
-      _ -> {
+      unused -> {
         throw new ConnectException("Connection refused");
       };
 
@@ -38,7 +38,7 @@ final class GuardTest {
   @Test
   void aCallReturnsItsResultAndThrowsWhatItThrows() {
     Guard guard = guard(GuardOptions.defaults());
-    assertEquals("3 apples", guard.call(_ -> "3 apples"));
+    assertEquals("3 apples", guard.call(unused -> "3 apples"));
     IllegalStateException thrown = new IllegalStateException("sold out");
     assertEquals(
         thrown,
@@ -46,7 +46,7 @@ final class GuardTest {
             IllegalStateException.class,
             () ->
                 guard.call(
-                    _ -> {
+                    unused -> {
                       throw thrown;
                     })));
     assertEquals(0, time.pending(), "timers are left");
@@ -59,7 +59,7 @@ final class GuardTest {
     fail(guard, 20);
 
     NotPermittedException refused =
-        assertThrows(NotPermittedException.class, () -> guard.call(_ -> "never asked"));
+        assertThrows(NotPermittedException.class, () -> guard.call(unused -> "never asked"));
     assertEquals(Reason.BREAKER_OPEN, refused.reason());
     assertTrue(refused.retryAfter().isPositive());
     assertTrue(
@@ -71,7 +71,7 @@ final class GuardTest {
         message(refused));
 
     time.pass(refused.retryAfter());
-    assertEquals("back", guard.call(_ -> "back"));
+    assertEquals("back", guard.call(unused -> "back"));
     assertEquals(
         List.of(State.OPEN, State.HALF_OPEN, State.CLOSED),
         changes.stream().map(StateChange::to).toList());
@@ -86,7 +86,7 @@ final class GuardTest {
     time.pass(Duration.ofSeconds(1));
     fail(guard, 1);
     NotPermittedException refused =
-        assertThrows(NotPermittedException.class, () -> guard.call(_ -> "never asked"));
+        assertThrows(NotPermittedException.class, () -> guard.call(unused -> "never asked"));
     assertTrue(refused.retryAfter().toMillis() >= 1_000, message(refused));
     assertTrue(message(refused).contains("a trial call failed"), message(refused));
   }
@@ -99,14 +99,14 @@ final class GuardTest {
           FileNotFoundException.class,
           () ->
               guard.call(
-                  _ -> {
+                  unused -> {
                     throw new FileNotFoundException("http://localhost/no-such-order");
                   }));
       assertThrows(
           IllegalArgumentException.class,
           () ->
               guard.call(
-                  _ -> {
+                  unused -> {
                     throw new IllegalArgumentException("order rejected");
                   }));
     }
@@ -119,12 +119,12 @@ final class GuardTest {
     GuardOptions options =
         GuardOptions.defaults()
             .withFailureIf(String.class, "try later"::equals)
-            .withFailureIf(ConnectException.class, _ -> false);
+            .withFailureIf(ConnectException.class, unused -> false);
     Guard guard = guard(options);
     fail(guard, 20);
     assertEquals(State.CLOSED, guard.metrics().state());
     for (int i = 0; i < 20; i++) {
-      assertEquals("try later", guard.call(_ -> "try later"));
+      assertEquals("try later", guard.call(unused -> "try later"));
     }
     assertEquals(State.OPEN, guard.metrics().state());
   }
@@ -136,7 +136,7 @@ final class GuardTest {
         IllegalStateException.class,
         () ->
             guard.call(
-                _ -> {
+                unused -> {
                   throw new IllegalStateException(
                       new UncheckedIOException(new ConnectException("Connection refused")));
                 }));
@@ -178,14 +178,14 @@ final class GuardTest {
     Guard guard = guard(GuardOptions.defaults().withSlowAfter(ms(100)));
     for (int i = 0; i < 20; i++) {
       guard.call(
-          _ -> {
+          unused -> {
             time.pass(ms(120));
             return "slow";
           });
     }
     assertEquals(20, guard.metrics().slow());
     NotPermittedException refused =
-        assertThrows(NotPermittedException.class, () -> guard.call(_ -> "never asked"));
+        assertThrows(NotPermittedException.class, () -> guard.call(unused -> "never asked"));
     assertTrue(message(refused).contains("a response after 120 ms"), message(refused));
   }
 
@@ -194,21 +194,23 @@ final class GuardTest {
     Guard guard = guard(GuardOptions.defaults().withConcurrency(1));
     NotPermittedException refused =
         guard.call(
-            _ -> assertThrows(NotPermittedException.class, () -> guard.call(_ -> "never asked")));
+            unused ->
+                assertThrows(
+                    NotPermittedException.class, () -> guard.call(unused2 -> "never asked")));
     assertEquals(Reason.BULKHEAD_FULL, refused.reason());
     assertTrue(message(refused).contains("1 calls to it are in flight"), message(refused));
-    assertEquals("free again", guard.call(_ -> "free again"));
+    assertEquals("free again", guard.call(unused -> "free again"));
   }
 
   @Test
   void aListenerThatFailsDoesNotFailTheCall() {
     List<Throwable> seen = new ArrayList<>();
-    Thread.currentThread().setUncaughtExceptionHandler((_, failure) -> seen.add(failure));
+    Thread.currentThread().setUncaughtExceptionHandler((unused, failure) -> seen.add(failure));
     Guard guard =
         guard(
             GuardOptions.defaults()
                 .withListener(
-                    _ -> {
+                    unused -> {
                       throw new IllegalStateException("no log");
                     }));
     fail(guard, 20);

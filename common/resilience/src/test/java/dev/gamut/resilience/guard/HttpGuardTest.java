@@ -62,7 +62,7 @@ final class HttpGuardTest {
     URI uri = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + path);
     HttpResponse<Void> response =
         through.call(
-            _ -> http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.discarding()));
+            unused -> http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.discarding()));
     return response.statusCode();
   }
 

@@ -14,7 +14,8 @@ final class RetryAfterTest {
   private static final long NOW = Instant.parse("1994-11-06T08:49:00Z").toEpochMilli();
 
   private static long seconds(Map<String, List<String>> headers) {
-    return RetryAfter.nanos(HttpHeaders.of(headers, (_, _) -> true), NOW) / 1_000_000_000;
+    return RetryAfter.nanos(HttpHeaders.of(headers, (unused, unused2) -> true), NOW)
+        / 1_000_000_000;
   }
 
   @ParameterizedTest

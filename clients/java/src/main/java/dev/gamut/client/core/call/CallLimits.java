@@ -50,20 +50,19 @@ final class CallLimits {
       case Call.Query query -> check(query.page());
       case Call.Named named -> check(named.write(), config);
       case Call.GetConflicts conflicts -> check(conflicts);
-      case TableBoundCall(_, Call.OfTable of) -> check(of, config);
-      case Call.Explain _,
-          Call.CutTable _,
-          Call.GetTable _,
-          Call.RecallTable _,
-          Call.ChooseLeader _,
-          Call.ReadChanges _,
-          CopyCall.AskOfCopy _,
-          CopyCall.ScanStored _,
-          Call.OfCatalog _,
-          Call.OfCluster _,
-          BackupCall _,
-          LockCall _ ->
-          null;
+      case TableBoundCall(var unused, Call.OfTable of) -> check(of, config);
+      case Call.Explain unused -> null;
+      case Call.CutTable unused -> null;
+      case Call.GetTable unused -> null;
+      case Call.RecallTable unused -> null;
+      case Call.ChooseLeader unused -> null;
+      case Call.ReadChanges unused -> null;
+      case CopyCall.AskOfCopy unused -> null;
+      case CopyCall.ScanStored unused -> null;
+      case Call.OfCatalog unused -> null;
+      case Call.OfCluster unused -> null;
+      case BackupCall unused -> null;
+      case LockCall unused -> null;
     };
   }
 

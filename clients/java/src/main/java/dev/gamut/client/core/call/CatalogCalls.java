@@ -38,7 +38,7 @@ final class CatalogCalls {
             newerCatalog.await(
                 asked,
                 () -> acknowledge(asked, change, found(change, reply)),
-                _ -> asked.answer(reply));
+                unused -> asked.answer(reply));
           } else {
             acknowledge(asked, change, reply);
           }
@@ -81,36 +81,35 @@ final class CatalogCalls {
       done.accept(reply);
       return;
     }
+    Runnable atOnce = () -> done.accept(reply);
+    Runnable afterAllNodes =
+        () -> new DropBarrier(dispatcher, version, atOnce).await(view.members());
+    Runnable afterRefresh =
+        dispatcher.catalog().isAsNewAsWanted()
+            ? atOnce
+            : () -> newerCatalog.await(asked, atOnce, unused -> atOnce.run());
     switch (change) {
-      case CatalogChange.DropTable _,
-          CatalogChange.RenameTable _,
-          CatalogChange.OfRestore _,
-          CatalogChange.SetUser _,
-          CatalogChange.ChangeRights _,
-          CatalogChange.RemoveUser _ ->
-          new DropBarrier(dispatcher, version, () -> done.accept(reply)).await(view.members());
-      case CatalogChange.DropIndex _,
-          CatalogChange.AlterTable _,
-          CatalogChange.CopyTable _,
-          CatalogChange.SetFlag _,
-          CatalogChange.RemoveFlag _ -> {
-        if (dispatcher.catalog().isAsNewAsWanted()) {
-          done.accept(reply);
-        } else {
-          newerCatalog.await(asked, () -> done.accept(reply), _ -> done.accept(reply));
-        }
-      }
-      case CatalogChange.CreateTable _,
-          CatalogChange.CreateIndex _,
-          CatalogChange.PreSplitTable _,
-          CatalogChange.GrantClient _,
-          CatalogChange.CountFrom _,
-          BackupChange _,
-          CatalogChange.AddMember _,
-          CatalogChange.SetMemberState _,
-          CatalogChange.RemoveMember _,
-          CatalogChange.OfNodes _ ->
-          done.accept(reply);
+      case CatalogChange.DropTable unused -> afterAllNodes.run();
+      case CatalogChange.RenameTable unused -> afterAllNodes.run();
+      case CatalogChange.OfRestore unused -> afterAllNodes.run();
+      case CatalogChange.SetUser unused -> afterAllNodes.run();
+      case CatalogChange.ChangeRights unused -> afterAllNodes.run();
+      case CatalogChange.RemoveUser unused -> afterAllNodes.run();
+      case CatalogChange.DropIndex unused -> afterRefresh.run();
+      case CatalogChange.AlterTable unused -> afterRefresh.run();
+      case CatalogChange.CopyTable unused -> afterRefresh.run();
+      case CatalogChange.SetFlag unused -> afterRefresh.run();
+      case CatalogChange.RemoveFlag unused -> afterRefresh.run();
+      case CatalogChange.CreateTable unused -> atOnce.run();
+      case CatalogChange.CreateIndex unused -> atOnce.run();
+      case CatalogChange.PreSplitTable unused -> atOnce.run();
+      case CatalogChange.GrantClient unused -> atOnce.run();
+      case CatalogChange.CountFrom unused -> atOnce.run();
+      case BackupChange unused -> atOnce.run();
+      case CatalogChange.AddMember unused -> atOnce.run();
+      case CatalogChange.SetMemberState unused -> atOnce.run();
+      case CatalogChange.RemoveMember unused -> atOnce.run();
+      case CatalogChange.OfNodes unused -> atOnce.run();
     }
   }
 }

@@ -29,7 +29,7 @@ final class CatalogWatch extends TimedTask {
   private final OperationDispatcher dispatcher;
   private long intervalNanos = INTERVAL_NANOS;
   private int turn;
-  private Consumer<Boolean> contact = _ -> {};
+  private Consumer<Boolean> contact = unused -> {};
   private boolean isInContact;
   private long answeredNanos;
 

@@ -457,7 +457,7 @@ public final class ChangeReader {
   }
 
   private void pause(Runnable again) {
-    Loop.Timer _ =
+    Loop.Timer unused =
         loop.schedule(
             clock.monotonicNanos() + PAUSE_NANOS,
             () -> {

@@ -127,13 +127,13 @@ final class ChangesRun {
         if (gone == null) {
           gone = changes;
           // Those that have left would never answer.
-          newerCatalog.find(asked, _ -> askAll(changes));
+          newerCatalog.find(asked, unused -> askAll(changes));
         } else {
           gone = older(gone, changes);
           askOthers(gone);
         }
       }
-      case Reply.Part _ ->
+      case Reply.Part unused ->
           asked.answer(
               Reply.Failed.of(
                   Failure.Reason.NO_SUCH_TABLE, "table " + table.table().name() + " was dropped"));
@@ -159,7 +159,7 @@ final class ChangesRun {
       long seenByOne = PartitionPosition.read(one.next()).seen().dotCount();
       boolean isOlder = PartitionPosition.read(other.next()).seen().dotCount() < seenByOne;
       return isOlder && !Defect.BEGIN_AT_ANY_START.isPlanted() ? other : one;
-    } catch (MalformedException _) {
+    } catch (MalformedException unused) {
       // A node will say so when it is sent back.
       return one;
     }
@@ -204,7 +204,7 @@ final class ChangesRun {
           return replica;
         }
       }
-    } catch (MalformedException _) {
+    } catch (MalformedException unused) {
       // A node will say so.
     }
     return null;

@@ -104,7 +104,10 @@ public final class ClientCore {
       Connection.Dialer dialer,
       Steps steps,
       ClientConfig config) {
-    this(new Dependencies(loop, clock, entropy, dialer, steps, _ -> {}), config, Defects.ESCAPE);
+    this(
+        new Dependencies(loop, clock, entropy, dialer, steps, unused -> {}),
+        config,
+        Defects.ESCAPE);
   }
 
   public ClientCore(Dependencies dependencies, ClientConfig config, Defects defects) {
@@ -180,7 +183,7 @@ public final class ClientCore {
         ? this
         : principals.computeIfAbsent(
             principal,
-            _ ->
+            unused ->
                 new ClientCore(
                     loop,
                     steps,
@@ -231,7 +234,7 @@ public final class ClientCore {
   public void prepare() {
     assert loop.isCurrent();
     if (!isClosed) {
-      submit(new Call.GetCatalog(FIRST_CONTACT_NANOS), _ -> {});
+      submit(new Call.GetCatalog(FIRST_CONTACT_NANOS), unused -> {});
       watch.start();
     }
   }
@@ -348,18 +351,19 @@ public final class ClientCore {
       }
     }
     switch (call) {
-      case LockCall _ -> locks.begin(asked, view, table);
+      case LockCall unused -> locks.begin(asked, view, table);
       case Call.OfCatalog of -> changes.make(asked, of.change());
       case Call.OfItems of when knowledge == Knowledge.OLD ->
           inTable(asked.with(reply -> confirm(asked, view, reply)), of, requireNonNull(table));
       case Call.OfTable of -> inTable(asked, of, requireNonNull(table));
-      case TableBoundCall _ -> throw Invariant.unreachable("asked for by its id: " + call);
-      case Call.GetCatalog _ -> asked.answer(new Reply.CatalogIs(view.catalog()));
-      case Call.GetUsers _ -> changes.readUsers(asked, 0);
-      case BackupCall.GetUsers _ -> changes.readUsers(asked, Operation.NewestCatalog.WITH_TOKENS);
-      case BackupCall.GetSchedule _ ->
+      case TableBoundCall unused -> throw Invariant.unreachable("asked for by its id: " + call);
+      case Call.GetCatalog unused -> asked.answer(new Reply.CatalogIs(view.catalog()));
+      case Call.GetUsers unused -> changes.readUsers(asked, 0);
+      case BackupCall.GetUsers unused ->
+          changes.readUsers(asked, Operation.NewestCatalog.WITH_TOKENS);
+      case BackupCall.GetSchedule unused ->
           changes.readUsers(asked, Operation.NewestCatalog.WITH_BACKUPS);
-      case Call.GetStatus _ -> StatusRun.start(dispatcher, asked, view);
+      case Call.GetStatus unused -> StatusRun.start(dispatcher, asked, view);
       case BackupCall.OpenViews of -> CutRun.start(dispatcher, loop, asked, of, this::submit);
       case BackupCall.ReadView of -> ViewCalls.read(dispatcher, asked, of);
       case BackupCall.ReadChangedItems of -> ViewCalls.readChanges(dispatcher, asked, of);
@@ -381,7 +385,7 @@ public final class ClientCore {
       return;
     }
     newerCatalog.find(
-        asked.with(_ -> asked.answer(reply)),
+        asked.with(unused -> asked.answer(reply)),
         knowledge -> {
           CatalogView newest = requireNonNull(dispatcher.catalog().view());
           if (tableIds(asked.call(), newest).equals(tableIds(asked.call(), used))) {
@@ -420,17 +424,16 @@ public final class ClientCore {
     return switch (call) {
       // These are about the catalog, or rare: they never learn from a node that their table is
       // gone.
-      case Call.GetCatalog _,
-          BackupCall.OpenViews _,
-          Call.GetTable _,
-          Call.Explain _,
-          Call.GetConflicts _ ->
-          false;
+      case Call.GetCatalog unused -> false;
+      case BackupCall.OpenViews unused -> false;
+      case Call.GetTable unused -> false;
+      case Call.Explain unused -> false;
+      case Call.GetConflicts unused -> false;
       case Call.Query query ->
           table != null
               && table.table().index(query.range().index()) != null
               && !table.table().hidesKeys();
-      case Call.ReadChanges _ -> table != null && table.table().spec().changesMillis() != 0;
+      case Call.ReadChanges unused -> table != null && table.table().spec().changesMillis() != 0;
       default -> (table != null || tableOf(call) == null) && !ItemCalls.isTooLarge(call, view);
     };
   }
@@ -452,17 +455,18 @@ public final class ClientCore {
   private static @Nullable String tableOf(Call call) {
     return switch (call) {
       case Call.OfTable of -> of.table();
-      case TableBoundCall(_, Call.OfTable of) -> of.table();
+      case TableBoundCall(var unused, Call.OfTable of) -> of.table();
       case Call.OfCatalog of -> of.change().table();
-      case LockCall _ -> LocksTable.NAME;
-      case Call.OfCluster _, BackupCall _ -> null;
+      case LockCall unused -> LocksTable.NAME;
+      case Call.OfCluster unused -> null;
+      case BackupCall unused -> null;
     };
   }
 
   /// Those of a transaction besides [#tableOf].
   private static List<String> otherTablesOf(Call call) {
     return switch (call) {
-      case Call.Named(Call write, _, _) -> otherTablesOf(write);
+      case Call.Named(Call write, var unused, var unused2) -> otherTablesOf(write);
       case Call.Transact transact -> transact.parts().stream().map(Call.Part::table).toList();
       default -> List.of();
     };
@@ -474,11 +478,13 @@ public final class ClientCore {
       return;
     }
     switch (call) {
-      case Call.OfItems _ -> items.begin(asked, table);
+      case Call.OfItems unused -> items.begin(asked, table);
       case Call.ChooseLeader of -> LeaderChoice.start(dispatcher, asked, of, table);
-      case Call.Explain(_, ScanRange range, _) -> asked.answer(ScanPlan.explain(table, range));
-      case Call.CutTable _ -> asked.answer(ErrorMessages.cutAlready(table.table()));
-      case Call.GetTable _, Call.RecallTable _ -> asked.answer(new Reply.TableIs(table.table()));
+      case Call.Explain(var unused, ScanRange range, var unused2) ->
+          asked.answer(ScanPlan.explain(table, range));
+      case Call.CutTable unused -> asked.answer(ErrorMessages.cutAlready(table.table()));
+      case Call.GetTable unused -> asked.answer(new Reply.TableIs(table.table()));
+      case Call.RecallTable unused -> asked.answer(new Reply.TableIs(table.table()));
       case Call.ReadChanges of -> ChangesRun.start(dispatcher, newerCatalog, asked, of, table);
       case Call.GetConflicts of -> ConflictsRun.start(dispatcher, asked, of, table);
       case CopyCall.AskOfCopy of -> CopyCalls.ask(dispatcher, asked, of, table);

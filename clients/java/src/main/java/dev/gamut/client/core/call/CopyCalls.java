@@ -67,7 +67,7 @@ final class CopyCalls {
             asked.answer(
                 switch (reply) {
                   case Reply.Part(Result.Page page) -> page(page, table.table(), partition);
-                  case Reply.Part _ -> gone(call.table());
+                  case Reply.Part unused -> gone(call.table());
                   default -> reply;
                 }));
   }

@@ -141,10 +141,10 @@ final class CutRun {
   }
 
   private void sleep(long nanos) {
-    Boolean _ =
+    Boolean unused =
         steps.await(
             done -> {
-              Loop.Timer _ = loop.schedule(dispatcher.now() + nanos, () -> done.accept(true));
+              Loop.Timer unused2 = loop.schedule(dispatcher.now() + nanos, () -> done.accept(true));
             });
   }
 
@@ -191,7 +191,7 @@ final class CutRun {
       if (rejection == null && (isLast || !mayImprove)) {
         return new Reply.Views(plan.catalog, views, gaps);
       }
-      Boolean _ =
+      Boolean unused =
           steps.await(
               done -> {
                 views.forEach(view -> ViewCalls.close(dispatcher, view));
@@ -245,7 +245,7 @@ final class CutRun {
       if (!idle.isEmpty()) {
         List<Partition> locked = viewed.stream().filter(Partition::isTransactional).toList();
         Operation scan = new Operation.Scan(Bytes.EMPTY, null, Bytes.EMPTY, 1, 1);
-        check(locked, send(locked, _ -> scan));
+        check(locked, send(locked, unused -> scan));
       }
       return idle;
     }
@@ -253,7 +253,7 @@ final class CutRun {
     /// Returns the idle homes without those that have a leader again.
     private Set<PartitionId> stillIdle(Set<PartitionId> idle) {
       List<Partition> asked = plan.homes.stream().filter(each -> idle.contains(each.id())).toList();
-      List<Reply> replies = send(asked, _ -> step(0, CutStep.RELEASE, List.of()));
+      List<Reply> replies = send(asked, unused -> step(0, CutStep.RELEASE, List.of()));
       Set<PartitionId> still = new TreeSet<>(idle);
       for (int i = 0; i < asked.size(); i++) {
         if (hasLeader(replies.get(i))) {
@@ -266,9 +266,10 @@ final class CutRun {
     private void openHeld(List<Partition> viewed) {
       List<PartitionId> scope = ids(viewed.stream().filter(Partition::isTransactional).toList());
       List<Partition> homes = scope.isEmpty() ? List.of() : reachable(plan.homes);
-      check(homes, send(homes, _ -> step(cut, CutStep.HOLD, scope)));
+      check(homes, send(homes, unused -> step(cut, CutStep.HOLD, scope)));
       Runnable release =
-          () -> check(homes, send(homes, _ -> step(cut, CutStep.RELEASE, scope.subList(0, 1))));
+          () ->
+              check(homes, send(homes, unused -> step(cut, CutStep.RELEASE, scope.subList(0, 1))));
       boolean isLate = Defect.OPEN_VIEWS_LATE.isPlanted();
       if (isLate) {
         release.run();
@@ -365,7 +366,8 @@ final class CutRun {
     /// Records the failure of a step, if it has failed.
     private void check(Partition partition, Reply reply) {
       switch (reply) {
-        case Reply.Read _, Reply.Part(Result.Done _) -> {}
+        case Reply.Read unused -> {}
+        case Reply.Part(Result.Done unused) -> {}
         case Reply.Failed failed -> {
           Failure failure = failed.failure();
           failures.putIfAbsent(partition.id(), failure.message());

@@ -71,7 +71,7 @@ final class DropBarrier extends TimedTask {
     }
     try {
       return !encoded.isEmpty() && Catalog.decode(encoded).version() >= version;
-    } catch (MalformedException _) {
+    } catch (MalformedException unused) {
       return false;
     }
   }

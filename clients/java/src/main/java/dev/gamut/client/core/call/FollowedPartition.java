@@ -67,7 +67,7 @@ final class FollowedPartition {
     if (witness != null && !isOpening(next)) {
       try {
         expect(witness, PartitionPosition.read(next));
-      } catch (MalformedException _) {
+      } catch (MalformedException unused) {
         // A node will say so.
       }
     }
@@ -123,7 +123,7 @@ final class FollowedPartition {
     ChangeWitness now = read == null ? last : read;
     try {
       return position.with(id, next, now == null ? null : now.readTo(PartitionPosition.read(next)));
-    } catch (MalformedException _) {
+    } catch (MalformedException unused) {
       // A node will say so.
       return position.with(id, next, now);
     }
@@ -248,7 +248,7 @@ final class FollowedPartition {
   boolean hasRead(Bytes end) {
     try {
       return PartitionPosition.read(next).index() >= PartitionPosition.read(end).index();
-    } catch (MalformedException _) {
+    } catch (MalformedException unused) {
       return false;
     }
   }

@@ -391,7 +391,7 @@ final class GlobalQuery extends TimedTask {
   }
 
   private List<Reply.PartitionRead> reads() {
-    if (!(range instanceof ScanRange.Sorted(Bytes first, _, _))) {
+    if (!(range instanceof ScanRange.Sorted(Bytes first, var unused, var unused2))) {
       return List.of();
     }
     int number = rows.indexOf(rowsView.place(Key.of(first)));

@@ -65,7 +65,7 @@ final class ItemCalls {
 
   void begin(Asked asked, TableView table) {
     switch (asked.call()) {
-      case Call.Get(_, Key key, ReadTerms terms) -> {
+      case Call.Get(var unused, Key key, ReadTerms terms) -> {
         Bytes place = table.place(key);
         read(
             asked,
@@ -155,15 +155,20 @@ final class ItemCalls {
   /// A write of one item as the nodes take it.
   static Operation.Write operation(Call.ItemWrite write, TableView table) {
     return switch (write) {
-      case Call.Put(_, Key key, Value value, Condition condition, WriteTerms terms) ->
+      case Call.Put(var unused, Key key, Value value, Condition condition, WriteTerms terms) ->
           new Operation.Put(
               table.place(key),
               condition,
               value.withTtl(ttlOf(value, table)),
               terms.expiresAtMillis());
-      case Call.Delete(_, Key key, Condition condition, _) ->
+      case Call.Delete(var unused, Key key, Condition condition, var unused2) ->
           new Operation.Delete(table.place(key), condition);
-      case Call.Update(_, Key key, DocumentChange change, Condition condition, _) -> {
+      case Call.Update(
+              var unused,
+              Key key,
+              DocumentChange change,
+              Condition condition,
+              var unused2) -> {
         TableSpec spec = table.table().spec();
         Integer sizeMax = TableOptions.MAX_VALUE_SIZE.of(spec);
         yield new Operation.Update(
@@ -172,8 +177,8 @@ final class ItemCalls {
             change.createdFor(spec.ttlMillis()),
             sizeMax == null ? Limits.VALUE_SIZE_MAX : sizeMax);
       }
-      case Call.PutMany _, Call.Transact _ ->
-          throw Invariant.unreachable("not of one item: " + write);
+      case Call.PutMany unused -> throw Invariant.unreachable("not of one item: " + write);
+      case Call.Transact unused -> throw Invariant.unreachable("not of one item: " + write);
     };
   }
 

@@ -77,7 +77,7 @@ final class LeaderChoice extends TimedTask {
     for (PartitionDescriptor partition : partitions) {
       for (NodeId node : partition.replicas()) {
         if (!node.equals(leader)) {
-          ask(node, partition, _ -> {});
+          ask(node, partition, unused -> {});
         }
       }
     }

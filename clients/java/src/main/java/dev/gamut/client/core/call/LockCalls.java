@@ -51,10 +51,13 @@ final class LockCalls {
   /// Nobody has asked for a lock before: their table is made now.
   private void beginWithoutTable(Asked asked, CatalogView view) {
     switch ((LockCall) asked.call()) {
-      case LockCall.Acquire _ -> makeTable(asked, view);
-      case LockCall.Renew _, LockCall.Release _ ->
+      case LockCall.Acquire unused -> makeTable(asked, view);
+      case LockCall.Renew unused ->
           asked.answer(new Reply.LockIs(LockAnswer.of(LockAnswer.State.GONE), dispatcher.now()));
-      case LockCall.ListLocks _ -> asked.answer(new Reply.Locks(new LockPage(List.of(), true)));
+      case LockCall.Release unused ->
+          asked.answer(new Reply.LockIs(LockAnswer.of(LockAnswer.State.GONE), dispatcher.now()));
+      case LockCall.ListLocks unused ->
+          asked.answer(new Reply.Locks(new LockPage(List.of(), true)));
     }
   }
 
@@ -87,9 +90,11 @@ final class LockCalls {
     }
     switch ((LockCall) asked.call()) {
       case LockCall.Acquire acquire -> new Acquisition(asked, table, acquire).ask();
-      case LockCall.Renew(ClaimId claim, _) -> ask(asked, table, new LockRequest.Renew(claim, 0));
-      case LockCall.Release(ClaimId claim, _) -> ask(asked, table, new LockRequest.Release(claim));
-      case LockCall.ListLocks(String from, int countMax, _) ->
+      case LockCall.Renew(ClaimId claim, var unused) ->
+          ask(asked, table, new LockRequest.Renew(claim, 0));
+      case LockCall.Release(ClaimId claim, var unused) ->
+          ask(asked, table, new LockRequest.Release(claim));
+      case LockCall.ListLocks(String from, int countMax, var unused) ->
           ask(asked, table, new LockRequest.List(from, countMax));
     }
   }
@@ -169,7 +174,7 @@ final class LockCalls {
     }
 
     private void answered(Reply reply) {
-      if (!(reply instanceof Reply.LockIs(LockAnswer answer, _))) {
+      if (!(reply instanceof Reply.LockIs(LockAnswer answer, var unused))) {
         asked.answer(reply);
         return;
       }
@@ -211,7 +216,7 @@ final class LockCalls {
           new Reply.LockIs(new LockAnswer(LockAnswer.State.BUSY, 0, others), dispatcher.now());
       long deadline = dispatcher.now() + GIVE_UP_NANOS;
       LockCalls.this.ask(
-          new Asked(asked.call(), null, deadline, null, _ -> asked.answer(busy)),
+          new Asked(asked.call(), null, deadline, null, unused -> asked.answer(busy)),
           table,
           new LockRequest.Release(claim.id()));
     }

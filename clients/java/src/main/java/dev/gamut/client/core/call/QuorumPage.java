@@ -48,7 +48,7 @@ final class QuorumPage {
   private final List<Result.Page> pages = new ArrayList<>();
   private final ArrayDeque<Bytes> doubtful = new ArrayDeque<>();
   private final TreeMap<Bytes, Item> items = new TreeMap<>();
-  private Consumer<Reply> done = _ -> {};
+  private Consumer<Reply> done = unused -> {};
   private @Nullable Reply failure;
   private @Nullable Bytes end;
   private int waiting;
@@ -183,7 +183,7 @@ final class QuorumPage {
     for (Result.Page page : pages) {
       for (Result.EncodedItem item : page.items()) {
         if (end == null || item.encodedKey().compareTo(end) < 0) {
-          found.computeIfAbsent(item.encodedKey(), _ -> new ArrayList<>()).add(item.item());
+          found.computeIfAbsent(item.encodedKey(), unused -> new ArrayList<>()).add(item.item());
         }
       }
     }
@@ -244,7 +244,7 @@ final class QuorumPage {
       return;
     }
     waiting--;
-    if (!(reply instanceof Reply.Read(Item item, _))) {
+    if (!(reply instanceof Reply.Read(Item item, var unused))) {
       end(reply);
       return;
     }

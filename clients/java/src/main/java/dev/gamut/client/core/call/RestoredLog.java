@@ -52,7 +52,7 @@ final class RestoredLog {
         return;
       }
       search.known = from.index();
-    } catch (MalformedException _) {
+    } catch (MalformedException unused) {
       found.accept(start);
       return;
     }
@@ -66,7 +66,7 @@ final class RestoredLog {
   private void begin(Reply reply) {
     try {
       end = reply instanceof Reply.PartitionChanges all ? indexOf(all.next()) : known;
-    } catch (MalformedException _) {
+    } catch (MalformedException unused) {
       end = known;
     }
     look();
@@ -93,7 +93,7 @@ final class RestoredLog {
         known = isKnown ? PartitionPosition.read(next.position()).lastRead() : known;
         end = isKnown ? end : middle;
       }
-    } catch (MalformedException _) {
+    } catch (MalformedException unused) {
       end = known;
     }
     look();

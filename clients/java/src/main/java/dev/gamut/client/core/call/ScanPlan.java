@@ -155,7 +155,9 @@ public record ScanPlan(
         switch (range) {
           case ScanRange.Within within -> within.partitionKey();
           case ScanRange.Sorted sorted -> sorted.partitionKey();
-          case ScanRange.All _, ScanRange.Prefix _, ScanRange.Between _ -> null;
+          case ScanRange.All unused -> null;
+          case ScanRange.Prefix unused -> null;
+          case ScanRange.Between unused -> null;
         };
     if (partitionKey == null || !issuer.equals(TableCopy.replaced(table.table().spec()))) {
       throw new MalformedException("the table was re-created, or its key order has changed");
@@ -207,18 +209,21 @@ public record ScanPlan(
   }
 
   private String why() {
+    String ordered =
+        "because the table is partitioned by range: keys are stored in order, so"
+            + " no other partition can contain matching keys";
+    String together = "because items with the same partition key are stored together";
     boolean isHash = table.table().spec().partitionBy() == PartitionBy.HASH;
     return switch (range) {
       case ScanRange.All() -> "because the scan covers the whole table";
-      case ScanRange.Prefix _ when isHash ->
+      case ScanRange.Prefix unused when isHash ->
           "because the table is partitioned by hash: matching keys can be in any"
               + " partition, so each partition scans all its items; range partitioning"
               + " would store them together";
-      case ScanRange.Prefix _, ScanRange.Between _ ->
-          "because the table is partitioned by range: keys are stored in order, so"
-              + " no other partition can contain matching keys";
-      case ScanRange.Within _, ScanRange.Sorted _ ->
-          "because items with the same partition key are stored together";
+      case ScanRange.Prefix unused -> ordered;
+      case ScanRange.Between unused -> ordered;
+      case ScanRange.Within unused -> together;
+      case ScanRange.Sorted unused -> together;
     };
   }
 }

@@ -95,7 +95,9 @@ final class TransactionCalls {
         reply -> {
           SessionView session = transact.terms().session();
           Version decided =
-              reply instanceof Reply.Written(Outcome outcome, _) ? outcome.written() : null;
+              reply instanceof Reply.Written(Outcome outcome, var unused)
+                  ? outcome.written()
+                  : null;
           if (session != null && decided != null) {
             tell(session, partitions.get(home), decided, partitions);
           }
@@ -138,7 +140,7 @@ final class TransactionCalls {
   private void answered(
       Asked asked, Call.Transact transact, Reply reply, boolean isRepeatable, long beganNanos) {
     Outcome.Aborted aborted =
-        reply instanceof Reply.Written(Outcome.Aborted outcome, _) ? outcome : null;
+        reply instanceof Reply.Written(Outcome.Aborted outcome, var unused) ? outcome : null;
     boolean isForNow = aborted != null && (aborted.isCollision() || aborted.isUnavailable());
     Reply last =
         aborted != null && aborted.isUnavailable() ? unavailable(transact.why(aborted)) : reply;

@@ -32,28 +32,40 @@ final class UnsplitTables {
 
   void handle(ClientCore.Asked asked, Call.OfTable call, Table table) {
     switch (call) {
-      case Call.Explain _ -> asked.answer(new Reply.Explained(ErrorMessages.unsplitTables(table)));
-      case Call.CutTable(_, List<Bytes> splitAt, _) ->
+      case Call.Explain unused ->
+          asked.answer(new Reply.Explained(ErrorMessages.unsplitTables(table)));
+      case Call.CutTable(var unused, List<Bytes> splitAt, var unused2) ->
           changes.make(asked, new CatalogChange.PreSplitTable(table.id(), splitAt));
-      case Call.GetTable _, Call.RecallTable _ -> asked.answer(new Reply.TableIs(table));
-      case Call.Get _ -> readUncut(asked, table, new Reply.Read(null, null));
-      case Call.GetMany(_, List<Key> keys, _) -> {
+      case Call.GetTable unused -> asked.answer(new Reply.TableIs(table));
+      case Call.RecallTable unused -> asked.answer(new Reply.TableIs(table));
+      case Call.Get unused -> readUncut(asked, table, new Reply.Read(null, null));
+      case Call.GetMany(var unused, List<Key> keys, var unused2) -> {
         Reply none = new Reply.Read(null, null);
         readUncut(asked, table, new Reply.Many(Collections.nCopies(keys.size(), none)));
       }
-      case Call.Scan _, SliceScan _, CopyCall.ScanStored _ ->
-          readUncut(asked, table, new Reply.Page(List.of(), null));
-      case Call.Query(_, IndexRange range, _, _) when table.index(range.index()) == null ->
+      case Call.Scan unused -> readUncut(asked, table, new Reply.Page(List.of(), null));
+      case SliceScan unused -> readUncut(asked, table, new Reply.Page(List.of(), null));
+      case CopyCall.ScanStored unused -> readUncut(asked, table, new Reply.Page(List.of(), null));
+      case Call.Query(var unused, IndexRange range, var unused2, var unused3)
+          when table.index(range.index()) == null ->
           asked.answer(ErrorMessages.noSuchIndex(range.index(), table));
-      case Call.Query _ -> readUncut(asked, table, new Reply.Queried(List.of(), null, List.of()));
-      case Call.ReadChanges(_, var partition, _, _, _, _) ->
+      case Call.Query unused ->
+          readUncut(asked, table, new Reply.Queried(List.of(), null, List.of()));
+      case Call.ReadChanges(
+              var unused,
+              var partition,
+              var unused2,
+              var unused3,
+              var unused4,
+              var unused5) ->
           asked.answer(ChangesRun.noPartition(table, partition));
-      case CopyCall.AskOfCopy(_, var partition, _, _, _) ->
+      case CopyCall.AskOfCopy(var unused, var partition, var unused2, var unused3, var unused4) ->
           asked.answer(ChangesRun.noPartition(table, partition));
-      case Call.ChooseLeader _ -> readUncut(asked, table, new Reply.Changed(0));
-      case Call.GetConflicts _ ->
+      case Call.ChooseLeader unused -> readUncut(asked, table, new Reply.Changed(0));
+      case Call.GetConflicts unused ->
           readUncut(asked, table, new Reply.Conflicts(List.of(), List.of(), List.of()));
-      case Call.ItemWrite _, Call.Named _ -> preSplit(asked, table, List.of(), null);
+      case Call.ItemWrite unused -> preSplit(asked, table, List.of(), null);
+      case Call.Named unused -> preSplit(asked, table, List.of(), null);
     }
   }
 

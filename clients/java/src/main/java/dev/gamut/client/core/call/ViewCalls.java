@@ -89,12 +89,12 @@ final class ViewCalls {
   static void close(OperationDispatcher dispatcher, Reply.PartitionView view) {
     RequestChannel node = node(dispatcher, view);
     if (node != null) {
-      var _ =
+      var unused =
           dispatcher.askNode(
               node,
               new Operation.CloseView(view.partition(), view.opened().view()),
               dispatcher.now() + CLOSE_NANOS,
-              _ -> {});
+              unused2 -> {});
     }
   }
 

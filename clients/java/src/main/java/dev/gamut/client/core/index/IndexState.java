@@ -45,6 +45,6 @@ public record IndexState(@Nullable ChangePosition position, long knownMillis, lo
     in.finish();
     return position.isEmpty()
         ? building(known)
-        : in.valid("a position", _ -> new IndexState(ChangePosition.parse(position), known));
+        : in.valid("a position", unused -> new IndexState(ChangePosition.parse(position), known));
   }
 }

@@ -26,7 +26,7 @@ public final class CatalogCache extends TimedTask {
   private final OperationDispatcher dispatcher;
   private final SiteChoice sites;
   private @Nullable CatalogView view;
-  private Consumer<Catalog> news = _ -> {};
+  private Consumer<Catalog> news = unused -> {};
 
   /// Those who asked before the question under way was sent, and those who asked since: its answer
   /// may be older than what the latter know.

@@ -177,7 +177,7 @@ public final class CatalogView {
     try {
       Bytes place = table.place(Key.atPlace(where.order(), where.encodedKey()));
       return pending.spec(write.at(place), table.where(place));
-    } catch (MalformedException _) {
+    } catch (MalformedException unused) {
       return null;
     }
   }

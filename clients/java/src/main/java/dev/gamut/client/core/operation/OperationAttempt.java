@@ -61,7 +61,7 @@ final class OperationAttempt extends ChannelRequest {
   @Override
   protected void write(MessageBatch out, long requestId, long nowNanos) {
     step(
-        _ -> {
+        unused -> {
           out.add(new Request(envelope(requestId, nowNanos), pending.operation)::write);
           pending.sent(nowNanos);
           SessionView session = pending.terms.session();

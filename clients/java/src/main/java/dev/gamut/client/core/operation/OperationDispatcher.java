@@ -257,7 +257,7 @@ public final class OperationDispatcher {
       CatalogView view = catalog.view();
       long known = view == null ? 0 : view.catalog().version();
       long deadline = nowNanos + 3 * config.attemptTimeoutNanos();
-      askNode(missed, new Operation.GetCatalog(known), deadline, _ -> {});
+      askNode(missed, new Operation.GetCatalog(known), deadline, unused -> {});
     }
   }
 

@@ -74,7 +74,8 @@ public final class OutcomeTracker {
     return switch (result) {
       case Result.Refused refused -> refused(refused.reason());
       case Result.Written(Outcome.Unknown(Cause cause)) -> unknown(cause);
-      case Result.Written _, Result.Done _ -> Verdict.SETTLED;
+      case Result.Written unused -> Verdict.SETTLED;
+      case Result.Done unused -> Verdict.SETTLED;
     };
   }
 

@@ -299,7 +299,8 @@ final class RetryHandler {
       case Result.Missing() -> new Reply.Read(null, explained(answer.receipt()));
       case Result.Changed(long version) -> new Reply.Changed(version);
       case Result.ClientGranted(long client, var expires) -> new Reply.Granted(client, expires);
-      case Result.Done _, Result.Refused _ -> new Reply.Part(answer.result());
+      case Result.Done unused -> new Reply.Part(answer.result());
+      case Result.Refused unused -> new Reply.Part(answer.result());
     };
   }
 }

@@ -80,7 +80,7 @@ final class SiteChoice {
     for (Member member : catalog.members()) {
       if (!member.site().isEmpty()) {
         sites
-            .computeIfAbsent(member.site(), _ -> new ArrayList<>())
+            .computeIfAbsent(member.site(), unused -> new ArrayList<>())
             .add(dispatcher.channels().at(member.address()));
       }
     }

@@ -69,7 +69,7 @@ final class ChangeReaderTest {
   private void answer(Call call, Consumer<Reply> done) {
     Reply reply =
         switch (call) {
-          case Call.RecallTable _ ->
+          case Call.RecallTable unused ->
               new Reply.TableIs(
                   new Table(
                       new TableId(1),
@@ -192,7 +192,8 @@ final class ChangeReaderTest {
   @Test
   void whoeverReadsATableThatIsNotThereHearsThatAtOnce() {
     Reply none = Reply.Failed.of(Failure.Reason.NO_SUCH_TABLE, "there is no table orders");
-    new ChangeReader((_, done) -> done.accept(none), world, world, "orders", ChangePosition.NOW, -1)
+    new ChangeReader(
+            (unused, done) -> done.accept(none), world, world, "orders", ChangePosition.NOW, -1)
         .next(1_000 * MILLI, replies::add);
     assertEquals(List.of(none), replies);
   }
@@ -245,7 +246,7 @@ final class ChangeReaderTest {
     log.set(3, 40L);
     assertInstanceOf(Reply.ChangesGone.class, next(read), "behind a change that is there still");
 
-    log.replaceAll(_ -> QUIET);
+    log.replaceAll(unused -> QUIET);
     ChangePosition none = readAll(ChangePosition.START);
     readAll(none);
     log.set(3, 50L);

@@ -196,7 +196,7 @@ final class LeaderTest {
     cluster.warm();
     for (int i = 1; i <= 3; i++) {
       ToyNode node = cluster.node(i);
-      node.script = _ -> node.breakConnections();
+      node.script = unused -> node.breakConnections();
     }
     int dialled = cluster.world.dialCount;
     cluster.put("k", 5_000);

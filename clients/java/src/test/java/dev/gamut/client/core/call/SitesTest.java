@@ -173,7 +173,7 @@ final class SitesTest {
     ClientConfig config = ClientConfig.of(List.of("n4:7400")).withSite("us");
     cluster.core = cluster.client(config.withAttemptTimeoutNanos(400 * ToyWorld.MILLI));
     assertEquals("[4]", served(() -> put("profiles", 1)));
-    cluster.node(4).script = _ -> {};
+    cluster.node(4).script = unused -> {};
     int before = cluster.node(5).seen.size() + cluster.node(6).seen.size();
     put("profiles", 1);
     cluster.world.runMillis(140);

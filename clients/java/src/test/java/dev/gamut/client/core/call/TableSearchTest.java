@@ -46,8 +46,9 @@ final class TableSearchTest {
     Catalog none = Catalog.first(new UUID(1, 1), List.of());
     done.accept(
         switch (call) {
-          case Call.RecallTable _, Call.GetTable _ -> new Reply.TableIs(third);
-          case Call.GetCatalog _ ->
+          case Call.RecallTable unused -> new Reply.TableIs(third);
+          case Call.GetTable unused -> new Reply.TableIs(third);
+          case Call.GetCatalog unused ->
               new Reply.CatalogIs(
                   none.with(2, left, none.counters()).with(3, third, none.counters()));
           default -> throw new AssertionError(call);

@@ -9,12 +9,9 @@ import dev.gamut.base.WallTime;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
-import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Operation;
-import dev.gamut.wire.ReadChangedKeys;
-import dev.gamut.wire.ReadViewChanges;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
@@ -38,7 +35,7 @@ public final class ThreadWorld implements Loop, Clock, Connection.Dialer {
   private final ToyStore store = new ToyStore();
   private final Thread thread = new Thread(this::run, "client-loop");
   private volatile boolean isStopped;
-  private volatile Consumer<Throwable> broken = _ -> {};
+  private volatile Consumer<Throwable> broken = unused -> {};
 
   public ThreadWorld() {
     thread.setDaemon(true);
@@ -171,54 +168,20 @@ public final class ThreadWorld implements Loop, Clock, Connection.Dialer {
 
   private Result serve(Request request) {
     return switch (request.operation()) {
-      case Operation.GetCatalog _, Operation.NewestCatalog _ ->
-          new Result.CatalogResult(catalog.encode());
-      case CatalogChange.GrantClient _ ->
+      case Operation.GetCatalog unused -> new Result.CatalogResult(catalog.encode());
+      case Operation.NewestCatalog unused -> new Result.CatalogResult(catalog.encode());
+      case CatalogChange.GrantClient unused ->
           new Result.ClientGranted(1, HybridTime.ofMillis(1_000_000));
       case CatalogChange.CreateTable create ->
           catalog.table(create.spec().name()) != null
               ? ToyCluster.refused(Result.Reason.ALREADY_EXISTS)
               : new Result.Changed(catalog.version());
-      case CatalogChange.DropTable _,
-          BackupChange _,
-          CatalogChange.CreateIndex _,
-          CatalogChange.DropIndex _,
-          CatalogChange.AlterTable _,
-          CatalogChange.CopyTable _,
-          CatalogChange.SetFlag _,
-          CatalogChange.RemoveFlag _,
-          CatalogChange.SetUser _,
-          CatalogChange.ChangeRights _,
-          CatalogChange.RemoveUser _,
-          CatalogChange.CountFrom _,
-          CatalogChange.RenameTable _,
-          CatalogChange.OfRestore _,
-          CatalogChange.PreSplitTable _,
-          CatalogChange.AddMember _,
-          CatalogChange.SetMemberState _,
-          CatalogChange.RemoveMember _,
-          CatalogChange.OfNodes _ ->
-          ToyCluster.refused(Result.Reason.NOT_FOUND);
-      case Operation.GetStatus _,
-          Operation.GetConflicts _,
-          Operation.Query _,
-          Operation.ChooseLeader _,
-          Operation.Update _,
-          Operation.ReadChanges _,
-          Operation.OfCut _,
-          Operation.ReadView _,
-          Operation.ScanStored _,
-          Operation.ScanReplica _,
-          Operation.CloseView _,
-          ReadViewChanges _,
-          ReadChangedKeys _,
-          Operation.KeepChanges _,
-          Operation.OfTransaction _,
-          Operation.OfCopy _,
-          Operation.OfLocks _ ->
-          ToyCluster.refused(Result.Reason.RECOVERING);
-      case Operation.Get _, Operation.Put _, Operation.Delete _, Operation.Scan _ ->
-          store.serve(request, catalog);
+      case CatalogChange unused -> ToyCluster.refused(Result.Reason.NOT_FOUND);
+      case Operation.Get unused -> store.serve(request, catalog);
+      case Operation.Put unused -> store.serve(request, catalog);
+      case Operation.Delete unused -> store.serve(request, catalog);
+      case Operation.Scan unused -> store.serve(request, catalog);
+      default -> ToyCluster.refused(Result.Reason.RECOVERING);
     };
   }
 }

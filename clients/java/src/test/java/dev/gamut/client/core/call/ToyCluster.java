@@ -128,8 +128,8 @@ public final class ToyCluster {
   /// Answers what every node, or the catalog's leader, knows by itself.
   public boolean aboutCatalog(ToyNode node, ToyNode.Received received) {
     switch (received.operation()) {
-      case Operation.NewestCatalog _ when node != node(1) -> received.answer(notLeader(1));
-      case Operation.NewestCatalog(long known, _) -> tellCatalog(received, known);
+      case Operation.NewestCatalog unused when node != node(1) -> received.answer(notLeader(1));
+      case Operation.NewestCatalog(long known, var unused) -> tellCatalog(received, known);
       case Operation.GetCatalog(long known) -> tellCatalog(received, known);
       case CatalogChange change when node != node(1) -> {
         assert change != null;

@@ -61,7 +61,7 @@ final class ToyStore {
   }
 
   Outcome write(OperationId id, Operation.Write write) {
-    Client client = clients.computeIfAbsent(id.client(), _ -> new Client());
+    Client client = clients.computeIfAbsent(id.client(), unused -> new Client());
     if (id.sequence() < client.lowest) {
       return new Outcome.Unknown(Outcome.Cause.FORGOTTEN);
     }
@@ -89,19 +89,20 @@ final class ToyStore {
           case Condition.VersionIs(Version version) -> version.equals(found);
           case Condition.ValueIs(Value value) ->
               current != null && value.isSameAs(current.single().value());
-          case Condition.Fenced _ -> throw new AssertionError("no locks here");
+          case Condition.Fenced unused -> throw new AssertionError("no locks here");
         };
     if (!holds) {
       return new Outcome.Rejected(found);
     }
     Version version = ToyCluster.version(++sequence);
     switch (write) {
-      case Operation.Put(Bytes place, _, Value value, _) -> {
+      case Operation.Put(Bytes place, var unused, Value value, var unused2) -> {
         items.put(place, Item.of(version, value));
         writeCounts.merge(value, 1, Integer::sum);
       }
-      case Operation.Delete(Bytes place, _) -> items.remove(place);
-      case Operation.Update _ -> throw new AssertionError("only whole values are written here");
+      case Operation.Delete(Bytes place, var unused) -> items.remove(place);
+      case Operation.Update unused ->
+          throw new AssertionError("only whole values are written here");
     }
     return new Outcome.Applied(version);
   }

@@ -124,13 +124,13 @@ final class TruthTest {
       int written = store.writeCounts.getOrDefault(value, 0);
       doubles += written > 1 ? 1 : 0;
       switch (reply) {
-        case Reply.Written(Outcome.Applied _, _) -> count("applied", written >= 1);
-        case Reply.Written(Outcome.Rejected _, _) -> count("rejected", written == 0);
-        case Reply.Written(Outcome.Unknown(Outcome.Cause cause), _) -> {
+        case Reply.Written(Outcome.Applied unused, var unused2) -> count("applied", written >= 1);
+        case Reply.Written(Outcome.Rejected unused, var unused2) -> count("rejected", written == 0);
+        case Reply.Written(Outcome.Unknown(Outcome.Cause cause), var unused) -> {
           count("unknown", true);
           forgotten += cause == Outcome.Cause.FORGOTTEN ? 1 : 0;
         }
-        case Reply.Failed _ -> count("failed", written == 0);
+        case Reply.Failed unused -> count("failed", written == 0);
         default -> throw new AssertionError(reply);
       }
     }

@@ -188,10 +188,10 @@ final class OutcomeTrackerTest {
     cluster.put("k", 10_000);
     cluster.world.runMillis(10_001);
     return switch (cluster.onlyReply()) {
-      case Reply.Written(Outcome.Applied _, _) -> Said.APPLIED;
-      case Reply.Written(Outcome.Rejected _, _) -> Said.REJECTED;
-      case Reply.Written(Outcome.Unknown _, _) -> Said.UNKNOWN;
-      case Reply.Failed _ -> Said.FAILED;
+      case Reply.Written(Outcome.Applied unused, var unused2) -> Said.APPLIED;
+      case Reply.Written(Outcome.Rejected unused, var unused2) -> Said.REJECTED;
+      case Reply.Written(Outcome.Unknown unused, var unused2) -> Said.UNKNOWN;
+      case Reply.Failed unused -> Said.FAILED;
       default -> throw new AssertionError(cluster.onlyReply());
     };
   }
