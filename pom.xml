@@ -23,6 +23,7 @@
     <module>common/wire</module>
     <module>common/rpc</module>
     <module>common/io-system</module>
+    <module>common/schema</module>
     <module>clients/java</module>
     <module>clients/grpc</module>
     <module>database/replication</module>

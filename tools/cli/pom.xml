@@ -43,6 +43,11 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
+      <artifactId>gamut-schema</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.gamut</groupId>
       <artifactId>gamut-rocksdb</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -2,6 +2,7 @@ package dev.gamut.client;
 
 import static dev.gamut.base.Invariant.requireGiven;
 
+import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.TestMode;
@@ -24,6 +25,7 @@ import dev.gamut.world.ClientWorld;
 import dev.gamut.world.Credentials;
 import dev.gamut.world.Steps;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -224,6 +226,25 @@ public final class Gamut implements AutoCloseable, Locks {
       Duration within, Function<Transaction, T> body) {
     ClientOptions.requireTime(within, "within");
     return new TransactionLoop(this, within).run(requireGiven(body, "body"));
+  }
+
+  /// Takes a consistent snapshot of the named tables. Close it when it has been read.
+  ///
+  /// @throws GamutException.UnavailableException if a partition is unavailable, or a transaction in
+  ///   it is in doubt. Taking the snapshot can take up to a minute during a failover
+  public Snapshot snapshot(String... tables) {
+    return Snapshot.take(
+        this, Invariant.requireAllGiven(Arrays.asList(requireGiven(tables, "tables")), "tables"));
+  }
+
+  /// Returns the rows of a split in key order, fetched page by page. The snapshot may have been
+  /// taken by another client or process. The result can be iterated more than once.
+  ///
+  /// Its iterators throw a [GamutException.SnapshotLostException] if the snapshot no longer exists,
+  /// and a [GamutException.UnavailableException] if an acknowledged write could be missing.
+  public Iterable<Row> read(SnapshotSplit split) {
+    requireGiven(split, "split");
+    return () -> new SplitRows(new ClientSnapshotCalls(this), split);
   }
 
   Scheduler scheduler() {

@@ -54,6 +54,16 @@ public abstract sealed class GamutException extends RuntimeException {
     }
   }
 
+  /// Thrown when a [Snapshot] can no longer be read: it was closed, its lease expired, a node that
+  /// held part of it restarted, or a table was migrated or dropped. Take a new snapshot.
+  public static final class SnapshotLostException extends UnavailableException {
+    private static final long serialVersionUID = 1;
+
+    SnapshotLostException(String cause) {
+      super("the snapshot is no longer available (" + cause + "); take a new snapshot");
+    }
+  }
+
   /// Thrown when the cluster or this client is overloaded. The call was not executed.
   public static final class OverloadedException extends GamutException {
     private static final long serialVersionUID = 1;

@@ -2,6 +2,7 @@ package dev.gamut.client;
 
 import static dev.gamut.base.Invariant.requireGiven;
 
+import dev.gamut.base.Invariant;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.Reply;
@@ -373,6 +374,19 @@ public final class Table {
   /// @return a reader, which the caller must close
   public Changes changes(ChangePosition from) {
     return new Changes(gamut, gamut.changePages(name(), from, -1, null), from).begun();
+  }
+
+  /// Opens a reader of one partition's change feed, so that several processes can share a feed. See
+  /// [#changes(ChangePosition)]. Use its positions only with the same partition.
+  ///
+  /// After an online migration, the reader delivers the rest of the old partition and then throws a
+  /// [GamutException.ChangesGoneException] whose position is the start of the new table. To
+  /// preserve the order of each key, finish all old partitions before you start the new ones.
+  ///
+  /// @param partition the zero-based number of the partition, as in [SnapshotSplit#partition]
+  public Changes changes(ChangePosition from, int partition) {
+    Invariant.require(partition >= 0, "partition must not be negative: %d", partition);
+    return new Changes(gamut, gamut.changePages(name(), from, partition, null), from).begun();
   }
 
   /// Creates a local secondary index on the given document fields. Queries wait until the index is

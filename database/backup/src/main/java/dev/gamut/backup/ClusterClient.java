@@ -2,7 +2,9 @@ package dev.gamut.backup;
 
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.SnapshotCalls;
 import dev.gamut.jobs.turn.Work;
+import dev.gamut.model.Catalog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,12 +12,29 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /// A connection to the cluster that is backed up or restored. Thread-safe.
-public interface ClusterClient extends Calls, AutoCloseable {
-  /// Sends a call without waiting. The reply completes on the client's event loop.
-  CompletableFuture<Reply> submit(Call call);
-
-  /// Opens another connection, which prefers no site. The caller closes it.
+public interface ClusterClient extends Calls, SnapshotCalls {
+  @Override
   ClusterClient openForAllSites() throws IOException;
+
+  @Override
+  default Catalog catalog() throws InterruptedException {
+    return Calls.super.catalog();
+  }
+
+  @Override
+  default List<Reply.MemberStatus> members() throws InterruptedException {
+    return Calls.super.members();
+  }
+
+  @Override
+  default RuntimeException failure(Reply reply) {
+    return BackupException.of(reply);
+  }
+
+  @Override
+  default RuntimeException unsupported(String cause, String remedy) {
+    return BackupException.refused(cause, remedy);
+  }
 
   @Override
   default List<Reply> askAll(List<? extends Call> calls) throws InterruptedException {
@@ -42,7 +61,4 @@ public interface ClusterClient extends Calls, AutoCloseable {
     }
     return replies;
   }
-
-  @Override
-  void close();
 }

@@ -57,6 +57,7 @@ final class ImportRules {
         floor("wire", "base model"),
         floor("channel", "base model world wire resilience"),
         floor("real", "base model world wire"),
+        floor("schema", "base model"),
         floor("client", rpc),
         floor("api", ""),
         floor("protocol", "base model"),

@@ -41,6 +41,10 @@ public sealed interface BackupCall extends Call {
     }
   }
 
+  /// Reads a page like [ReadView], from a view that another client may have opened.
+  record ReadViewAt(ViewAddress view, Bytes from, int countMax, int sizeMax, long timeoutNanos)
+      implements BackupCall {}
+
   /// Reads a page of a leaderless or multi-leader partition from all its replicas and handoff
   /// nodes, in all sites, and merges them. The reply is [Reply.MergedPage]. All nodes must support
   /// [dev.gamut.wire.Operation.ScanReplica].

@@ -19,6 +19,8 @@ import dev.gamut.base.Bytes;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterSnapshot;
+import dev.gamut.client.snapshot.ReplicaScans;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
@@ -171,7 +173,8 @@ public final class Archiver {
           return known == null ? Map.of() : known.tracking().positions();
         };
     ChangeCapture capture =
-        new ChangeCapture(calls, snapshot.views(), Snapshots.down(members), pageCount, writer::add);
+        new ChangeCapture(
+            calls, snapshot.views(), ReplicaScans.down(members), pageCount, writer::add);
     Map<Boolean, List<Table>> byOrder =
         tables.stream()
             .collect(Collectors.partitioningBy(table -> table.spec().strategy().ordersWrites()));
@@ -210,7 +213,8 @@ public final class Archiver {
     boolean isNeeded =
         tables.stream()
             .anyMatch(
-                table -> table.spec().strategy().hasQuorums() || Snapshots.isAsynchronous(table));
+                table ->
+                    table.spec().strategy().hasQuorums() || ClusterSnapshot.isAsynchronous(table));
     return isNeeded
         ? calls.ask(new Call.GetStatus(STATUS_NANOS), Reply.Statuses.class).members()
         : List.of();
@@ -225,7 +229,7 @@ public final class Archiver {
                 .map(gap -> gap.partition() + ": " + gap.reason())
                 .toList());
     reasons.addAll(reasons.isEmpty() ? captured.reasons() : List.of());
-    reasons.addAll(Snapshots.failovers(table, members));
+    reasons.addAll(ClusterSnapshot.failovers(table, members));
     return reasons.stream().limit(REASONS_MAX).toList();
   }
 

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.item.ItemLines;
-import dev.gamut.backup.read.TableReader.ViewLostException;
 import dev.gamut.backup.repository.KnownPartitions.Known;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.Region;
@@ -16,6 +15,8 @@ import dev.gamut.backup.repository.PieceWriter;
 import dev.gamut.backup.repository.RegionCutter;
 import dev.gamut.backup.repository.Tracking;
 import dev.gamut.base.NameSuggestions;
+import dev.gamut.client.snapshot.ClusterSnapshot;
+import dev.gamut.client.snapshot.ClusterSnapshot.ViewLostException;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Table;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads tables from a cluster into backup chunks, and returns the manifest of the backup.
 ///
 ///     open       open one snapshot of the consensus, single-leader and local tables; other tables
-///                are merged from their replicas ([TableReader])
+///                are merged from their replicas ([ClusterSnapshot])
 ///     save       read a few partitions at a time, and split their items into chunks at keys chosen
 ///                by hash, so that boundaries are stable between backups ([RegionCutter])
 ///     track      for a large table whose changes are tracked, read only those ([IncrementalReads])
@@ -123,7 +124,7 @@ public final class BackupRun {
       throws IOException, InterruptedException {
     Catalog first = client.catalog();
     Snapshots.requireNoRestore(first);
-    List<Table> all = TableReader.all(first);
+    List<Table> all = ClusterSnapshot.all(first);
     List<String> wanted = names.isEmpty() ? null : List.copyOf(new LinkedHashSet<>(names));
     List<String> known = all.stream().map(Table::name).toList();
     for (String name : wanted == null ? known : wanted) {
@@ -135,10 +136,10 @@ public final class BackupRun {
       selected.put(name, requireNonNull(first.table(name)));
     }
     for (int attempt = 1; ; attempt++) {
-      try (TableReader reader = new TableReader(client)) {
+      try (ClusterSnapshot reader = new ClusterSnapshot(client)) {
         reader.openNamed(wanted);
         Snapshots.requireNoRestore(reader.catalog());
-        List<Table> tables = TableReader.selected(reader.catalog(), wanted);
+        List<Table> tables = ClusterSnapshot.selected(reader.catalog(), wanted);
         tables.forEach(table -> selected.put(table.name(), table));
         String loss = read(reader, unsaved(reader, tables), attempt == ATTEMPTS_MAX);
         if (loss == null) {
@@ -154,7 +155,7 @@ public final class BackupRun {
   }
 
   /// Returns the tables that this attempt reads, those with a snapshot first: a restart ends it.
-  private List<Table> unsaved(TableReader reader, List<Table> tables) {
+  private List<Table> unsaved(ClusterSnapshot reader, List<Table> tables) {
     List<TableId> transactional =
         tables.stream().filter(BackupRun::isTransactional).map(Table::id).toList();
     if (!transactional.equals(inCut) || !transactional.stream().allMatch(saved::containsKey)) {
@@ -171,7 +172,7 @@ public final class BackupRun {
   }
 
   /// Saves tables, and returns why another attempt is needed, or null.
-  private @Nullable String read(TableReader reader, List<Table> tables, boolean isLast)
+  private @Nullable String read(ClusterSnapshot reader, List<Table> tables, boolean isLast)
       throws IOException, InterruptedException {
     ExecutorService readers = Executors.newFixedThreadPool(AT_A_TIME);
     Map<Table, List<Future<SavedPart>>> parts = new LinkedHashMap<>();
@@ -188,7 +189,7 @@ public final class BackupRun {
                   base.regions(),
                   base.partitions(),
                   List.of(),
-                  reader.fences(table),
+                  Snapshots.fences(table, reader.viewsOf(table)),
                   tracked.tracking()),
               openedMillis);
           continue;
@@ -211,7 +212,7 @@ public final class BackupRun {
   }
 
   private @Nullable String collect(
-      TableReader reader,
+      ClusterSnapshot reader,
       Map<Table, List<Future<SavedPart>>> parts,
       Map<Table, Tracking> trackings,
       boolean isLast,
@@ -245,7 +246,7 @@ public final class BackupRun {
                 regions,
                 partitions,
                 reasons,
-                reader.fences(table),
+                Snapshots.fences(table, reader.viewsOf(table)),
                 requireNonNull(trackings.get(table))),
             openedMillis);
       } else if (firstLoss == null) {
@@ -263,9 +264,9 @@ public final class BackupRun {
         table.spec().strategy().ordersWrites() ? openedMillis : clock.getAsLong());
   }
 
-  private SavedPart save(TableReader reader, Table table, TableReader.Part part)
+  private SavedPart save(ClusterSnapshot reader, Table table, ClusterSnapshot.Part part)
       throws IOException, InterruptedException {
-    TableReader.Contents contents = part.contents();
+    ClusterSnapshot.Contents contents = part.contents();
     Known known = contents == null ? null : pieces.partitions().find(table.spec(), contents);
     if (known != null && pieces.areIntact(known.regions())) {
       return new SavedPart(known.regions(), null, known.validity());
@@ -292,7 +293,7 @@ public final class BackupRun {
     }
     List<Region> regions = cutter.finish();
     // Reading stops early, without an exception, if the table is dropped or renamed.
-    if (contents == null || reader.missing(table.name()).contains(TableReader.DROPPED)) {
+    if (contents == null || reader.missing(table.name()).contains(ClusterSnapshot.DROPPED)) {
       return new SavedPart(regions, null, null);
     }
     Validity validity = new Validity(contents.state(), contents.millis(), firstDeadline[0]);
@@ -300,7 +301,7 @@ public final class BackupRun {
     return new SavedPart(regions, null, validity);
   }
 
-  private Manifest manifest(TableReader reader, List<Table> tables, boolean isOfCluster)
+  private Manifest manifest(ClusterSnapshot reader, List<Table> tables, boolean isOfCluster)
       throws InterruptedException {
     Catalog catalog = reader.catalog();
     List<TableBackup> backups = new ArrayList<>();
@@ -311,7 +312,7 @@ public final class BackupRun {
       boolean isRenamed =
           isOfCluster && tables.stream().anyMatch(each -> each.id().equals(earlier.id()));
       if (catalog.table(earlier.name()) == null && !isRenamed) {
-        List<String> reasons = List.of(TableReader.DROPPED);
+        List<String> reasons = List.of(ClusterSnapshot.DROPPED);
         backups.add(
             backup(
                 earlier,

@@ -6,6 +6,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.RowPages;
 import dev.gamut.model.Item;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
@@ -34,10 +35,10 @@ public record ChangeCapture(
   public static final int PAGE_COUNT = 2_000;
 
   /// The size of the responses that are requested together.
-  private static final int ROUND_BYTES = 8 * TableReader.PAGE_BYTES;
+  private static final int ROUND_BYTES = 8 * RowPages.PAGE_BYTES;
 
   /// Most partitions have few changes, so small first pages let one round cover many partitions.
-  static final int FIRST_PAGE_BYTES = TableReader.PAGE_BYTES / 8;
+  static final int FIRST_PAGE_BYTES = RowPages.PAGE_BYTES / 8;
 
   /// Receives changed items. A later item of the same key replaces an earlier one.
   public interface Sink {
@@ -101,7 +102,7 @@ public record ChangeCapture(
       Map<PartitionCapture, Integer> counts = new LinkedHashMap<>();
       List<Call> all = new ArrayList<>();
       for (int bytes = 0; bytes < ROUND_BYTES && (!running.isEmpty() || waiting.hasNext()); ) {
-        int size = running.isEmpty() ? FIRST_PAGE_BYTES : TableReader.PAGE_BYTES;
+        int size = running.isEmpty() ? FIRST_PAGE_BYTES : RowPages.PAGE_BYTES;
         PartitionCapture capture = running.isEmpty() ? waiting.next() : running.remove();
         List<Call> next = capture.next();
         if (!next.isEmpty()) {

@@ -1,12 +1,18 @@
 package dev.gamut.backup.read;
 
+import dev.gamut.backup.Calls;
+import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.repository.ChangeWriter;
 import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.PieceWriter;
 import dev.gamut.backup.repository.Tracking;
+import dev.gamut.base.Bytes;
+import dev.gamut.client.snapshot.ClusterSnapshot;
+import dev.gamut.client.snapshot.ReplicaScans;
 import dev.gamut.model.Table;
+import dev.gamut.wire.BackupChange;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -49,14 +55,14 @@ public final class IncrementalReads {
   /// Stores the changes of a table. Otherwise returns the positions that precede a full read.
   ///
   /// @param progress called for each changed item
-  Outcome read(TableReader reader, Table table, Runnable progress)
+  Outcome read(ClusterSnapshot reader, Table table, Runnable progress)
       throws IOException, InterruptedException {
     TableBackup base = base(reader, table);
     Tracking changed = base == null ? null : changes(reader, table, base, progress);
     if (changed != null) {
       return new Outcome(base, changed);
     }
-    Captured now = reader.changes(table, Map.of(), (_, _, _) -> {});
+    Captured now = changes(reader, table, Map.of(), (_, _, _) -> {});
     return new Outcome(
         null,
         now == null
@@ -68,7 +74,7 @@ public final class IncrementalReads {
                 List.of()));
   }
 
-  private @Nullable TableBackup base(TableReader reader, Table table) throws IOException {
+  private @Nullable TableBackup base(ClusterSnapshot reader, Table table) throws IOException {
     Lineage lineage = Lineage.of(reader.catalog());
     // Table ids and positions are meaningful only in the cluster instance that assigned them.
     TableBackup base =
@@ -94,7 +100,7 @@ public final class IncrementalReads {
   }
 
   private @Nullable Tracking changes(
-      TableReader reader, Table table, TableBackup base, Runnable progress)
+      ClusterSnapshot reader, Table table, TableBackup base, Runnable progress)
       throws IOException, InterruptedException {
     ChangeWriter writer = new ChangeWriter(pieces::write);
     long[] count = {base.tracking().count()};
@@ -103,7 +109,8 @@ public final class IncrementalReads {
     long bytesMax = base.bytes() / CHANGED_PARTS_MAX;
     try {
       Captured captured =
-          reader.changes(
+          changes(
+              reader,
               table,
               base.tracking().positions(),
               (_, key, item) -> {
@@ -121,5 +128,22 @@ public final class IncrementalReads {
     } catch (TooManyChangesException _) {
       return null;
     }
+  }
+
+  /// Returns the tracked changes of a table since earlier positions, or null if a node is too old
+  /// to track changes.
+  private static @Nullable Captured changes(
+      ClusterSnapshot reader, Table table, Map<String, Bytes> positions, ChangeCapture.Sink sink)
+      throws IOException, InterruptedException {
+    ReplicaScans scans = reader.replicas();
+    if (scans == null || !reader.allSupport(BackupChange.NUMBER)) {
+      return null;
+    }
+    // The reader was opened with a ClusterClient, and so are the connections that it opens.
+    Calls calls = (ClusterClient) scans.clientFor(table);
+    return new ChangeCapture(
+            calls, reader.viewsOf(table), scans.down(), ChangeCapture.PAGE_COUNT, sink)
+        .read(List.of(table), _ -> positions)
+        .get(table.id());
   }
 }

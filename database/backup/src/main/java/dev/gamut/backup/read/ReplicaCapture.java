@@ -7,6 +7,8 @@ import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReplicaCoverage;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.Omissions;
+import dev.gamut.client.snapshot.RowPages;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
@@ -104,7 +106,7 @@ final class ReplicaCapture implements PartitionCapture {
         (node, after) -> {
           var read =
               new ReadChangedKeys(
-                  after, capture.pageCount(), TableReader.PAGE_BYTES, !settled.contains(node));
+                  after, capture.pageCount(), RowPages.PAGE_BYTES, !settled.contains(node));
           calls.add(
               new BackupCall.ListChangedKeys(
                   table.id(), partition.from(), node, read, capture.calls().timeoutNanos()));
@@ -144,7 +146,7 @@ final class ReplicaCapture implements PartitionCapture {
         List.copyOf(unread),
         partition.replicas(),
         batch.size(),
-        TableReader.PAGE_BYTES,
+        RowPages.PAGE_BYTES,
         capture.calls().timeoutNanos(),
         batch);
   }

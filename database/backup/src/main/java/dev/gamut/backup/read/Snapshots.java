@@ -2,18 +2,17 @@ package dev.gamut.backup.read;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.Calls;
+import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.base.NodeId;
 import dev.gamut.base.Release;
 import dev.gamut.client.core.BackupCall;
-import dev.gamut.client.core.LossRanges;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.IndexSpec;
-import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableRestore;
@@ -107,28 +106,24 @@ public final class Snapshots {
         .reduce(FencingTokens.NONE, FencingTokens::merge);
   }
 
-  /// Returns whether a failed leader of a table can have writes that no other replica has.
-  public static boolean isAsynchronous(Table table) {
-    return table.spec().strategy() == StrategyKind.SINGLE_LEADER
-        && table.spec().acknowledgement().canLose();
-  }
-
-  /// Returns the acknowledged writes of a table that may be only on a former leader.
-  public static List<String> failovers(Table table, List<Reply.MemberStatus> members) {
-    return isAsynchronous(table)
-        ? LossRanges.byNode(table, members).stream()
-            .filter(range -> !range.isGone())
-            .map(LossRanges::text)
-            .toList()
-        : List.of();
-  }
-
-  /// Returns the nodes that did not report their status.
-  public static List<NodeId> down(List<Reply.MemberStatus> members) {
-    return members.stream()
-        .filter(each -> each.status() == null)
-        .map(each -> each.member().id())
-        .toList();
+  /// Returns the fencing tokens that a table has accepted so far.
+  ///
+  /// @throws BackupException if a partition is unavailable
+  public static FencingTokens fences(ClusterClient client, String name)
+      throws InterruptedException {
+    try (ClusterSnapshot reader = new ClusterSnapshot(client)) {
+      reader.openNamed(List.of(name));
+      Table table = reader.table(name);
+      if (table == null || table.spec().strategy().hasQuorums()) {
+        return FencingTokens.NONE;
+      }
+      if (reader.viewsOf(table).size() < table.partitions().size()) {
+        throw BackupException.unavailable(
+            "the fencing tokens cannot be read: " + String.join("; ", reader.missing()),
+            "Start the nodes that are down, and try again.");
+      }
+      return fences(table, reader.viewsOf(table));
+    }
   }
 
   /// Fails while `gamut restore --cluster` is unfinished.

@@ -8,6 +8,8 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterSnapshot;
+import dev.gamut.client.snapshot.RowPages;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TrackedChanges;
 import java.io.IOException;
@@ -56,7 +58,7 @@ final class ViewCapture implements PartitionCapture {
                 after,
                 from,
                 capture.pageCount(),
-                isFirst ? ChangeCapture.FIRST_PAGE_BYTES : TableReader.PAGE_BYTES,
+                isFirst ? ChangeCapture.FIRST_PAGE_BYTES : RowPages.PAGE_BYTES,
                 capture.calls().timeoutNanos()));
   }
 
@@ -64,7 +66,7 @@ final class ViewCapture implements PartitionCapture {
   public void accept(List<Reply> replies) throws IOException {
     isFirst = false;
     if (!(replies.getFirst() instanceof Reply.Part(TrackedChanges changes))) {
-      fail(TableReader.describe(replies.getFirst()));
+      fail(ClusterSnapshot.describe(replies.getFirst()));
       return;
     }
     for (Result.EncodedItem each : changes.page().items()) {

@@ -1,8 +1,8 @@
 package dev.gamut.backup.repository;
 
-import dev.gamut.backup.read.TableReader;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.Validity;
+import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.model.TableSpec;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,7 @@ public final class KnownPartitions {
   }
 
   /// Returns the saved partition that has exactly these contents, or null.
-  public @Nullable Known find(TableSpec table, TableReader.Contents contents) {
+  public @Nullable Known find(TableSpec table, ClusterSnapshot.Contents contents) {
     Known found = known.get(new Id(table, contents.state()));
     return found != null && found.validity().includes(contents.millis()) ? found : null;
   }

@@ -211,7 +211,7 @@ public record Manifest(
 
   /// The snapshots that contain exactly the saved items of a partition.
   ///
-  /// @param state see `TableReader.Contents`
+  /// @param state see `ClusterSnapshot.Contents`
   /// @param fromMillis the time of the snapshot that was read: an earlier one may have more items
   /// @param untilMillis when the first item expires; [Long#MAX_VALUE] if none does
   public record Validity(String state, long fromMillis, long untilMillis) {

@@ -1,19 +1,19 @@
 package dev.gamut.cli.backup;
 
 import dev.gamut.backup.ClusterClient;
-import dev.gamut.backup.read.Omissions;
-import dev.gamut.backup.read.TableReader;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterSnapshot;
+import dev.gamut.client.snapshot.Omissions;
 import dev.gamut.model.Table;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /// Gives the backup engine the connection of a command.
 public record CommandClient(TcpClient client, ConnectionOptions connection)
-    implements ClusterClient, TableReader.EarlierRelease {
+    implements ClusterClient, ClusterSnapshot.EarlierRelease {
   @Override
   public CompletableFuture<Reply> submit(Call call) {
     return client.submit(call);
@@ -35,7 +35,7 @@ public record CommandClient(TcpClient client, ConnectionOptions connection)
   }
 
   @Override
-  public TableReader.Part scan(Table table, Omissions omissions) {
+  public ClusterSnapshot.Part scan(Table table, Omissions omissions) {
     return new QuorumScan(client, connection, table, omissions)::read;
   }
 

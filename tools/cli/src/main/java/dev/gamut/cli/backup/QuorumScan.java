@@ -1,14 +1,14 @@
 package dev.gamut.cli.backup;
 
-import dev.gamut.backup.read.Omissions;
-import dev.gamut.backup.read.TableReader;
-import dev.gamut.backup.read.TableReader.ViewLostException;
 import dev.gamut.base.NodeId;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterSnapshot;
+import dev.gamut.client.snapshot.ClusterSnapshot.ViewLostException;
+import dev.gamut.client.snapshot.Omissions;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
@@ -74,7 +74,7 @@ final class QuorumScan {
     Catalog now = client.catalog(connection.timeoutNanos());
     Table current = now.table(table.name());
     if (current == null) {
-      omissions.add(table.name(), null, TableReader.DROPPED);
+      omissions.add(table.name(), null, ClusterSnapshot.DROPPED);
     } else if (!current.id().equals(table.id())) {
       throw new ViewLostException("table " + table.name() + " was converted or replaced");
     } else if (failure.exit() == ExitCode.UNAVAILABLE) {

@@ -1,7 +1,7 @@
 package dev.gamut.cli.backup;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.read.TableReader;
+import dev.gamut.backup.read.Snapshots;
 import dev.gamut.backup.repository.BackupSelector;
 import dev.gamut.backup.repository.BackupSelector.Incomplete;
 import dev.gamut.backup.repository.BackupSelector.Selection;
@@ -405,7 +405,7 @@ public final class RestoreCommand extends DataCommand {
   private FencingTokens currentFences(RestoreCalls calls, RestoreRun run, String name)
       throws InterruptedException {
     try {
-      return TableReader.fences(calls.client(), name);
+      return Snapshots.fences(calls.client(), name);
     } catch (BackupException failure) {
       if (!skipsFences) {
         throw BackupException.unavailable(

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.gamut.backup.item.ItemLines;
-import dev.gamut.backup.read.TableReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -18,6 +17,7 @@ import dev.gamut.cli.data.ScanPages.MissingPartitions;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Table;
 import java.io.BufferedOutputStream;
@@ -151,16 +151,16 @@ public final class ExportCommand extends DataCommand.OfTable {
   private void readMerged(TcpClient client, Table table, ScanPages scan, Consumer<Reply.Row> each)
       throws IOException, InterruptedException {
     AtomicReference<Bytes> last = new AtomicReference<>(Bytes.EMPTY);
-    try (TableReader reader = new TableReader(new CommandClient(client, connection))) {
+    try (ClusterSnapshot reader = new ClusterSnapshot(new CommandClient(client, connection))) {
       reader.open(List.of(table));
       PartitionBy order = requireNonNullElse(reader.table(tableName), table).spec().partitionBy();
       try {
-        for (TableReader.Part part : reader.parts(table)) {
+        for (ClusterSnapshot.Part part : reader.parts(table)) {
           part.read(each.andThen(row -> last.set(row.key().place(order))));
           noteMissing(reader);
         }
         noteMissing(reader);
-      } catch (TableReader.ViewLostException _) {
+      } catch (ClusterSnapshot.ViewLostException _) {
         // The table was converted, so all writes have reached the new one. Its order may differ.
         scan.readAll(
             table,
@@ -173,7 +173,7 @@ public final class ExportCommand extends DataCommand.OfTable {
     }
   }
 
-  private void noteMissing(TableReader reader) {
+  private void noteMissing(ClusterSnapshot reader) {
     missing = reader.missing();
     if (!missing.isEmpty() && !skipMissing) {
       throw CommandException.unavailable(

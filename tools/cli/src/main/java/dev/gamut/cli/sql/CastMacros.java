@@ -1,5 +1,7 @@
 package dev.gamut.cli.sql;
 
+import dev.gamut.schema.NumberRange;
+import dev.gamut.schema.SqlType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

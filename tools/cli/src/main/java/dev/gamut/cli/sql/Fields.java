@@ -1,5 +1,7 @@
 package dev.gamut.cli.sql;
 
+import dev.gamut.schema.Content;
+import dev.gamut.schema.NumberRange;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -2,12 +2,17 @@ package dev.gamut.cli.sql;
 
 import dev.gamut.base.Json;
 import dev.gamut.base.Text;
-import dev.gamut.cli.sql.JsonValue.FieldName;
-import dev.gamut.cli.sql.SqlType.Field;
-import dev.gamut.cli.sql.SqlType.ListOf;
-import dev.gamut.cli.sql.SqlType.MapOf;
-import dev.gamut.cli.sql.SqlType.Scalar;
-import dev.gamut.cli.sql.SqlType.Struct;
+import dev.gamut.schema.Content;
+import dev.gamut.schema.Identifiers;
+import dev.gamut.schema.JsonValue.FieldName;
+import dev.gamut.schema.NumberRange;
+import dev.gamut.schema.SqlType;
+import dev.gamut.schema.SqlType.Field;
+import dev.gamut.schema.SqlType.ListOf;
+import dev.gamut.schema.SqlType.MapOf;
+import dev.gamut.schema.SqlType.Scalar;
+import dev.gamut.schema.SqlType.Struct;
+import dev.gamut.schema.TableSchema;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -182,7 +187,7 @@ final class LoadedTables implements AutoCloseable {
   }
 
   private static String viewOf(String table) {
-    return "memory.main." + SqlText.identifier(table);
+    return "memory.main." + Identifiers.quote(table);
   }
 
   /// Changes the views so that a statement that failed with this error may succeed: an empty table
@@ -230,7 +235,7 @@ final class LoadedTables implements AutoCloseable {
   Fields contents() {
     Fields contents = new Fields();
     for (Located each : fields()) {
-      contents.add(SqlText.fold(each.field().name()), each.content(), each.scalar().numbers());
+      contents.add(Identifiers.fold(each.field().name()), each.content(), each.scalar().numbers());
     }
     return contents;
   }

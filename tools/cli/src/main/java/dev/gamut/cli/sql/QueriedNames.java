@@ -1,6 +1,7 @@
 package dev.gamut.cli.sql;
 
 import dev.gamut.cli.sql.SqlText.Token;
+import dev.gamut.schema.Identifiers;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -28,12 +29,12 @@ final class QueriedNames {
     for (int i = 0; i < tokens.size(); i++) {
       Token token = tokens.get(i);
       List<Token> rest = tokens.subList(i + 1, tokens.size());
-      words.add(SqlText.fold(token.text()));
+      words.add(Identifiers.fold(token.text()));
       if (rest.size() < 2) {
         continue;
       }
       if (rest.get(0).is(".") && rest.get(1).is("*")) {
-        expanded.add(SqlText.fold(token.text()));
+        expanded.add(Identifiers.fold(token.text()));
       } else if (token.is("unnest") && rest.get(0).is("(")) {
         addUnnested(rest.subList(1, rest.size()));
       } else if (token.is("columns") && rest.get(0).is("(")) {
@@ -53,7 +54,7 @@ final class QueriedNames {
       next += 2;
     }
     if (next < argument.size() && (argument.get(next).is(")") || argument.get(next).is(","))) {
-      expanded.add(SqlText.fold(argument.get(next - 1).text()));
+      expanded.add(Identifiers.fold(argument.get(next - 1).text()));
     }
   }
 
@@ -73,7 +74,7 @@ final class QueriedNames {
 
   /// Returns whether the statement has this word, or a `columns` expression that matches it.
   boolean contains(String name) {
-    return words.contains(SqlText.fold(name))
+    return words.contains(Identifiers.fold(name))
         || patterns.stream().anyMatch(pattern -> pattern.matcher(name).find());
   }
 
@@ -83,7 +84,7 @@ final class QueriedNames {
 
   /// Returns whether the statement turns the members of this field into columns, as `name.*` does.
   boolean expands(String name) {
-    return expanded.contains(SqlText.fold(name));
+    return expanded.contains(Identifiers.fold(name));
   }
 
   /// Returns whether the statement selects columns by a condition that only DuckDB can evaluate.

@@ -2,10 +2,13 @@ package dev.gamut.cli.sql;
 
 import static java.util.stream.Collectors.joining;
 
-import dev.gamut.backup.read.TableReader.ViewLostException;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.sql.SqlText.Token;
+import dev.gamut.client.snapshot.ClusterSnapshot.ViewLostException;
+import dev.gamut.schema.Content;
+import dev.gamut.schema.Identifiers;
+import dev.gamut.schema.JsonValue;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -97,7 +100,7 @@ final class Queries implements AutoCloseable {
   /// A write would only reach DuckDB's memory, while it appears to change the cluster. The tables
   /// are views, which also stops the writes that this check does not recognize.
   private static void rejectWrite(List<Token> tokens, boolean isLast) {
-    String first = SqlText.fold(tokens.getFirst().text());
+    String first = Identifiers.fold(tokens.getFirst().text());
     boolean createsTable =
         first.equals("create")
             && tokens.stream().limit(4).anyMatch(word -> word.is("table") || word.is("index"))
@@ -116,7 +119,7 @@ final class Queries implements AutoCloseable {
     List<Token> tokens = SqlText.tokens(statement);
     Definition used = withDefinitions(tokens);
     QueriedNames names = new QueriedNames(used.statements());
-    boolean isWrite = WRITES.contains(SqlText.fold(tokens.getFirst().text()));
+    boolean isWrite = WRITES.contains(Identifiers.fold(tokens.getFirst().text()));
     JsonNode tree = parse(statement);
     Statement parts = Statement.of(statement);
     Set<String> needed = namedTables(tree, tokens);
@@ -145,8 +148,8 @@ final class Queries implements AutoCloseable {
         // A view, macro or query_table() uses a table that the statement does not name.
         String table = SqlErrors.missingTable(e);
         if (table == null
-            || !tables.contains(SqlText.fold(table))
-            || !needed.add(SqlText.fold(table))) {
+            || !tables.contains(Identifiers.fold(table))
+            || !needed.add(Identifiers.fold(table))) {
           throw e;
         }
       }
@@ -155,7 +158,8 @@ final class Queries implements AutoCloseable {
 
   private Definition withDefinitions(List<Token> tokens) {
     Definition all = new Definition(new HashSet<>(Set.of(tokens)), new Fields());
-    for (String word : tokens.stream().map(each -> SqlText.fold(each.text())).distinct().toList()) {
+    for (String word :
+        tokens.stream().map(each -> Identifiers.fold(each.text())).distinct().toList()) {
       Definition definition = definitions.get(word);
       if (definition != null) {
         all.statements().addAll(definition.statements());
@@ -181,8 +185,8 @@ final class Queries implements AutoCloseable {
     Set<String> names = new TreeSet<>();
     collectTables(tree, Set.of(), names);
     for (int i = 1; tree.isMissingNode() && i < tokens.size(); i++) {
-      if (BEFORE_TABLE.contains(SqlText.fold(tokens.get(i - 1).text()))) {
-        names.add(SqlText.fold(tokens.get(i).text()));
+      if (BEFORE_TABLE.contains(Identifiers.fold(tokens.get(i - 1).text()))) {
+        names.add(Identifiers.fold(tokens.get(i).text()));
       }
     }
     return names;
@@ -193,13 +197,13 @@ final class Queries implements AutoCloseable {
   private static void collectTables(JsonNode node, Set<String> outer, Set<String> names) {
     Set<String> hidden = new HashSet<>(outer);
     if (node.path("type").asString("").equals("RECURSIVE_CTE_NODE")) {
-      hidden.add(SqlText.fold(node.path("cte_name").asString("")));
+      hidden.add(Identifiers.fold(node.path("cte_name").asString("")));
     }
     for (JsonNode expression : node.path("cte_map").path("map")) {
       collectTables(expression.path("value"), hidden, names);
-      hidden.add(SqlText.fold(expression.path("key").asString()));
+      hidden.add(Identifiers.fold(expression.path("key").asString()));
     }
-    String name = SqlText.fold(node.path("table_name").asString(""));
+    String name = Identifiers.fold(node.path("table_name").asString(""));
     if (!hidden.contains(name)) {
       names.add(name);
     }
@@ -340,7 +344,7 @@ final class Queries implements AutoCloseable {
     }
     return statement.withQuery(
         names.stream()
-            .map(name -> SqlText.identifier(CastMacros.hide(name)))
+            .map(name -> Identifiers.quote(CastMacros.hide(name)))
             .collect(joining(", ", query + "(", ")")));
   }
 
@@ -352,7 +356,7 @@ final class Queries implements AutoCloseable {
       String values =
           rows.rows().stream().map(row -> SqlText.literal(row.get(column))).collect(joining(", "));
       columns.append(i == 0 ? "select " : ", ").append("unnest([").append(values);
-      columns.append("]::varchar[]) as ").append(SqlText.identifier(rows.names().get(i)));
+      columns.append("]::varchar[]) as ").append(Identifiers.quote(rows.names().get(i)));
     }
     return columns.toString();
   }

@@ -1,15 +1,20 @@
 package dev.gamut.cli.sql;
 
-import dev.gamut.cli.sql.JsonValue.FieldName;
-import dev.gamut.cli.sql.JsonValue.JsonArray;
-import dev.gamut.cli.sql.JsonValue.JsonObject;
-import dev.gamut.cli.sql.JsonValue.JsonString;
-import dev.gamut.cli.sql.JsonValue.Member;
-import dev.gamut.cli.sql.SqlType.Field;
-import dev.gamut.cli.sql.SqlType.ListOf;
-import dev.gamut.cli.sql.SqlType.MapOf;
-import dev.gamut.cli.sql.SqlType.Scalar;
-import dev.gamut.cli.sql.SqlType.Struct;
+import dev.gamut.schema.Content;
+import dev.gamut.schema.Identifiers;
+import dev.gamut.schema.JsonValue;
+import dev.gamut.schema.JsonValue.FieldName;
+import dev.gamut.schema.JsonValue.JsonArray;
+import dev.gamut.schema.JsonValue.JsonObject;
+import dev.gamut.schema.JsonValue.JsonString;
+import dev.gamut.schema.JsonValue.Member;
+import dev.gamut.schema.NumberRange;
+import dev.gamut.schema.SqlType;
+import dev.gamut.schema.SqlType.Field;
+import dev.gamut.schema.SqlType.ListOf;
+import dev.gamut.schema.SqlType.MapOf;
+import dev.gamut.schema.SqlType.Scalar;
+import dev.gamut.schema.SqlType.Struct;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -45,10 +50,11 @@ record Result(List<Field> columns, Path file, long rowCount) {
     List<String> aliases = new ArrayList<>();
     List<String> values = new ArrayList<>();
     for (List<String> described : database.query("describe select *" + from).rows()) {
-      Field column = new Field(CastMacros.hide(described.get(0)), SqlType.parse(described.get(1)));
+      Field column =
+          new Field(CastMacros.hide(described.get(0)), DuckDbTypes.parse(described.get(1)));
       SqlType type = encodedType(column.type(), encoding);
       String alias = "c" + columns.size();
-      String name = encoding == Encoding.PARQUET ? SqlText.identifier(column.name()) : alias;
+      String name = encoding == Encoding.PARQUET ? Identifiers.quote(column.name()) : alias;
       values.add(
           "q." + alias + (type.equals(column.type()) ? "" : "::" + type.sql()) + " as " + name);
       aliases.add(alias);

@@ -1,7 +1,7 @@
 package dev.gamut.cli.sql;
 
 import dev.gamut.cli.CommandException;
-import dev.gamut.cli.sql.SqlType.Scalar;
+import dev.gamut.schema.SqlType.Scalar;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Writer;

@@ -2,7 +2,6 @@ package dev.gamut.cli.sql;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.gamut.backup.read.TableReader;
 import dev.gamut.backup.repository.BackupSelector;
 import dev.gamut.backup.repository.SavedTables;
 import dev.gamut.backup.storage.BackupStorage;
@@ -11,6 +10,7 @@ import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.backup.CommandClient;
 import dev.gamut.cli.backup.KeyOptions;
 import dev.gamut.cli.backup.TimeOption;
+import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.model.Item;
 import dev.gamut.model.Table;
 import java.io.IOException;
@@ -42,7 +42,7 @@ interface Source extends AutoCloseable {
 
       @Override
       public List<String> tables() throws InterruptedException {
-        tables = TableReader.all(client.catalog(connection.timeoutNanos()));
+        tables = ClusterSnapshot.all(client.catalog(connection.timeoutNanos()));
         return tables.stream().map(Table::name).toList();
       }
 
@@ -51,11 +51,11 @@ interface Source extends AutoCloseable {
           throws IOException, InterruptedException {
         List<Table> named =
             tables.stream().filter(table -> files.containsKey(table.name())).toList();
-        try (TableReader reader = new TableReader(new CommandClient(client, connection))) {
+        try (ClusterSnapshot reader = new ClusterSnapshot(new CommandClient(client, connection))) {
           reader.open(named);
           for (Table table : named) {
             TableFile file = requireNonNull(files.get(table.name()));
-            for (TableReader.Part part : reader.parts(table)) {
+            for (ClusterSnapshot.Part part : reader.parts(table)) {
               part.read(
                   row -> {
                     for (Item.Sibling sibling : row.item().siblings()) {

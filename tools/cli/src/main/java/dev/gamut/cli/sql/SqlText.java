@@ -20,21 +20,8 @@ final class SqlText {
     }
   }
 
-  static String identifier(String name) {
-    return '"' + name.replace("\"", "\"\"") + '"';
-  }
-
   static String literal(String text) {
     return "'" + text.replace("'", "''") + "'";
-  }
-
-  /// Returns the form in which DuckDB compares identifiers: it ignores the case of ASCII letters.
-  static String fold(String name) {
-    char[] letters = name.toCharArray();
-    for (int i = 0; i < letters.length; i++) {
-      letters[i] = letters[i] < 0x80 ? Character.toLowerCase(letters[i]) : letters[i];
-    }
-    return new String(letters);
   }
 
   /// Returns the non-empty parts between separators outside parentheses, without the comments and

@@ -1,6 +1,7 @@
 package dev.gamut.cli.sql;
 
 import dev.gamut.cli.sql.SqlText.Token;
+import dev.gamut.schema.Identifiers;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,7 @@ record Statement(String prefix, String query, String suffix, @Nullable String cr
     } else if (first.is("create") || first.is("prepare")) {
       int as = find(tokens, 0, "as");
       int name = Math.min(as, find(tokens, 0, "(")) - 1;
-      created = SqlText.fold(tokens.get(name).text());
+      created = Identifiers.fold(tokens.get(name).text());
       if (tokens.subList(0, name).stream().anyMatch(word -> word.is("table") || word.is("view"))) {
         start = as + 1;
       }
@@ -59,7 +60,7 @@ record Statement(String prefix, String query, String suffix, @Nullable String cr
   }
 
   private static boolean startsQuery(Token token) {
-    return QUERIES.contains(SqlText.fold(token.text()));
+    return QUERIES.contains(Identifiers.fold(token.text()));
   }
 
   /// Returns the index of a word outside parentheses, or the number of tokens.

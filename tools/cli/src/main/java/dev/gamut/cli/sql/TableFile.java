@@ -4,33 +4,31 @@ import static java.util.stream.Collectors.joining;
 
 import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.backup.item.KeptValue;
-import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
-import dev.gamut.cli.sql.JsonValue.FieldName;
-import dev.gamut.cli.sql.JsonValue.JsonObject;
-import dev.gamut.cli.sql.JsonValue.JsonString;
-import dev.gamut.cli.sql.JsonValue.Literal;
-import dev.gamut.cli.sql.JsonValue.Member;
-import dev.gamut.cli.sql.SqlType.Field;
-import dev.gamut.cli.sql.SqlType.Scalar;
-import dev.gamut.cli.sql.SqlType.Struct;
-import dev.gamut.model.JsonSyntax;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
+import dev.gamut.schema.Content;
+import dev.gamut.schema.Identifiers;
+import dev.gamut.schema.ItemRow;
+import dev.gamut.schema.JsonValue;
+import dev.gamut.schema.JsonValue.FieldName;
+import dev.gamut.schema.JsonValue.JsonObject;
+import dev.gamut.schema.Shape;
+import dev.gamut.schema.SqlType;
+import dev.gamut.schema.SqlType.Field;
+import dev.gamut.schema.SqlType.Scalar;
+import dev.gamut.schema.SqlType.Struct;
+import dev.gamut.schema.TableSchema;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
@@ -39,8 +37,6 @@ import java.util.function.Function;
 /// The encoding of a value depends on the type of its column, which depends on all rows. So [#add]
 /// spools the rows and collects their [Shape], and [#finish] encodes them in a second pass.
 final class TableFile implements AutoCloseable {
-  /// The deepest document that any release has accepted.
-  private static final int DEPTH_MAX = 100;
 
   /// DuckDB allocates its read buffers by the size of the longest line, and needs at least this.
   private static final long LINE_BYTES_MIN = 16 << 20;
@@ -50,10 +46,6 @@ final class TableFile implements AutoCloseable {
 
   /// Each column costs DuckDB about 100 KB, whatever it contains.
   private static final int COLUMN_COUNT_MAX = 10_000;
-
-  /// The columns that Gamut adds, in their order. They take precedence over fields of these names.
-  private static final List<String> ADDED =
-      List.of("_key", "_sort", "_key_is_base64", "_sort_is_base64", "_value_is_base64");
 
   private final String table;
   private final Path spool;
@@ -90,22 +82,13 @@ final class TableFile implements AutoCloseable {
     if (bytesLeft.addAndGet(-size) < 0) {
       throw CommandException.refused(
           "the tables of the query exceed 1 GB, and a query reads them in full",
-          "Add --large. " + file.getParent() + " needs free space of twice their size.");
+          "Add --large. "
+              + file.getParent()
+              + " needs free space of twice their size. For tables that outgrow one machine, use"
+              + " the Spark data source: docs/how-to/integrate/spark.md.");
     }
-    List<Member> added = new ArrayList<>();
-    added.add(new Member("_key", text(key.partitionKey(), "_key_is_base64", added)));
-    if (!key.sortKey().isEmpty()) {
-      added.add(new Member("_sort", text(key.sortKey(), "_sort_is_base64", added)));
-    }
-    boolean isDocument =
-        value.kind() == Value.Kind.DOCUMENT && JsonSyntax.fault(value.bytes(), DEPTH_MAX) == null;
-    JsonValue content =
-        isDocument
-            ? JsonValue.parse(value.bytes())
-            : text(value.bytes(), "_value_is_base64", added);
-    JsonObject addedFields = new JsonObject(added);
-    JsonObject row = row(addedFields, content);
-    shape.add(row, this::isRequired);
+    ItemRow row = ItemRow.of(key, value);
+    shape.add(row.fields(), this::isRequired);
     if (shape.fields().size() > COLUMN_COUNT_MAX) {
       throw tooManyColumns(
           Text.format(
@@ -117,7 +100,7 @@ final class TableFile implements AutoCloseable {
       bytesSinceLimit = 0;
       shape.limitPaths();
     }
-    out.append(addedFields.toJson()).append('\n').append(content.toJson()).append('\n');
+    out.append(row.added().toJson()).append('\n').append(row.content().toJson()).append('\n');
   }
 
   private static CommandException tooManyColumns(String cause) {
@@ -127,38 +110,8 @@ final class TableFile implements AutoCloseable {
             + " unnest(map_entries(_extra)).");
   }
 
-  /// Returns bytes as text or, if they are not UTF-8, in Base64 and sets the flag column.
-  private static JsonString text(Bytes bytes, String flag, List<Member> added) {
-    byte[] array = bytes.toByteArray();
-    try {
-      return new JsonString(
-          StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(array)).toString());
-    } catch (CharacterCodingException _) {
-      added.add(new Member(flag, Literal.TRUE));
-      return new JsonString(Base64.getEncoder().encodeToString(array));
-    }
-  }
-
-  private static JsonObject row(JsonObject added, JsonValue content) {
-    List<Member> members = new ArrayList<>();
-    added
-        .members()
-        .forEach(each -> members.add(new Member(added(each.name().text()), each.value())));
-    if (content instanceof JsonObject(List<Member> fields)) {
-      members.addAll(fields);
-    } else {
-      members.add(new Member("value", content));
-    }
-    return new JsonObject(members);
-  }
-
-  /// Returns a name that no field of a document has.
-  private static FieldName added(String column) {
-    return new FieldName(column, -1);
-  }
-
   private boolean isRequired(FieldName name) {
-    return name.repeats() < 0 || (name.repeats() == 0 && queriedNames.contains(name.text()));
+    return ItemRow.isAdded(name) || (name.repeats() == 0 && queriedNames.contains(name.text()));
   }
 
   /// Infers the columns and writes the file.
@@ -170,20 +123,13 @@ final class TableFile implements AutoCloseable {
               "table %s has more than %,d field names, so the column filter would miss some",
               table, Shape.FIELD_COUNT_MAX));
     }
-    shape.track(added("_key"));
-    SequencedMap<FieldName, Field> fields =
-        new TableSchema(queriedNames).of(shape, this::isRequired).fields();
-    for (String name : ADDED.reversed()) {
-      Field field = fields.get(added(name));
-      if (field != null) {
-        fields.putFirst(added(name), isEmpty() ? new Field(name, Scalar.VARCHAR) : field);
-      }
-    }
-    columns = new Struct(fields);
+    columns = new TableSchema(queriedNames::expands).ofItems(shape, this::isRequired);
     try (BufferedReader in = Files.newBufferedReader(spool, StandardCharsets.UTF_8);
         BufferedWriter rows = Files.newBufferedWriter(file, StandardCharsets.UTF_8)) {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
-        JsonObject row = row((JsonObject) JsonValue.parse(line), JsonValue.parse(in.readLine()));
+        JsonObject row =
+            new ItemRow((JsonObject) JsonValue.parse(line), JsonValue.parse(in.readLine()))
+                .fields();
         String encoded = TableSchema.encode(row, columns).toJson();
         lineBytesMax = Math.max(lineBytesMax, 3L * encoded.length());
         rows.append(encoded).append('\n');
@@ -206,7 +152,7 @@ final class TableFile implements AutoCloseable {
   boolean assumeColumn(String name) {
     Field nulls = new Field(name, new Scalar("VARCHAR", Content.NULLS));
     return isEmpty()
-        && columns.fields().putIfAbsent(new FieldName(SqlText.fold(name), 0), nulls) == null;
+        && columns.fields().putIfAbsent(new FieldName(Identifiers.fold(name), 0), nulls) == null;
   }
 
   /// Returns the query that yields the rows.
@@ -217,7 +163,7 @@ final class TableFile implements AutoCloseable {
     List<String> values = new ArrayList<>();
     for (Field field : columns.fields().values()) {
       SqlType type = typeOf.apply(field);
-      String name = SqlText.identifier(field.name());
+      String name = Identifiers.quote(field.name());
       // An untyped NULL is a valid argument of any function.
       boolean isNull = type instanceof Scalar scalar && scalar.content() == Content.NULLS;
       String value = isEmpty ? "NULL" : "r." + name;
@@ -230,7 +176,7 @@ final class TableFile implements AutoCloseable {
         columns.fields().values().stream()
             .map(
                 field ->
-                    SqlText.identifier(field.name())
+                    Identifiers.quote(field.name())
                         + ": "
                         + SqlText.literal(field.type().inTransit().sql()))
             .collect(joining(", "));

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.read.BackupRun;
 import dev.gamut.backup.read.IncrementalReads;
-import dev.gamut.backup.read.TableReader;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.Status;
 import dev.gamut.backup.repository.Manifest.TableBackup;
@@ -24,6 +23,7 @@ import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.Table;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.model.Flag;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.wire.CatalogChange;
@@ -197,7 +197,7 @@ final class BackupRunTest {
     assertEquals(StrategyKind.CONSENSUS, carts.spec().strategy());
     assertEquals(StrategyKind.LEADERLESS, requireNonNull(carts.conversion()).from().strategy());
     assertEquals(
-        List.of(TableReader.DROPPED), saved(manifest, "scratch", Status.MISSING).reasons());
+        List.of(ClusterSnapshot.DROPPED), saved(manifest, "scratch", Status.MISSING).reasons());
   }
 
   @Test

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.read.BackupRun;
 import dev.gamut.backup.read.IncrementalReads;
-import dev.gamut.backup.read.TableReader;
 import dev.gamut.backup.repository.KnownPartitions;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.ManifestCodec;
@@ -21,6 +20,7 @@ import dev.gamut.cli.Run;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.TestNode;
 import dev.gamut.client.Table;
+import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -171,7 +171,7 @@ final class UnchangedPartitionsTest {
     assertEquals(3_600_000, (double) (saved.untilMillis() - saved.fromMillis()), 600_000);
     KnownPartitions known = new KnownPartitions(history);
     LongPredicate isReused =
-        millis -> known.find(spec, new TableReader.Contents(saved.state(), millis)) != null;
+        millis -> known.find(spec, new ClusterSnapshot.Contents(saved.state(), millis)) != null;
     assertTrue(isReused.test(saved.untilMillis() - 1));
     assertFalse(isReused.test(saved.untilMillis()), "an item has expired");
     assertFalse(isReused.test(saved.fromMillis() - 1), "the clock was set back");

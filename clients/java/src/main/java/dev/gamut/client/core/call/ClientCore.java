@@ -366,6 +366,7 @@ public final class ClientCore {
       case Call.GetStatus unused -> StatusRun.start(dispatcher, asked, view);
       case BackupCall.OpenViews of -> CutRun.start(dispatcher, loop, asked, of, this::submit);
       case BackupCall.ReadView of -> ViewCalls.read(dispatcher, asked, of);
+      case BackupCall.ReadViewAt of -> ViewCalls.read(dispatcher, asked, of);
       case BackupCall.ReadChangedItems of -> ViewCalls.readChanges(dispatcher, asked, of);
       case BackupCall.ListChangedKeys of ->
           ReplicaMerge.listChangedKeys(dispatcher, asked, of, view);

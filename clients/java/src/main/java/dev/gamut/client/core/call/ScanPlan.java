@@ -7,6 +7,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanBounds;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.operation.CatalogView.TableView;
@@ -15,6 +16,7 @@ import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.TableSpec;
 import dev.gamut.model.Token;
 import dev.gamut.wire.RequestRules;
 import java.util.List;
@@ -44,41 +46,24 @@ public record ScanPlan(
   }
 
   static Made of(TableView table, ScanRange range) {
-    boolean isHash = table.table().spec().partitionBy() == PartitionBy.HASH;
-    return switch (range) {
-      case ScanRange.All() -> plan(table, range, Bytes.EMPTY, null);
-      case ScanRange.Prefix(Bytes prefix) when isHash ->
-          new Made.Plan(new ScanPlan(table, range, Bytes.EMPTY, null, prefix, FILTERED_WIDTH));
-      case ScanRange.Prefix(Bytes prefix) -> {
-        Bytes first = Key.placePrefix(prefix);
-        yield plan(table, range, first, first.prefixEnd());
-      }
-      case ScanRange.Between between -> between(table, between);
-      case ScanRange.Within(Bytes key, Bytes sortKeyPrefix) -> {
-        Bytes first = table.place(new Key(key, sortKeyPrefix));
-        yield plan(table, range, first, first.prefixEnd());
-      }
-      case ScanRange.Sorted(Bytes key, Bytes from, Bytes to) -> {
-        Bytes end = to == null ? null : table.place(new Key(key, to));
-        Bytes last = table.place(Key.of(key)).prefixEnd();
-        yield plan(table, range, table.place(new Key(key, from)), end == null ? last : end);
-      }
-    };
-  }
-
-  private static Made plan(TableView table, ScanRange range, Bytes from, @Nullable Bytes to) {
-    return new Made.Plan(new ScanPlan(table, range, from, to, Bytes.EMPTY, 1));
-  }
-
-  private static Made between(TableView table, ScanRange.Between range) {
-    RequestRules.Rejection rejection = RequestRules.rangeScan(table.table().spec());
+    TableSpec spec = table.table().spec();
+    RequestRules.Rejection rejection =
+        range instanceof ScanRange.Between ? RequestRules.rangeScan(spec) : null;
     if (rejection != null) {
       return new Made.Refused(
           Reply.Failed.of(Failure.Reason.BAD_REQUEST, rejection.response().message()));
     }
-    Bytes to = range.to();
-    return plan(
-        table, range, Key.placePrefix(range.from()), to == null ? null : Key.placePrefix(to));
+    ScanBounds bounds = ScanBounds.of(range, spec.partitionBy());
+    boolean isFiltered =
+        range instanceof ScanRange.Prefix && spec.partitionBy() == PartitionBy.HASH;
+    return new Made.Plan(
+        new ScanPlan(
+            table,
+            range,
+            bounds.from(),
+            bounds.to(),
+            bounds.filter(),
+            isFiltered ? FILTERED_WIDTH : 1));
   }
 
   /// Returns the part of this plan that lies in a slice.

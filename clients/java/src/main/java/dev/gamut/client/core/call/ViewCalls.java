@@ -5,6 +5,7 @@ import dev.gamut.channel.RequestChannel;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ViewAddress;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Key;
@@ -23,26 +24,38 @@ final class ViewCalls {
 
   static void read(
       OperationDispatcher dispatcher, ClientCore.Asked asked, BackupCall.ReadView call) {
-    Operation.ReadView read =
-        new Operation.ReadView(
-            call.view().partition(),
-            call.view().opened().view(),
+    read(
+        dispatcher,
+        asked,
+        new BackupCall.ReadViewAt(
+            ViewAddress.of(call.view()),
             call.from(),
             call.countMax(),
-            call.sizeMax());
-    ask(dispatcher, asked, call.view(), read);
+            call.sizeMax(),
+            call.timeoutNanos()));
+  }
+
+  static void read(
+      OperationDispatcher dispatcher, ClientCore.Asked asked, BackupCall.ReadViewAt call) {
+    ViewAddress view = call.view();
+    ask(
+        dispatcher,
+        asked,
+        view,
+        new Operation.ReadView(
+            view.partition(), view.view(), call.from(), call.countMax(), call.sizeMax()));
   }
 
   static void readChanges(
       OperationDispatcher dispatcher, ClientCore.Asked asked, BackupCall.ReadChangedItems call) {
-    Reply.PartitionView view = call.view();
+    ViewAddress view = ViewAddress.of(call.view());
     ask(
         dispatcher,
         asked,
         view,
         new ReadViewChanges(
             view.partition(),
-            view.opened().view(),
+            view.view(),
             call.after(),
             call.from(),
             call.countMax(),
@@ -52,7 +65,7 @@ final class ViewCalls {
   private static void ask(
       OperationDispatcher dispatcher,
       ClientCore.Asked asked,
-      Reply.PartitionView view,
+      ViewAddress view,
       Operation.NodeRead read) {
     RequestChannel node = node(dispatcher, view);
     if (node == null) {
@@ -64,13 +77,13 @@ final class ViewCalls {
     dispatcher.askNode(node, read, asked.deadlineNanos(), reply -> asked.answer(page(view, reply)));
   }
 
-  private static Reply page(Reply.PartitionView view, Reply reply) {
+  private static Reply page(ViewAddress view, Reply reply) {
     return switch (reply) {
       case Reply.Part(Result.Page page) -> {
         List<Reply.Row> rows = new ArrayList<>(page.items().size());
         try {
           for (Result.EncodedItem each : page.items()) {
-            Key key = Key.atPlace(view.table().spec().partitionBy(), each.encodedKey());
+            Key key = Key.atPlace(view.order(), each.encodedKey());
             rows.add(new Reply.Row(key, each.item()));
           }
         } catch (MalformedException e) {
@@ -87,7 +100,7 @@ final class ViewCalls {
 
   /// Nobody waits for that: a view that is not closed ends by itself.
   static void close(OperationDispatcher dispatcher, Reply.PartitionView view) {
-    RequestChannel node = node(dispatcher, view);
+    RequestChannel node = node(dispatcher, ViewAddress.of(view));
     if (node != null) {
       var unused =
           dispatcher.askNode(
@@ -98,9 +111,8 @@ final class ViewCalls {
     }
   }
 
-  private static @Nullable RequestChannel node(
-      OperationDispatcher dispatcher, Reply.PartitionView view) {
+  private static @Nullable RequestChannel node(OperationDispatcher dispatcher, ViewAddress view) {
     CatalogView catalog = dispatcher.catalog().view();
-    return catalog == null ? null : catalog.nodeOrNull(view.opened().node());
+    return catalog == null ? null : catalog.nodeOrNull(view.node());
   }
 }

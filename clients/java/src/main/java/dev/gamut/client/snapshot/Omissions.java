@@ -1,4 +1,4 @@
-package dev.gamut.backup.read;
+package dev.gamut.client.snapshot;
 
 import dev.gamut.base.PartitionId;
 import java.util.ArrayList;
@@ -21,19 +21,19 @@ public final class Omissions {
   public synchronized void add(String table, @Nullable PartitionId partition, String reason) {
     Set<PartitionId> partitions =
         tables
-            .computeIfAbsent(table, _ -> new LinkedHashMap<>())
-            .computeIfAbsent(reason, _ -> new TreeSet<>());
+            .computeIfAbsent(table, unused -> new LinkedHashMap<>())
+            .computeIfAbsent(reason, unused -> new TreeSet<>());
     if (partition != null) {
       partitions.add(partition);
     }
   }
 
-  synchronized List<String> tables() {
+  public synchronized List<String> tables() {
     return List.copyOf(tables.keySet());
   }
 
   /// Returns each reason once, after the partitions that it concerns.
-  synchronized List<String> of(String table) {
+  public synchronized List<String> of(String table) {
     List<String> reasons = new ArrayList<>();
     tables
         .getOrDefault(table, Map.of())

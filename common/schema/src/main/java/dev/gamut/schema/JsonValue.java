@@ -1,7 +1,8 @@
-package dev.gamut.cli.sql;
+package dev.gamut.schema;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Json;
+import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +16,7 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
 
 /// A JSON tree that keeps what the usual ones lose: the text of numbers, and repeated field names.
-sealed interface JsonValue {
+public sealed interface JsonValue {
   /// Accepts names and numbers of any length, and the extensions of JSON that DuckDB writes.
   JsonFactory FACTORY =
       JsonFactory.builder()
@@ -44,7 +45,7 @@ sealed interface JsonValue {
   record JsonObject(List<Member> members) implements JsonValue {}
 
   record Member(FieldName name, JsonValue value) {
-    Member(String name, JsonValue value) {
+    public Member(String name, JsonValue value) {
       this(new FieldName(name, 0), value);
     }
   }
@@ -52,7 +53,7 @@ sealed interface JsonValue {
   /// Identifies a field within its object.
   ///
   /// @param repeats how many later fields of the object have the same name
-  record FieldName(String text, int repeats) {}
+  record FieldName(String text, int repeats) implements Serializable {}
 
   static JsonValue parse(Bytes json) {
     return parse(json.toUtf8());

@@ -1,12 +1,13 @@
-package dev.gamut.cli.sql;
+package dev.gamut.schema;
 
-import dev.gamut.cli.sql.JsonValue.FieldName;
-import dev.gamut.cli.sql.JsonValue.JsonArray;
-import dev.gamut.cli.sql.JsonValue.JsonNumber;
-import dev.gamut.cli.sql.JsonValue.JsonObject;
-import dev.gamut.cli.sql.JsonValue.JsonString;
-import dev.gamut.cli.sql.JsonValue.Literal;
-import dev.gamut.cli.sql.JsonValue.Member;
+import dev.gamut.schema.JsonValue.FieldName;
+import dev.gamut.schema.JsonValue.JsonArray;
+import dev.gamut.schema.JsonValue.JsonNumber;
+import dev.gamut.schema.JsonValue.JsonObject;
+import dev.gamut.schema.JsonValue.JsonString;
+import dev.gamut.schema.JsonValue.Literal;
+import dev.gamut.schema.JsonValue.Member;
+import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -20,14 +21,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Statistics of all values at one path of a table's documents. [TableSchema] derives the SQL type
 /// from them.
-final class Shape {
+public final class Shape implements Serializable {
+  private static final long serialVersionUID = 1;
+
   /// Field names that are tracked one by one. The values of further fields share one shape.
-  static final int FIELD_COUNT_MAX = 2_000;
+  public static final int FIELD_COUNT_MAX = 2_000;
 
   /// Paths that are tracked one by one in a table, at all depths together.
   private static final int PATH_COUNT_MAX = 20_000;
 
-  enum Kind {
+  public enum Kind {
     BOOLEAN,
     NUMBER,
     STRING,
@@ -52,22 +55,22 @@ final class Shape {
   private boolean isMerged;
 
   /// Returns the shape of the values of all these shapes.
-  static Shape union(Collection<Shape> shapes) {
+  public static Shape union(Collection<Shape> shapes) {
     Shape union = new Shape();
     shapes.forEach(union::addAll);
     return union;
   }
 
-  void add(JsonValue value) {
-    add(value, _ -> false);
+  public void add(JsonValue value) {
+    add(value, unused -> false);
   }
 
   /// @param isRequired the fields of this object to track, however many others there are
-  void add(JsonValue value, Predicate<FieldName> isRequired) {
+  public void add(JsonValue value, Predicate<FieldName> isRequired) {
     count++;
     switch (value) {
       case Literal.NULL -> {}
-      case Literal _ -> kinds.add(Kind.BOOLEAN);
+      case Literal unused -> kinds.add(Kind.BOOLEAN);
       case JsonNumber(String text) -> {
         kinds.add(Kind.NUMBER);
         numbers = numbers.join(NumberRange.of(text));
@@ -93,13 +96,13 @@ final class Shape {
     }
   }
 
-  void track(FieldName name) {
-    fields.computeIfAbsent(name, _ -> new Shape());
+  public void track(FieldName name) {
+    fields.computeIfAbsent(name, unused -> new Shape());
   }
 
   /// Bounds the memory of a table's shape by merging the fields of nested objects, which makes them
   /// maps. The top-level fields remain.
-  void limitPaths() {
+  public void limitPaths() {
     if (size() > 2 * PATH_COUNT_MAX) {
       shrinkChildren(PATH_COUNT_MAX);
     }
@@ -141,7 +144,7 @@ final class Shape {
   }
 
   /// Returns the number of shapes in this one, including itself.
-  int size() {
+  public int size() {
     int size = 1;
     for (Shape child : children()) {
       size += child.size();
@@ -174,7 +177,7 @@ final class Shape {
     if (other.elements != null) {
       elements().addAll(other.elements);
     }
-    other.fields.forEach((name, shape) -> field(name, _ -> false).addAll(shape));
+    other.fields.forEach((name, shape) -> field(name, ItemRow::isAdded).addAll(shape));
     if (other.otherFields != null) {
       untracked().addAll(other.otherFields);
     }
@@ -196,30 +199,30 @@ final class Shape {
   }
 
   /// Returns the number of values, including nulls.
-  long count() {
+  public long count() {
     return count;
   }
 
-  Set<Kind> kinds() {
+  public Set<Kind> kinds() {
     return kinds;
   }
 
-  NumberRange numbers() {
+  public NumberRange numbers() {
     return numbers;
   }
 
   /// Returns the range of the numbers at any depth, and of the strings that contain one.
-  NumberRange allNumbers() {
+  public NumberRange allNumbers() {
     return children().stream()
         .map(Shape::allNumbers)
         .reduce(numbers.join(otherNumbers), NumberRange::join);
   }
 
-  Content strings() {
+  public Content strings() {
     return strings;
   }
 
-  Shape elements() {
+  public Shape elements() {
     if (elements == null) {
       elements = new Shape();
     }
@@ -227,16 +230,16 @@ final class Shape {
   }
 
   /// Returns the tracked fields in the order of their first appearance.
-  SequencedMap<FieldName, Shape> fields() {
+  public SequencedMap<FieldName, Shape> fields() {
     return fields;
   }
 
   /// Returns the shape of the fields that are not tracked, or null if all are.
-  @Nullable Shape otherFields() {
+  public @Nullable Shape otherFields() {
     return otherFields;
   }
 
-  boolean hasRepeatedNames() {
+  public boolean hasRepeatedNames() {
     return hasRepeatedNames;
   }
 }

@@ -1,10 +1,9 @@
-package dev.gamut.cli.sql;
+package dev.gamut.schema;
 
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +26,7 @@ final class ShapeTest {
         assertTrue(shape.size() <= 40_000, shape.size() + " paths after " + i + " documents");
       }
     }
-    return new TableSchema(new QueriedNames(List.of())).of(shape, _ -> false).sql();
+    return new TableSchema(name -> false).of(shape, unused -> false).sql();
   }
 
   @Test

@@ -1,20 +1,20 @@
-package dev.gamut.cli.sql;
+package dev.gamut.schema;
 
 import static java.util.Comparator.reverseOrder;
 import static java.util.Objects.requireNonNull;
 
-import dev.gamut.cli.sql.JsonValue.FieldName;
-import dev.gamut.cli.sql.JsonValue.JsonArray;
-import dev.gamut.cli.sql.JsonValue.JsonNumber;
-import dev.gamut.cli.sql.JsonValue.JsonObject;
-import dev.gamut.cli.sql.JsonValue.JsonString;
-import dev.gamut.cli.sql.JsonValue.Literal;
-import dev.gamut.cli.sql.JsonValue.Member;
-import dev.gamut.cli.sql.SqlType.Field;
-import dev.gamut.cli.sql.SqlType.ListOf;
-import dev.gamut.cli.sql.SqlType.MapOf;
-import dev.gamut.cli.sql.SqlType.Scalar;
-import dev.gamut.cli.sql.SqlType.Struct;
+import dev.gamut.schema.JsonValue.FieldName;
+import dev.gamut.schema.JsonValue.JsonArray;
+import dev.gamut.schema.JsonValue.JsonNumber;
+import dev.gamut.schema.JsonValue.JsonObject;
+import dev.gamut.schema.JsonValue.JsonString;
+import dev.gamut.schema.JsonValue.Literal;
+import dev.gamut.schema.JsonValue.Member;
+import dev.gamut.schema.SqlType.Field;
+import dev.gamut.schema.SqlType.ListOf;
+import dev.gamut.schema.SqlType.MapOf;
+import dev.gamut.schema.SqlType.Scalar;
+import dev.gamut.schema.SqlType.Struct;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,12 +32,12 @@ import java.util.function.Predicate;
 ///
 /// An object is a struct unless its field names are data, such as ids: a struct costs a vector for
 /// each name in every row, so such an object is a map. JSON is the type of last resort.
-final class TableSchema {
+public final class TableSchema {
   /// The source of the column that holds the top-level fields without a column of their own.
-  static final FieldName EXTRA = new FieldName("_extra", -1);
+  public static final FieldName EXTRA = new FieldName("_extra", -1);
 
   /// Up to this many names, a sparse object is a struct.
-  static final int SMALL_FIELD_COUNT = 100;
+  public static final int SMALL_FIELD_COUNT = 100;
 
   /// The same for a sparse object whose values have different types.
   private static final int MIXED_FIELD_COUNT = 500;
@@ -52,16 +52,17 @@ final class TableSchema {
   /// Scalars in one struct, at any depth.
   private static final int WIDTH_MAX = 4_000;
 
-  private final QueriedNames queried;
+  private final Predicate<String> isExpanded;
 
-  TableSchema(QueriedNames queried) {
-    this.queried = queried;
+  /// @param isExpanded the fields whose objects must be structs, because a query expands them
+  public TableSchema(Predicate<String> isExpanded) {
+    this.isExpanded = isExpanded;
   }
 
   /// Returns the columns for rows of this shape.
   ///
   /// @param isRequired the fields that are columns even if they are rare
-  Struct of(Shape rows, Predicate<FieldName> isRequired) {
+  public Struct of(Shape rows, Predicate<FieldName> isRequired) {
     SequencedMap<FieldName, Shape> columns = new LinkedHashMap<>();
     List<Shape> rare = new ArrayList<>();
     boolean isPruned = rows.otherFields() != null;
@@ -88,7 +89,7 @@ final class TableSchema {
   /// DuckDB expands only structs into columns.
   private SqlType typeOf(FieldName name, Shape shape) {
     boolean isStruct =
-        queried.expands(name.text())
+        isExpanded.test(name.text())
             && shape.kinds().equals(Set.of(Shape.Kind.OBJECT))
             && !shape.fields().isEmpty()
             && shape.otherFields() == null;
@@ -148,7 +149,7 @@ final class TableSchema {
   private static boolean needsRenaming(Shape shape) {
     Set<String> taken = new HashSet<>();
     return !shape.fields().keySet().stream()
-        .allMatch(name -> isIdentifier(name.text()) && taken.add(SqlText.fold(name.text())));
+        .allMatch(name -> isIdentifier(name.text()) && taken.add(Identifiers.fold(name.text())));
   }
 
   private SqlType mapOf(Shape objects, Shape values) {
@@ -192,7 +193,7 @@ final class TableSchema {
     Map<FieldName, String> names = new HashMap<>();
     List<FieldName> renamed = new ArrayList<>();
     for (FieldName name : shapes.keySet().stream().sorted(precedence).toList()) {
-      if (isIdentifier(name.text()) && taken.add(SqlText.fold(name.text()))) {
+      if (isIdentifier(name.text()) && taken.add(Identifiers.fold(name.text()))) {
         names.put(name, name.text());
       } else {
         renamed.add(name);
@@ -201,7 +202,7 @@ final class TableSchema {
     for (FieldName name : renamed) {
       String stem = name.text().replace('\0', '_') + "_";
       int suffix = 1;
-      while (!taken.add(SqlText.fold(stem + suffix))) {
+      while (!taken.add(Identifiers.fold(stem + suffix))) {
         suffix++;
       }
       names.put(name, stem + suffix);
@@ -214,7 +215,7 @@ final class TableSchema {
   }
 
   /// Returns a value as DuckDB reads it into [SqlType#inTransit] of its type.
-  static JsonValue encode(JsonValue value, SqlType type) {
+  public static JsonValue encode(JsonValue value, SqlType type) {
     if (value == Literal.NULL) {
       return value;
     }
@@ -223,11 +224,11 @@ final class TableSchema {
       case Scalar scalar when value instanceof JsonNumber(String text) ->
           new JsonString(
               scalar.content() == Content.FLOATS ? text : new BigDecimal(text).toPlainString());
-      case Scalar _ -> value;
+      case Scalar unused -> value;
       case ListOf(SqlType element) ->
           new JsonArray(
               ((JsonArray) value).elements().stream().map(each -> encode(each, element)).toList());
-      case MapOf(_, SqlType values) ->
+      case MapOf(var unused, SqlType values) ->
           new JsonObject(
               ((JsonObject) value)
                   .members().stream()
@@ -253,5 +254,21 @@ final class TableSchema {
       encoded.add(new Member(field.name(), encode(new JsonObject(extra), field.type())));
     }
     return new JsonObject(encoded);
+  }
+
+  /// Returns the columns for rows made by [ItemRow], with the added columns first.
+  ///
+  /// @param isRequired the fields that are columns even if they are rare
+  public Struct ofItems(Shape rows, Predicate<FieldName> isRequired) {
+    rows.track(ItemRow.addedName("_key"));
+    SequencedMap<FieldName, Field> fields = of(rows, isRequired).fields();
+    for (String name : ItemRow.ADDED.reversed()) {
+      Field field = fields.get(ItemRow.addedName(name));
+      if (field != null) {
+        fields.putFirst(
+            ItemRow.addedName(name), rows.count() == 0 ? new Field(name, Scalar.VARCHAR) : field);
+      }
+    }
+    return new Struct(fields);
   }
 }

@@ -1,20 +1,18 @@
-package dev.gamut.backup.read;
+package dev.gamut.client.snapshot;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.gamut.backup.BackupException;
-import dev.gamut.backup.ClusterClient;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Release;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.BackupCall;
-import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.LossRanges;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ViewAddress;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.FencingTokens;
+import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
-import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -22,7 +20,6 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -30,17 +27,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads tables for a backup, an export or a report. It returns everything that is reachable, and
-/// [#missing] lists whatever may keep an acknowledged write out of the result.
+/// Takes a snapshot of tables and reads it: the implementation of `Gamut.snapshot`, backups,
+/// exports and SQL. It returns everything that is reachable, and [#missing] lists whatever may keep
+/// an acknowledged write out of the result.
 ///
 /// Consensus, single-leader and local tables are read from one snapshot. Leaderless and
 /// multi-leader tables are merged from their replicas, page by page. After [#open], parts may be
 /// read concurrently.
-public final class TableReader implements AutoCloseable {
+public final class ClusterSnapshot implements AutoCloseable {
   private static final Release FIRST_RELEASE = Release.of(0, 4, 0);
 
   /// Nodes that have just started need several attempts.
-  private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(60);
+  public static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   private static final int RETRIES_MAX = 10;
   private static final int RETRIES_OF_BUSY_MAX = 600;
@@ -48,25 +46,25 @@ public final class TableReader implements AutoCloseable {
   /// A view that waits for its turn is read this often, or its node would close it.
   private static final long TOUCH_SECONDS = 60;
 
-  static final int PAGE_COUNT = 1_000;
-  static final int PAGE_BYTES = 1 << 20;
   static final long PAUSE_MILLIS = 500;
   public static final String DROPPED = "it was dropped or renamed while it was being read";
 
-  private final ClusterClient client;
+  private final SnapshotCalls client;
   private final long timeoutNanos;
   private final long begun = System.currentTimeMillis();
   private final Omissions omissions = new Omissions();
-  private final ScheduledExecutorService touching = Executors.newSingleThreadScheduledExecutor();
+  private final ScheduledExecutorService touching =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofVirtual().name("gamut-snapshot-lease").factory());
   private List<Reply.PartitionView> views = List.of();
   private @Nullable Catalog catalog;
-  private boolean supportsTracking;
+  private List<Reply.MemberStatus> members = List.of();
 
   /// Null if some node is too old to be read replica by replica.
   private @Nullable ReplicaScans replicas;
 
   /// A part cannot be read to its end, because its node restarted, its replica moved, or its table
-  /// was converted. A new [TableReader] can read it.
+  /// was converted. A new [ClusterSnapshot] can read it.
   public static final class ViewLostException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -96,7 +94,7 @@ public final class TableReader implements AutoCloseable {
   /// @param millis the time by which expired items are omitted
   public record Contents(String state, long millis) {}
 
-  public TableReader(ClusterClient client) {
+  public ClusterSnapshot(SnapshotCalls client) {
     this.client = client;
     this.timeoutNanos = client.timeoutNanos();
   }
@@ -106,41 +104,31 @@ public final class TableReader implements AutoCloseable {
     return catalog.userTables();
   }
 
-  /// Returns the fencing tokens that a table has accepted so far.
-  ///
-  /// @throws BackupException if a partition is unavailable
-  public static FencingTokens fences(ClusterClient client, String name)
-      throws InterruptedException {
-    try (TableReader reader = new TableReader(client)) {
-      reader.openNamed(List.of(name));
-      Table table = reader.table(name);
-      if (table == null || table.spec().strategy().hasQuorums()) {
-        return FencingTokens.NONE;
-      }
-      if (reader.viewsOf(table).size() < table.partitions().size()) {
-        throw BackupException.unavailable(
-            "the fencing tokens cannot be read: " + String.join("; ", reader.missing()),
-            "Start the nodes that are down, and try again.");
-      }
-      return reader.fences(table);
-    }
-  }
-
   /// Takes the snapshot of the tables that now have these names. Call it once.
   public void open(Collection<Table> tables) throws InterruptedException {
     openNamed(tables.stream().map(Table::name).toList());
   }
 
   /// Takes the snapshot of the named tables, or with null of [#all] tables.
-  void openNamed(@Nullable List<String> names) throws InterruptedException {
-    List<Reply.MemberStatus> members = client.members();
+  public void openNamed(@Nullable List<String> names) throws InterruptedException {
+    openCurrent(names, Math.max(timeoutNanos, OPEN_NANOS));
+    noteFailovers(selected(catalog(), names));
+  }
+
+  /// Takes the snapshot like [#openNamed], but does not report the writes that an asynchronous
+  /// table has lost in a failover.
+  public void openCurrent(@Nullable List<String> names, long openNanos)
+      throws InterruptedException {
+    members = client.members();
     if (selected(client.catalog(), names).stream()
         .anyMatch(table -> table.spec().strategy().ordersWrites())) {
-      requireSnapshots(members);
+      requireSnapshots();
     }
     long cut = new SecureRandom().nextLong() | 1;
-    Call open = new BackupCall.OpenViews(names, cut, Math.max(timeoutNanos, OPEN_NANOS));
-    Reply.Views opened = client.ask(open, Reply.Views.class);
+    Reply reply = client.ask(new BackupCall.OpenViews(names, cut, openNanos));
+    if (!(reply instanceof Reply.Views opened)) {
+      throw client.failure(reply);
+    }
     views = opened.views();
     catalog = opened.catalog();
     opened.gaps().forEach(gap -> omissions.add(gap.table().name(), gap.partition(), gap.reason()));
@@ -149,22 +137,20 @@ public final class TableReader implements AutoCloseable {
         omissions.add(name, null, DROPPED);
       }
     }
-    if (allSupport(members, Operation.ScanReplica.NUMBER)) {
+    if (allSupport(Operation.ScanReplica.NUMBER)) {
       replicas = new ReplicaScans(client, members, omissions);
     }
-    supportsTracking = allSupport(members, BackupChange.NUMBER);
-    noteFailovers(selected(opened.catalog(), names));
-    var _ =
+    var unused =
         touching.scheduleWithFixedDelay(
             this::touch, TOUCH_SECONDS, TOUCH_SECONDS, TimeUnit.SECONDS);
   }
 
-  private static void requireSnapshots(List<Reply.MemberStatus> members) {
+  private void requireSnapshots() {
     for (Reply.MemberStatus each : members) {
       NodeStatus status = each.status();
       Release release = status == null ? Release.CURRENT : status.release();
       if (release == null || release.compareTo(FIRST_RELEASE) < 0) {
-        throw BackupException.refused(
+        throw client.unsupported(
             each.member().id()
                 + " runs an earlier release, which has no snapshots of consensus,"
                 + " single-leader and local tables",
@@ -173,14 +159,15 @@ public final class TableReader implements AutoCloseable {
     }
   }
 
-  private static boolean allSupport(List<Reply.MemberStatus> members, int operation) {
+  /// Returns whether all nodes that responded when the snapshot was taken support an operation.
+  public boolean allSupport(int operation) {
     return members.stream()
         .map(Reply.MemberStatus::status)
         .allMatch(status -> status == null || status.supports(operation));
   }
 
   /// Returns the named user tables that exist, or with null all of them.
-  static List<Table> selected(Catalog catalog, @Nullable List<String> names) {
+  public static List<Table> selected(Catalog catalog, @Nullable List<String> names) {
     return names == null
         ? all(catalog)
         : names.stream().map(catalog::table).filter(Objects::nonNull).toList();
@@ -188,30 +175,36 @@ public final class TableReader implements AutoCloseable {
 
   /// With asynchronous replication, a failed leader may have writes that no other replica has.
   private void noteFailovers(List<Table> tables) throws InterruptedException {
-    List<Reply.MemberStatus> members =
-        tables.stream().anyMatch(Snapshots::isAsynchronous) ? client.members() : List.of();
+    List<Reply.MemberStatus> now =
+        tables.stream().anyMatch(ClusterSnapshot::isAsynchronous) ? client.members() : List.of();
     for (Table table : tables) {
-      Snapshots.failovers(table, members)
-          .forEach(reason -> omissions.add(table.name(), null, reason));
+      failovers(table, now).forEach(reason -> omissions.add(table.name(), null, reason));
     }
   }
 
-  /// Returns the tracked changes of a table since earlier positions, or null if a node is too old
-  /// to track changes.
-  @Nullable Captured changes(Table table, Map<String, Bytes> positions, ChangeCapture.Sink sink)
-      throws IOException, InterruptedException {
-    ReplicaScans scans = replicas;
-    if (!supportsTracking || scans == null) {
-      return null;
-    }
-    return new ChangeCapture(
-            scans.clientFor(table), viewsOf(table), scans.down(), ChangeCapture.PAGE_COUNT, sink)
-        .read(List.of(table), _ -> positions)
-        .get(table.id());
+  /// Returns whether a failed leader of a table can have writes that no other replica has.
+  public static boolean isAsynchronous(Table table) {
+    return table.spec().strategy() == StrategyKind.SINGLE_LEADER
+        && table.spec().acknowledgement().canLose();
+  }
+
+  /// Returns the acknowledged writes of a table that may be only on a former leader.
+  public static List<String> failovers(Table table, List<Reply.MemberStatus> members) {
+    return isAsynchronous(table)
+        ? LossRanges.byNode(table, members).stream()
+            .filter(range -> !range.isGone())
+            .map(LossRanges::text)
+            .toList()
+        : List.of();
+  }
+
+  /// Returns the reader of leaderless and multi-leader tables, or null if a node is too old for it.
+  public @Nullable ReplicaScans replicas() {
+    return replicas;
   }
 
   /// Returns the catalog as of the snapshot.
-  Catalog catalog() {
+  public Catalog catalog() {
     return requireNonNull(catalog, "not opened");
   }
 
@@ -233,21 +226,17 @@ public final class TableReader implements AutoCloseable {
   }
 
   /// Returns what is missing from one table.
-  List<String> missing(String table) {
+  public List<String> missing(String table) {
     return omissions.of(table);
   }
 
   /// Returns the names of the tables from which something is missing.
-  List<String> incomplete() {
+  public List<String> incomplete() {
     return omissions.tables();
   }
 
-  /// Returns the fencing tokens of the partitions in the snapshot. Release 0.4.0 reports none.
-  FencingTokens fences(Table table) {
-    return Snapshots.fences(table, views);
-  }
-
-  private List<Reply.PartitionView> viewsOf(Table table) {
+  /// Returns the open views of a table, in the order of its partitions.
+  public List<Reply.PartitionView> viewsOf(Table table) {
     return views.stream().filter(view -> view.table().id().equals(table.id())).toList();
   }
 
@@ -265,10 +254,11 @@ public final class TableReader implements AutoCloseable {
       if (client instanceof EarlierRelease earlier) {
         return List.of(earlier.scan(table, omissions));
       }
-      throw BackupException.refused("a node runs an earlier release", "Upgrade all nodes first.");
+      throw client.unsupported("a node runs an earlier release", "Upgrade all nodes first.");
     }
     return table.partitions().stream()
-        .<Part>map(partition -> each -> scans.read(table, partition, each))
+        .<Part>map(
+            partition -> each -> scans.pages(table, partition, partition.from()).forEach(each))
         .toList();
   }
 
@@ -291,66 +281,51 @@ public final class TableReader implements AutoCloseable {
 
     @Override
     public void read(Consumer<Reply.Row> each) throws IOException, InterruptedException {
-      Bytes from = Bytes.EMPTY;
-      int failures = 0;
-      while (from != null) {
-        Reply reply = client.ask(page(view, from, PAGE_COUNT));
-        if (reply instanceof Reply.Page page) {
-          failures = 0;
-          page.rows().forEach(each);
-          from = page.resume();
-        } else if (++failures <= retries(reply)) {
-          Thread.sleep(PAUSE_MILLIS);
-        } else if (isDropped(client.catalog(), view.table())) {
-          omissions.add(view.table().name(), null, DROPPED);
-          return;
-        } else {
-          throw new ViewLostException(
-              Text.format(
-                  "%s of table %s: %s", view.partition(), view.table().name(), describe(reply)));
-        }
-      }
+      Table table = view.table();
+      new ViewPages(client, omissions, table.name(), table.id(), ViewAddress.of(view), Bytes.EMPTY)
+          .forEach(each);
     }
   }
 
   /// Returns how often a read that has failed in this way is worth retrying.
   ///
-  /// @throws BackupException if the user may not read the table
-  static int retries(Reply reply) {
+  /// @throws RuntimeException see [SnapshotCalls#failure], if the user may not read the table
+  static int retries(SnapshotCalls client, Reply reply) {
     if (!(reply instanceof Reply.Failed(Failure failure))) {
       return 0;
     }
     return switch (failure.reason()) {
-      case FORBIDDEN, CLOSED -> throw BackupException.of(reply);
+      case FORBIDDEN, CLOSED -> throw client.failure(reply);
       case OVERLOADED -> RETRIES_OF_BUSY_MAX;
       case UNAVAILABLE -> RETRIES_MAX;
       default -> 0;
     };
   }
 
-  static String describe(Reply reply) {
+  public static String describe(Reply reply) {
     return reply instanceof Reply.Failed(Failure failure) ? failure.message() : reply.toString();
-  }
-
-  /// Returns whether a table is gone, and no other has taken its name.
-  static boolean isDropped(Catalog now, Table table) {
-    return now.table(table.id()) == null && now.table(table.name()) == null;
   }
 
   private void touch() {
     for (Reply.PartitionView view : views) {
-      var _ = client.submit(page(view, Bytes.EMPTY, 1));
+      var unused =
+          client
+              .submit(new BackupCall.ReadView(view, Bytes.EMPTY, 1, 1, timeoutNanos))
+              .thenAccept(this::stopIfClosed);
     }
   }
 
-  private Call page(Reply.PartitionView view, Bytes from, int count) {
-    return new BackupCall.ReadView(view, from, count, PAGE_BYTES, timeoutNanos);
+  private void stopIfClosed(Reply reply) {
+    if (reply instanceof Reply.Failed(Failure failure)
+        && failure.reason() == Failure.Reason.CLOSED) {
+      touching.shutdown();
+    }
   }
 
   @Override
   public void close() {
     touching.shutdownNow();
-    var _ = client.submit(new BackupCall.CloseViews(views, timeoutNanos));
+    var unused = client.submit(new BackupCall.CloseViews(views, timeoutNanos));
     touching.close();
     if (replicas != null) {
       replicas.close();

@@ -1,6 +1,7 @@
-package dev.gamut.cli.sql;
+package dev.gamut.schema;
 
-import dev.gamut.cli.sql.SqlType.Scalar;
+import dev.gamut.schema.SqlType.Scalar;
+import java.io.Serializable;
 import java.math.BigDecimal;
 import java.util.regex.Pattern;
 
@@ -10,23 +11,20 @@ import java.util.regex.Pattern;
 /// @param fitsDouble whether each number prints unchanged after conversion to a double
 /// @param hasFullPrecision whether a number has more than 15 significant digits and more than 9
 ///   decimal places, as the results of floating-point arithmetic do
-record NumberRange(
-    long integerDigits,
-    long scale,
-    boolean fitsLong,
-    boolean fitsDouble,
-    boolean hasFullPrecision) {
-  static final NumberRange EMPTY = new NumberRange(1, 0, true, true, false);
+public record NumberRange(
+    long integerDigits, long scale, boolean fitsLong, boolean fitsDouble, boolean hasFullPrecision)
+    implements Serializable {
+  public static final NumberRange EMPTY = new NumberRange(1, 0, true, true, false);
 
   /// A string that counts as a number in a field of mixed types. Valid in Java and in DuckDB.
-  static final String SYNTAX = "-?(\\d+|\\d*\\.\\d+)([eE][-+]?\\d+)?";
+  public static final String SYNTAX = "-?(\\d+|\\d*\\.\\d+)([eE][-+]?\\d+)?";
 
   private static final Pattern NUMBER = Pattern.compile(SYNTAX);
 
-  static final int DECIMAL_DIGITS_MAX = 38;
+  public static final int DECIMAL_DIGITS_MAX = 38;
 
   /// The digits of a BIGINT.
-  static final int LONG_DIGITS = 19;
+  public static final int LONG_DIGITS = 19;
 
   private static final int DOUBLE_DIGITS = 15;
 
@@ -42,18 +40,18 @@ record NumberRange(
   private static final NumberRange UNBOUNDED =
       new NumberRange(Integer.MAX_VALUE, 0, false, false, false);
 
-  static boolean isNumber(String text) {
+  public static boolean isNumber(String text) {
     return NUMBER.matcher(text).matches();
   }
 
-  static NumberRange of(String text) {
+  public static NumberRange of(String text) {
     if (text.length() > LENGTH_MAX) {
       return UNBOUNDED;
     }
     BigDecimal number;
     try {
       number = new BigDecimal(text);
-    } catch (NumberFormatException _) {
+    } catch (NumberFormatException unused) {
       // The exponent exceeds an int.
       return UNBOUNDED;
     }
@@ -76,7 +74,7 @@ record NumberRange(
         && BigDecimal.valueOf(rounded).compareTo(number) == 0;
   }
 
-  NumberRange join(NumberRange other) {
+  public NumberRange join(NumberRange other) {
     return new NumberRange(
         Math.max(integerDigits, other.integerDigits),
         Math.max(scale, other.scale),
@@ -88,7 +86,7 @@ record NumberRange(
   /// Returns the first of BIGINT, DECIMAL, DOUBLE and JSON that holds every number unchanged.
   ///
   /// @param count how many numbers there are
-  Scalar type(long count) {
+  public Scalar type(long count) {
     if (fitsLong) {
       return new Scalar("BIGINT", Content.PLAIN);
     }
@@ -104,8 +102,8 @@ record NumberRange(
   }
 
   /// Returns a DECIMAL type with fewer than 38 digits where possible. DuckDB needs the spare digits
-  /// to combine it with a type of a larger scale, and otherwise rounds; see [LossyCasts].
-  static String decimal(long integerDigits, long scale) {
+  /// to combine it with a type of a larger scale, and otherwise rounds.
+  public static String decimal(long integerDigits, long scale) {
     long width = Math.min(DECIMAL_DIGITS_MAX, Math.max(LONG_DIGITS, integerDigits) + scale);
     return "DECIMAL(" + width + "," + scale + ")";
   }

@@ -1,4 +1,4 @@
-package dev.gamut.cli.sql;
+package dev.gamut.schema;
 
 import java.time.DateTimeException;
 import java.time.LocalDate;
@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// What is known about all values at one path beyond their SQL type.
-enum Content {
+public enum Content {
   /// Nothing more than the type.
   PLAIN,
   /// Only nulls, so any type would do.
@@ -48,14 +48,14 @@ enum Content {
               + TIME
               + "(Z|[+-][01]\\d(?::?[0-5]\\d)?)?))?");
 
-  static Content of(String text) {
+  public static Content of(String text) {
     Matcher matcher = DATE_AND_TIME.matcher(text);
     if (!matcher.matches()) {
       return TIME_ONLY.matcher(text).matches() ? TIMES : PLAIN;
     }
     try {
-      var _ = LocalDate.parse(text.substring(0, "2026-04-29".length()));
-    } catch (DateTimeException _) {
+      var unused = LocalDate.parse(text.substring(0, "2026-04-29".length()));
+    } catch (DateTimeException unused) {
       return PLAIN;
     }
     return matcher.group(1) == null
@@ -71,7 +71,7 @@ enum Content {
   }
 
   /// Returns what holds for the values of both.
-  Content join(Content other) {
+  public Content join(Content other) {
     if (this == other || other == NULLS) {
       return this;
     }
@@ -88,7 +88,7 @@ enum Content {
   }
 
   /// Returns the SQL type of these strings as dates or times, or null if they are neither.
-  @Nullable String temporalType() {
+  public @Nullable String temporalType() {
     return switch (this) {
       case DATES -> "DATE";
       case TIMES -> "TIME";
@@ -109,19 +109,19 @@ enum Content {
 
   /// Returns whether these are numbers, strings or both with the type JSON, which DuckDB compares
   /// as text.
-  boolean isJson() {
+  public boolean isJson() {
     return this == MIXED || this == MIXED_FRACTIONS || this == HUGE_NUMBERS;
   }
 
-  boolean hasDate() {
+  public boolean hasDate() {
     return this != TIMES && temporalType() != null;
   }
 
-  boolean hasOffset() {
+  public boolean hasOffset() {
     return this == INSTANTS || this == NANO_INSTANTS;
   }
 
-  boolean hasNanoseconds() {
+  public boolean hasNanoseconds() {
     return this == NANO_TIMESTAMPS || this == NANO_INSTANTS;
   }
 }

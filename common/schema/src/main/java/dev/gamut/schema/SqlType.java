@@ -1,47 +1,47 @@
-package dev.gamut.cli.sql;
+package dev.gamut.schema;
 
 import static java.util.stream.Collectors.joining;
 
-import dev.gamut.cli.sql.JsonValue.FieldName;
+import dev.gamut.schema.JsonValue.FieldName;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.function.UnaryOperator;
 
 /// A DuckDB type.
-sealed interface SqlType {
+public sealed interface SqlType {
   /// Any type that is not one of the others.
   ///
   /// @param numbers of a field of mixed types: its numbers, and its strings that contain one
   record Scalar(String name, Content content, NumberRange numbers) implements SqlType {
-    static final Scalar VARCHAR = new Scalar("VARCHAR", Content.PLAIN);
+    public static final Scalar VARCHAR = new Scalar("VARCHAR", Content.PLAIN);
 
-    Scalar(String name, Content content) {
+    public Scalar(String name, Content content) {
       this(name, content, NumberRange.EMPTY);
     }
 
-    static Scalar json(Content content) {
+    public static Scalar json(Content content) {
       return new Scalar("JSON", content);
     }
 
-    boolean isJson() {
+    public boolean isJson() {
       return name.equals("JSON");
     }
 
-    boolean isDecimal() {
+    public boolean isDecimal() {
       return name.startsWith("DECIMAL");
     }
 
     /// Returns the number of digits of a DECIMAL.
-    int precision() {
+    public int precision() {
       return Integer.parseInt(name, name.indexOf('(') + 1, name.indexOf(','), 10);
     }
 
     /// Returns the number of decimal places of a DECIMAL.
-    int scale() {
+    public int scale() {
       return Integer.parseInt(name, name.indexOf(',') + 1, name.indexOf(')'), 10);
     }
 
-    boolean isNumeric() {
+    public boolean isNumeric() {
       return isDecimal()
           || name.matches("U?(TINY|SMALL|BIG|HUGE)INT|U?INTEGER|BIGNUM|FLOAT|DOUBLE");
     }
@@ -64,7 +64,7 @@ sealed interface SqlType {
       case MapOf(SqlType key, SqlType value) -> "MAP(" + key.sql() + ", " + value.sql() + ")";
       case Struct struct ->
           struct.fields().values().stream()
-              .map(field -> SqlText.identifier(field.name()) + " " + field.type().sql())
+              .map(field -> Identifiers.quote(field.name()) + " " + field.type().sql())
               .collect(joining(", ", "STRUCT(", ")"));
     };
   }
@@ -96,37 +96,11 @@ sealed interface SqlType {
   /// Returns the number of scalars in the type, for each of which DuckDB allocates a vector.
   default int width() {
     return switch (this) {
-      case Scalar _ -> 1;
+      case Scalar unused -> 1;
       case ListOf(SqlType element) -> element.width();
-      case MapOf(_, SqlType value) -> 1 + value.width();
+      case MapOf(var unused, SqlType value) -> 1 + value.width();
       case Struct struct ->
           struct.fields().values().stream().mapToInt(field -> field.type().width()).sum();
     };
-  }
-
-  /// Parses a type as DuckDB's `DESCRIBE` prints it.
-  static SqlType parse(String sql) {
-    String type = sql.strip();
-    if (type.endsWith("]")) {
-      return new ListOf(parse(type.substring(0, type.lastIndexOf('['))));
-    }
-    if (!type.startsWith("MAP(") && !type.startsWith("STRUCT(")) {
-      return new Scalar(type, Content.PLAIN);
-    }
-    var parts = SqlText.split(type.substring(type.indexOf('(') + 1, type.length() - 1), ",");
-    if (type.startsWith("MAP(")) {
-      return new MapOf(parse(parts.get(0)), parse(parts.get(1)));
-    }
-    SequencedMap<FieldName, Field> fields = new LinkedHashMap<>();
-    for (String part : parts) {
-      SqlText.Token name = SqlText.tokens(part).getFirst();
-      String rest = part.substring(name.end());
-      if (!rest.startsWith(" ") || rest.startsWith(" WITH TIME ZONE")) {
-        // A tuple has no field names, and no syntax in which to cast to its type.
-        return new Scalar(type, Content.PLAIN);
-      }
-      fields.put(new FieldName(name.text(), 0), new Field(name.text(), parse(rest)));
-    }
-    return new Struct(fields);
   }
 }

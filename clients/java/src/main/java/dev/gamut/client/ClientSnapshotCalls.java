@@ -1,0 +1,85 @@
+package dev.gamut.client;
+
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.snapshot.ClusterSnapshot;
+import dev.gamut.client.snapshot.SnapshotCalls;
+import dev.gamut.model.Catalog;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// Gives snapshots the connection of an application, and reports failures as [GamutException]s.
+record ClientSnapshotCalls(Gamut gamut) implements SnapshotCalls {
+  /// Blocking work on a snapshot.
+  interface Work<T extends @Nullable Object> {
+    T run() throws IOException, InterruptedException;
+  }
+
+  static <T extends @Nullable Object> T unchecked(Work<T> work) {
+    try {
+      return work.run();
+    } catch (IOException lost) {
+      throw new GamutException.SnapshotLostException(String.valueOf(lost.getMessage()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new GamutException.InterruptedCallException("interrupted while reading a snapshot");
+    }
+  }
+
+  /// Throws an exception if there are reasons why data is missing.
+  static void requireComplete(String table, List<String> reasons) {
+    String text = "table " + table + ": " + String.join("; ", reasons);
+    if (reasons.contains(ClusterSnapshot.DROPPED)) {
+      throw new GamutException.SnapshotLostException(text);
+    }
+    if (!reasons.isEmpty()) {
+      throw new GamutException.UnavailableException("the snapshot would be incomplete: " + text);
+    }
+  }
+
+  @Override
+  public CompletableFuture<Reply> submit(Call call) {
+    return gamut.send(call);
+  }
+
+  @Override
+  public Reply ask(Call call) {
+    return gamut.call(call);
+  }
+
+  @Override
+  public long timeoutNanos() {
+    return gamut.deadline().toNanos();
+  }
+
+  @Override
+  public Catalog catalog() {
+    return gamut.catalog();
+  }
+
+  @Override
+  public List<Reply.MemberStatus> members() {
+    return gamut.status();
+  }
+
+  @Override
+  public SnapshotCalls openForAllSites() {
+    return this;
+  }
+
+  @Override
+  public RuntimeException failure(Reply reply) {
+    return Results.failure(reply);
+  }
+
+  @Override
+  public RuntimeException unsupported(String cause, String remedy) {
+    return new GamutException.BadRequestException(cause + ". " + remedy);
+  }
+
+  /// Leaves the application's client open.
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,76 @@
+package dev.gamut.client;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ViewAddress;
+import dev.gamut.client.snapshot.Omissions;
+import dev.gamut.client.snapshot.ReplicaScans;
+import dev.gamut.client.snapshot.RowPages;
+import dev.gamut.client.snapshot.ViewPages;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Iterates over the rows of a [SnapshotSplit].
+final class SplitRows extends PagedItems<Row> {
+  /// Nodes do not know where a split ends, so pages start small and grow.
+  private static final int FIRST_PAGE_COUNT = 16;
+
+  private final ClientSnapshotCalls client;
+  private final SnapshotSplit split;
+  private final Omissions omissions = new Omissions();
+  private @Nullable RowPages pages;
+  private int pageCount = FIRST_PAGE_COUNT;
+  private boolean isAtEnd;
+
+  SplitRows(ClientSnapshotCalls client, SnapshotSplit split) {
+    super(Row::of);
+    this.client = client;
+    this.split = split;
+    isAtEnd = split.bounds().isEmpty();
+  }
+
+  @Override
+  @Nullable List<Reply.Row> nextPage() {
+    if (isAtEnd) {
+      return null;
+    }
+    RowPages open = pages == null ? ClientSnapshotCalls.unchecked(this::open) : pages;
+    pages = open;
+    // After a failure, a further call must not look like the end of the split.
+    ClientSnapshotCalls.requireComplete(split.table(), omissions.of(split.table()));
+    Reply.Page page =
+        ClientSnapshotCalls.<Reply.@Nullable Page>unchecked(() -> open.next(pageCount));
+    ClientSnapshotCalls.requireComplete(split.table(), omissions.of(split.table()));
+    if (page == null) {
+      return null;
+    }
+    pageCount = Math.min(8 * pageCount, RowPages.PAGE_COUNT);
+    Bytes resume = page.resume();
+    isAtEnd = resume == null || !split.bounds().isBeforeEnd(resume);
+    return page.rows().stream().filter(row -> split.contains(row.key())).toList();
+  }
+
+  private RowPages open() throws IOException, InterruptedException {
+    Bytes from = split.bounds().from();
+    ViewAddress view = split.view();
+    if (view != null) {
+      return new ViewPages(client, omissions, split.table(), split.tableId(), view, from);
+    }
+    Call newest = new Call.GetTable(split.table(), client.timeoutNanos());
+    Reply reply = client.ask(newest);
+    if (reply instanceof Reply.Failed(Failure failure)
+        && failure.reason() == Failure.Reason.NO_SUCH_TABLE) {
+      throw new GamutException.SnapshotLostException(failure.message());
+    }
+    dev.gamut.model.Table table = Results.as(Reply.TableIs.class, reply).table();
+    if (!table.id().equals(split.tableId())) {
+      throw new GamutException.SnapshotLostException(
+          "table " + split.table() + " was converted or replaced");
+    }
+    return new ReplicaScans(client, client.members(), omissions)
+        .pages(table, table.locate(from), from);
+  }
+}

@@ -1,0 +1,65 @@
+package dev.gamut.client.snapshot;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Text;
+import dev.gamut.client.core.BackupCall;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ViewAddress;
+import dev.gamut.client.snapshot.ClusterSnapshot.ViewLostException;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.TableId;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a partition of a consensus, single-leader or local table from an open view.
+public final class ViewPages implements RowPages {
+  private final SnapshotCalls client;
+  private final Omissions omissions;
+  private final String table;
+  private final TableId tableId;
+  private final ViewAddress view;
+  private @Nullable Bytes from;
+
+  /// @param from the first encoded key
+  public ViewPages(
+      SnapshotCalls client,
+      Omissions omissions,
+      String table,
+      TableId tableId,
+      ViewAddress view,
+      Bytes from) {
+    this.client = client;
+    this.omissions = omissions;
+    this.table = table;
+    this.tableId = tableId;
+    this.view = view;
+    this.from = from;
+  }
+
+  @Override
+  public Reply.@Nullable Page next(int countMax) throws ViewLostException, InterruptedException {
+    for (int failures = 1; from != null; failures++) {
+      Reply reply =
+          client.ask(
+              new BackupCall.ReadViewAt(view, from, countMax, PAGE_BYTES, client.timeoutNanos()));
+      if (reply instanceof Reply.Page page) {
+        from = page.resume();
+        return page;
+      } else if (failures <= ClusterSnapshot.retries(client, reply)) {
+        Thread.sleep(ClusterSnapshot.PAUSE_MILLIS);
+      } else if (isDropped(client.catalog())) {
+        omissions.add(table, null, ClusterSnapshot.DROPPED);
+        from = null;
+      } else {
+        throw new ViewLostException(
+            Text.format(
+                "%s of table %s: %s", view.partition(), table, ClusterSnapshot.describe(reply)));
+      }
+    }
+    return null;
+  }
+
+  /// Returns whether the table is gone, and no other has taken its name.
+  private boolean isDropped(Catalog now) {
+    return now.table(tableId) == null && now.table(table) == null;
+  }
+}

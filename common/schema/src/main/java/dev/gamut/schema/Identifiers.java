@@ -1,0 +1,20 @@
+package dev.gamut.schema;
+
+/// The rules for the names of columns and struct fields.
+public final class Identifiers {
+  private Identifiers() {}
+
+  /// Returns a name as a quoted SQL identifier.
+  public static String quote(String name) {
+    return '"' + name.replace("\"", "\"\"") + '"';
+  }
+
+  /// Returns the form in which DuckDB compares identifiers: it ignores the case of ASCII letters.
+  public static String fold(String name) {
+    char[] letters = name.toCharArray();
+    for (int i = 0; i < letters.length; i++) {
+      letters[i] = letters[i] < 0x80 ? Character.toLowerCase(letters[i]) : letters[i];
+    }
+    return new String(letters);
+  }
+}
