@@ -79,6 +79,9 @@
     <awssdk.version>2.59.7</awssdk.version>
     <duckdb.version>1.5.6.0</duckdb.version>
     <ycsb.version>0.17.0</ycsb.version>
+    <kafka.version>4.4.0</kafka.version>
+    <spark.version>4.3.0</spark.version>
+    <spring-boot.version>4.2.0</spring-boot.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.0</archunit.version>
@@ -390,6 +393,60 @@
     <pluginManagement>
       <plugins>
         <plugin>
+          <!-- A connector's jar must not conflict with the libraries of its host. Netty cannot load
+               its native libraries under another package name, so these jars use NIO. -->
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.1</version>
+          <executions>
+            <execution>
+              <goals>
+                <goal>shade</goal>
+              </goals>
+              <configuration>
+                <shadedArtifactAttached>true</shadedArtifactAttached>
+                <shadedClassifierName>all</shadedClassifierName>
+                <createDependencyReducedPom>false</createDependencyReducedPom>
+                <artifactSet>
+                  <includes>
+                    <include>dev.gamut:*</include>
+                    <include>io.netty:*</include>
+                    <include>tools.jackson.core:jackson-core</include>
+                  </includes>
+                  <excludes>
+                    <exclude>io.netty:netty-transport-native-epoll</exclude>
+                  </excludes>
+                </artifactSet>
+                <relocations>
+                  <relocation>
+                    <pattern>io.netty</pattern>
+                    <shadedPattern>dev.gamut.shaded.io.netty</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>tools.jackson</pattern>
+                    <shadedPattern>dev.gamut.shaded.tools.jackson</shadedPattern>
+                  </relocation>
+                </relocations>
+                <filters>
+                  <filter>
+                    <artifact>*:*</artifact>
+                    <excludes>
+                      <exclude>**/module-info.class</exclude>
+                      <exclude>META-INF/MANIFEST.MF</exclude>
+                      <exclude>META-INF/io.netty.versions.properties</exclude>
+                      <exclude>META-INF/native-image/**</exclude>
+                      <exclude>META-INF/versions/**</exclude>
+                    </excludes>
+                  </filter>
+                </filters>
+                <transformers>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                </transformers>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>
           <version>3.5.0</version>
@@ -554,6 +611,17 @@
       <id>browser</id>
       <modules>
         <module>tests/browser</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- Modules with large dependencies that the server and the usual tests do not need. -->
+      <id>ecosystem</id>
+      <modules>
+        <module>integrations/connector</module>
+        <module>integrations/kafka</module>
+        <module>integrations/spark</module>
+        <module>integrations/spring-boot</module>
+        <module>tests/ecosystem</module>
       </modules>
     </profile>
     <profile>

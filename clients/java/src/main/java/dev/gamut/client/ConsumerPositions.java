@@ -1,8 +1,6 @@
 package dev.gamut.client;
 
 import dev.gamut.base.PartitionId;
-import dev.gamut.client.core.Call;
-import dev.gamut.client.core.Reply;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionDescriptor;
@@ -75,9 +73,7 @@ final class ConsumerPositions {
   }
 
   private TableLineage lineage() {
-    Call call = new Call.GetTable(table, gamut.deadline().toNanos());
-    dev.gamut.model.Table newest = Results.as(Reply.TableIs.class, gamut.call(call)).table();
-    return TableLineage.of(gamut.catalog(), newest);
+    return gamut.table(table).lineage();
   }
 
   /// Finds the table in which the consumer goes on.

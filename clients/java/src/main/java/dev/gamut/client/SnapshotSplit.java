@@ -34,8 +34,8 @@ public final class SnapshotSplit implements Serializable {
   private static final long serialVersionUID = 1;
   private static final int FORMAT = 1;
 
-  private final transient Source source;
-  private final transient ScanBounds bounds;
+  private final Source source;
+  private final ScanBounds bounds;
 
   /// The partition that a split belongs to.
   ///

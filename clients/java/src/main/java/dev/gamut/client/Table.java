@@ -16,6 +16,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableId;
+import dev.gamut.model.TableLineage;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
@@ -374,6 +375,14 @@ public final class Table {
   /// @return a reader, which the caller must close
   public Changes changes(ChangePosition from) {
     return new Changes(gamut, gamut.changePages(name(), from, -1, null), from).begun();
+  }
+
+  /// Returns this table together with the earlier tables that online migrations have replaced, as
+  /// long as those retain changes. A reader of single partitions needs their partition counts.
+  public TableLineage lineage() {
+    Call call = new Call.GetTable(name(), gamut.deadline().toNanos());
+    dev.gamut.model.Table newest = Results.as(Reply.TableIs.class, gamut.call(call)).table();
+    return TableLineage.of(gamut.catalog(), newest);
   }
 
   /// Opens a reader of one partition's change feed, so that several processes can share a feed. See

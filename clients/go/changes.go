@@ -1,0 +1,86 @@
+package gamutdb
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"net/http"
+	"time"
+)
+
+// The positions that are valid in every change feed.
+const (
+	Start = "start"
+	Now   = "now"
+)
+
+// ChangeEvent is a change to one item.
+type ChangeEvent struct {
+	Key Key
+	// Before is nil if the item was created. After is nil if it was deleted or has expired.
+	Before, After *Item
+	Version       string
+	Time          time.Time
+	// Position is where to resume after this change.
+	Position string
+}
+
+// ChangePage contains changes in feed order. The reader has caught up if there are none.
+type ChangePage struct {
+	Changes  []ChangeEvent
+	Position string
+}
+
+// ReadChanges returns the changes after Start, Now or a position, and waits up to wait for one.
+func (t *Table) ReadChanges(ctx context.Context, from string, wait time.Duration) (ChangePage, error) {
+	switch from {
+	case "":
+		return ChangePage{}, invalid("specify Start, Now or a position", nil)
+	case Now:
+		// A retry would skip the changes that were made during the lost attempt.
+		wait = 0
+	}
+	target := withQuery(t.path+"/changes", "from", from, "waitMillis", millis(wait))
+	var found struct {
+		Changes []struct {
+			keyJSON
+			Before, After     *itemJSON
+			Version, Position string
+			Time              time.Time
+		}
+		Position string
+	}
+	r := &request{method: http.MethodGet, target: target, waitUntil: time.Now().Add(wait)}
+	if err := t.client.cluster.call(ctx, r, &found); err != nil {
+		return ChangePage{}, err
+	}
+	page := ChangePage{Position: found.Position}
+	for _, c := range found.Changes {
+		key := c.key()
+		page.Changes = append(page.Changes, ChangeEvent{key, c.Before.item(key), c.After.item(key), c.Version, c.Time, c.Position})
+	}
+	return page, nil
+}
+
+// Changes follows the change feed, also through outages, until the context ends or an error occurs.
+// Now is the time at which the iteration begins.
+func (t *Table) Changes(ctx context.Context, from string) iter.Seq2[ChangeEvent, error] {
+	return func(yield func(ChangeEvent, error) bool) {
+		for position := from; ; {
+			page, err := t.ReadChanges(ctx, position, 5*time.Second)
+			if errors.Is(err, ErrUnavailable) && position != Now && sleep(ctx, 500*time.Millisecond) {
+				continue
+			}
+			if err != nil {
+				yield(ChangeEvent{}, errors.Join(err, ctx.Err()))
+				return
+			}
+			for _, change := range page.Changes {
+				if !yield(change, nil) {
+					return
+				}
+			}
+			position = page.Position
+		}
+	}
+}

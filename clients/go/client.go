@@ -1,0 +1,183 @@
+// Package gamutdb is the Go client for the Gamut database.
+//
+// It fails over between nodes and retries writes so that each is applied once. A write that returns
+// nil was applied. Any other result matches either ErrRejected or ErrUnknownOutcome.
+package gamutdb
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"math/rand/v2"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"time"
+)
+
+// Config contains the connection settings. Only Addresses is required.
+type Config struct {
+	// Addresses are the HTTP ports of some nodes, as HOST:PORT.
+	Addresses []string
+	// Credentials is a directory from `gamut user create --save`. It enables TLS.
+	Credentials string
+	// Token replaces the token in Credentials. It enables TLS.
+	Token string
+	// Timeout limits a call, with its retries, whose context has no deadline. The default is 10 s.
+	Timeout time.Duration
+	// AttemptTimeout is the time after which the client first tries another node. The default is 2 s.
+	AttemptTimeout time.Duration
+}
+
+// Client is a client of a cluster. It is safe for concurrent use; an application needs only one.
+type Client struct {
+	cluster *cluster
+	session *session
+}
+
+// session holds a token. Tokens cannot be merged, so the calls of a session run one at a time.
+type session struct {
+	turn  chan struct{}
+	token atomic.Value
+}
+
+// Connect returns a client. Connections are opened on demand, so the first call reports an
+// unreachable cluster.
+func Connect(config Config) (*Client, error) {
+	if config.Timeout < 0 || config.AttemptTimeout < 0 {
+		return nil, errors.New("gamut: timeouts must not be negative")
+	}
+	c := &cluster{
+		timeout:        cmp.Or(config.Timeout, 10*time.Second),
+		attemptTimeout: cmp.Or(config.AttemptTimeout, 2*time.Second),
+		granting:       make(chan struct{}, 1),
+		transport: &http.Transport{
+			MaxIdleConnsPerHost: 256,
+			// Load balancers and NAT gateways silently drop connections that are idle for longer.
+			IdleConnTimeout:     30 * time.Second,
+			TLSHandshakeTimeout: 10 * time.Second,
+			DisableCompression:  true,
+		},
+	}
+	var err error
+	if c.bases, err = baseURLs(config); err != nil {
+		return nil, err
+	}
+	token := config.Token
+	if config.Credentials != "" {
+		if c.transport.TLSClientConfig, token, err = loadCredentials(config.Credentials, token); err != nil {
+			return nil, fmt.Errorf("gamut: cannot load the credentials: %w", err)
+		}
+	}
+	if token = strings.TrimSpace(strings.TrimPrefix(token, "\ufeff")); token != "" {
+		c.authorization = "Bearer " + token
+	}
+	c.node.Store(rand.Int32N(int32(len(c.bases))))
+	return &Client{cluster: c}, nil
+}
+
+func baseURLs(config Config) ([]string, error) {
+	all := strings.Join(config.Addresses, ",")
+	scheme := "http"
+	if config.Credentials != "" || config.Token != "" || strings.Contains(all, "https://") {
+		scheme = "https"
+	}
+	var bases []string
+	for _, address := range strings.Fields(strings.ReplaceAll(all, ",", " ")) {
+		host := strings.TrimSuffix(strings.TrimPrefix(address, scheme+"://"), "/")
+		base, err := url.Parse(scheme + "://" + host)
+		if err != nil || base.Host != host || base.Port() == "" {
+			return nil, fmt.Errorf("gamut: invalid address %q: expected [%s://]HOST:PORT", address, scheme)
+		}
+		bases = append(bases, base.String())
+	}
+	if len(bases) == 0 {
+		return nil, errors.New("gamut: specify at least one address, such as localhost:7401")
+	}
+	return bases, nil
+}
+
+func loadCredentials(directory, token string) (*tls.Config, string, error) {
+	authorities, err := os.ReadFile(filepath.Join(directory, "ca.crt"))
+	if err != nil {
+		return nil, "", err
+	}
+	config := &tls.Config{RootCAs: x509.NewCertPool(), MinVersion: tls.VersionTLS12}
+	if !config.RootCAs.AppendCertsFromPEM(authorities) {
+		return nil, "", errors.New("ca.crt contains no PEM certificate")
+	}
+	if token != "" {
+		return config, token, nil
+	}
+	saved, err := os.ReadFile(filepath.Join(directory, "token"))
+	if errors.Is(err, fs.ErrNotExist) {
+		pair, pairErr := tls.LoadX509KeyPair(filepath.Join(directory, "tls.crt"), filepath.Join(directory, "tls.key"))
+		if !errors.Is(pairErr, fs.ErrNotExist) {
+			config.Certificates, err = []tls.Certificate{pair}, pairErr
+		}
+	}
+	return config, string(saved), err
+}
+
+// Table returns a handle for a table, without checking that it exists.
+func (c *Client) Table(name string) *Table {
+	return &Table{client: c, name: name, path: "/v1/tables/" + url.PathEscape(name)}
+}
+
+// TableOptions are options of `gamut table create` in camel case, such as "strategy".
+type TableOptions map[string]any
+
+// OpenTable creates a table unless it exists. An existing table is returned unchanged, whatever its
+// options are.
+func (c *Client) OpenTable(ctx context.Context, name string, options TableOptions) (*Table, error) {
+	table := c.Table(name)
+	// Unlike an attempt to create the table, this needs no administrator.
+	_, err := c.cluster.send(ctx, &request{method: http.MethodGet, target: table.path})
+	if hasCode(err, "no_such_table") {
+		definition := TableOptions{}
+		maps.Copy(definition, options)
+		definition["name"] = name
+		create := &request{method: http.MethodPost, target: "/v1/tables", timeout: 15 * time.Second}
+		create.attemptTimeout = create.timeout
+		if create.body, err = marshal(definition); err == nil {
+			_, err = c.cluster.send(ctx, create)
+		}
+	}
+	if err != nil && !hasCode(err, "table_exists") {
+		return nil, err
+	}
+	return table, nil
+}
+
+// Session returns a view of this client whose calls read their own writes on any node. The token is
+// empty for a new session, or a result of SessionToken.
+func (c *Client) Session(token string) *Client {
+	s := &session{turn: make(chan struct{}, 1)}
+	s.token.Store(cmp.Or(token, "new"))
+	return &Client{cluster: c.cluster, session: s}
+}
+
+// SessionToken returns the token with which another process resumes this session, or an empty
+// string outside a session.
+func (c *Client) SessionToken() string {
+	if c.session == nil {
+		return ""
+	}
+	return c.session.token.Load().(string)
+}
+
+// Close closes the idle connections, and makes further calls fail. Closing a session has no effect.
+func (c *Client) Close() {
+	if c.session == nil {
+		c.cluster.isClosed.Store(true)
+		c.cluster.transport.CloseIdleConnections()
+	}
+}

@@ -1,0 +1,112 @@
+package gamutdb
+
+import (
+	"errors"
+	"strings"
+)
+
+// Use errors.Is with these values to classify an error, and errors.As with *Error for its details.
+var (
+	// ErrRejected matches every request that had no effect and never will.
+	ErrRejected = errors.New("gamut: rejected")
+	// ErrUnknownOutcome matches a write that may have been applied, at most once.
+	ErrUnknownOutcome = errors.New("gamut: unknown outcome")
+	// ErrUnavailable matches a rejected request that a later retry may execute.
+	ErrUnavailable = errors.New("gamut: unavailable")
+	// ErrNotFound matches a read of an item that does not exist.
+	ErrNotFound = errors.New("gamut: not found")
+	// ErrCondition matches a write whose condition or bound is not satisfied.
+	ErrCondition = errors.New("gamut: condition not met")
+	// ErrFenced matches a write whose lock has a newer holder.
+	ErrFenced = errors.New("gamut: fenced")
+	// ErrLockHeld matches a lock that did not become free in time.
+	ErrLockHeld = errors.New("gamut: lock held")
+	// ErrChangesGone matches a read of changes that are no longer retained.
+	ErrChangesGone = errors.New("gamut: changes gone")
+	// ErrLockLost reports that the lease of a lock ended while the application was using it.
+	ErrLockLost = errors.New("gamut: the lease of the lock ended, so another client may have held it")
+	// ErrSiblings reports that an item has several concurrent values.
+	ErrSiblings = errors.New("gamut: the item has concurrent values; merge its Siblings")
+)
+
+var sentinels = map[string]error{
+	"unavailable":          ErrUnavailable,
+	"overloaded":           ErrUnavailable,
+	"body_timeout":         ErrUnavailable,
+	"transaction_conflict": ErrUnavailable,
+	"not_found":            ErrNotFound,
+	"condition_not_met":    ErrCondition,
+	"fenced":               ErrFenced,
+	"lock_held":            ErrLockHeld,
+	"changes_gone":         ErrChangesGone,
+}
+
+// Error describes a failed request.
+type Error struct {
+	// Outcome is "refused" or "unknown".
+	Outcome string `json:"outcome"`
+	// Code is one of the error codes in the manual.
+	Code   string `json:"code"`
+	Reason string `json:"reason"`
+	Advice string `json:"advice"`
+	// CurrentVersion is the version of the item after a failed condition, if the item exists.
+	CurrentVersion string `json:"currentVersion"`
+	// Position is the oldest retained position, after ErrChangesGone.
+	Position string `json:"position"`
+	// Item is the index of the item that aborted a transaction.
+	Item *int `json:"item"`
+
+	cause error
+}
+
+func (e *Error) Error() string {
+	return strings.TrimSuffix("gamut: "+e.Reason+". "+e.Advice, ". ")
+}
+
+// Unwrap returns the network or context error that caused e, if any.
+func (e *Error) Unwrap() error { return e.cause }
+
+// Is reports whether e matches one of the Err values of this package.
+func (e *Error) Is(target error) bool {
+	if e.isUnknown() {
+		return target == ErrUnknownOutcome
+	}
+	return target == ErrRejected || target == sentinels[e.Code]
+}
+
+func (e *Error) isUnknown() bool { return e.Outcome == "unknown" }
+
+func (e *Error) isRetryable() bool {
+	return e.isUnknown() || (sentinels[e.Code] == ErrUnavailable && e.Code != "transaction_conflict")
+}
+
+// final returns the outcome of a request whose last attempt failed with e. isLost says whether an
+// attempt of a write may have been applied.
+func (e *Error) final(isLost bool) *Error {
+	// Replicated state decides these, after checking whether an earlier attempt was applied.
+	isConclusive := e.Code == "condition_not_met" || e.Code == "fenced" || e.Code == "transaction_conflict"
+	switch {
+	case isLost && !isConclusive:
+		return unknown("the write may have been applied; the last attempt failed with: "+e.Reason, e.cause)
+	case e.isUnknown():
+		return unavailable(e.Reason, e.cause)
+	}
+	return e
+}
+
+func unknown(reason string, cause error) *Error {
+	return &Error{Outcome: "unknown", Code: "unknown_outcome", Reason: reason, cause: cause}
+}
+
+func unavailable(reason string, cause error) *Error {
+	return &Error{Outcome: "refused", Code: "unavailable", Reason: reason, cause: cause}
+}
+
+func invalid(reason string, cause error) *Error {
+	return &Error{Outcome: "refused", Code: "invalid_request", Reason: reason, cause: cause}
+}
+
+func hasCode(err error, code string) bool {
+	var failure *Error
+	return errors.As(err, &failure) && failure.Code == code
+}

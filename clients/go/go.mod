@@ -1,0 +1,3 @@
+module gamutdb
+
+go 1.24

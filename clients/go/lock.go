@@ -1,0 +1,153 @@
+package gamutdb
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"os"
+	"sync/atomic"
+	"time"
+)
+
+// LockOptions control how a lock is acquired.
+type LockOptions struct {
+	// Lease is the time after which the lock of a failed holder is released. The default is 10 s.
+	Lease time.Duration
+	// Wait is the time to wait for the lock. The default is one minute; use NoWait for none.
+	Wait time.Duration
+	// Owner is the name that `gamut locks` shows. The default is the host name and process ID.
+	Owner string
+}
+
+// NoWait is the value of LockOptions.Wait that fails at once if the lock is held.
+const NoWait time.Duration = -1
+
+// Lock is a held distributed lock, which is renewed in the background until it is released or lost.
+type Lock struct {
+	cluster    *cluster
+	name, path string
+	claim      string
+	lease      time.Duration
+	token      int64
+	validUntil atomic.Pointer[time.Time]
+	held       context.Context
+	end        context.CancelCauseFunc
+}
+
+// FencedBy rejects a write if a later holder of the lock has written to the partition.
+func FencedBy(lock *Lock) WriteOption { return FencedByToken(lock.name, lock.token) }
+
+// FencedByToken is FencedBy for a token that another process holds.
+func FencedByToken(lock string, token int64) WriteOption {
+	return func(o *writeOptions) { o.FencedBy = fmt.Sprintf("%s:%d", lock, token) }
+}
+
+// Lock acquires a lock, which the caller must release. The context covers only the acquisition.
+func (c *Client) Lock(ctx context.Context, name string, options LockOptions) (*Lock, error) {
+	host, _ := os.Hostname()
+	owner := cmp.Or(options.Owner, fmt.Sprintf("%s/%d", host, os.Getpid()))
+	l := &Lock{cluster: c.cluster, name: name, path: "/v1/locks/" + url.PathEscape(name)}
+	l.lease = cmp.Or(options.Lease, 10*time.Second)
+	waitUntil := time.Now().Add(cmp.Or(options.Wait, time.Minute))
+	for time.Since(waitUntil) < c.cluster.timeout {
+		validUntil, err := l.request(ctx, owner, waitUntil)
+		if err == nil && time.Now().Before(validUntil) {
+			l.validUntil.Store(&validUntil)
+			l.held, l.end = context.WithCancelCause(context.WithoutCancel(ctx))
+			go l.keep()
+			return l, nil
+		}
+		if errors.Is(err, ErrUnavailable) {
+			l.abandon(context.WithoutCancel(ctx))
+		}
+		if err != nil && !hasCode(err, "claim_gone") {
+			return nil, err
+		}
+	}
+	return nil, unavailable("the lease of lock "+name+" expired", nil)
+}
+
+// Token returns the fencing token, which is higher than that of every earlier holder.
+func (l *Lock) Token() int64 { return l.token }
+
+// IsHeld reports whether the lease is still certain. Use FencedBy to protect writes.
+func (l *Lock) IsHeld() bool { return l.held.Err() == nil && time.Now().Before(*l.validUntil.Load()) }
+
+// Context returns a context that ends when the lock is released, or with the cause ErrLockLost.
+func (l *Lock) Context() context.Context { return l.held }
+
+// Release releases the lock, and returns ErrLockLost if it was lost before. If the cluster is
+// unreachable, the lock expires with its lease.
+func (l *Lock) Release(ctx context.Context) error {
+	if !l.IsHeld() {
+		l.end(ErrLockLost)
+	}
+	l.end(nil)
+	l.abandon(ctx)
+	if errors.Is(context.Cause(l.held), ErrLockLost) {
+		return ErrLockLost
+	}
+	return nil
+}
+
+// request makes a new claim, and returns the time until which it holds the lock.
+func (l *Lock) request(ctx context.Context, owner string, waitUntil time.Time) (time.Time, error) {
+	random := make([]byte, 16)
+	_, _ = rand.Read(random) // It never fails.
+	l.claim = hex.EncodeToString(random)
+	var sentAt time.Time
+	r := &request{method: http.MethodPost, target: l.path, waitUntil: waitUntil}
+	r.prepare = func() {
+		sentAt = time.Now()
+		r.body, _ = marshal(map[string]any{ // Strings and integers can always be encoded.
+			"claim": l.claim, "owner": owner, "leaseMillis": l.lease.Milliseconds(), "waitMillis": r.wait().Milliseconds(),
+		})
+	}
+	var held struct{ FencingToken, ValidMillis int64 }
+	if err := l.cluster.call(ctx, r, &held); err != nil {
+		return time.Time{}, err
+	}
+	l.token = held.FencingToken
+	// The response may have been delayed, so its validity counts from the request.
+	validUntil := sentAt.Add(time.Duration(held.ValidMillis) * time.Millisecond)
+	if time.Until(validUntil) < l.lease/2 {
+		return l.extend(ctx, l.lease)
+	}
+	return validUntil, nil
+}
+
+// extend renews the claim, which guarantees seven eighths of the lease from when it was sent.
+func (l *Lock) extend(ctx context.Context, timeout time.Duration) (time.Time, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	var sentAt time.Time
+	_, err := l.cluster.send(ctx, &request{
+		method:         http.MethodPut,
+		target:         l.path + "/" + l.claim,
+		attemptTimeout: min(l.lease/8, l.cluster.attemptTimeout),
+		prepare:        func() { sentAt = time.Now() },
+	})
+	return sentAt.Add(l.lease / 8 * 7), err
+}
+
+func (l *Lock) keep() {
+	defer l.end(ErrLockLost)
+	for sleep(l.held, time.Until(*l.validUntil.Load())-l.lease/8*5) && l.IsHeld() {
+		validUntil, err := l.extend(l.held, time.Until(*l.validUntil.Load()))
+		// A lock that was reported as lost stays lost.
+		if err != nil || !l.IsHeld() {
+			return
+		}
+		l.validUntil.Store(&validUntil)
+	}
+}
+
+func (l *Lock) abandon(ctx context.Context) {
+	r := &request{method: http.MethodDelete, target: l.path + "/" + l.claim, timeout: min(l.lease, l.cluster.timeout)}
+	_, _ = l.cluster.send(ctx, r) // The lease ends by itself.
+}

@@ -1,0 +1,346 @@
+package gamutdb
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"net/http/httptrace"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+	"unicode"
+)
+
+const (
+	clientIDLifetime = time.Hour
+	// grace is the time for a node's own timeout response to arrive.
+	grace      = 250 * time.Millisecond
+	attemptMax = 5 * time.Minute
+)
+
+// cluster is the state that the operations of one client share.
+type cluster struct {
+	bases                   []string
+	transport               *http.Transport
+	authorization           string
+	timeout, attemptTimeout time.Duration
+	node                    atomic.Int32
+	isClosed                atomic.Bool
+	id                      atomic.Pointer[clientID]
+	granting                chan struct{}
+}
+
+type request struct {
+	method, target string
+	header         http.Header
+	body           []byte
+	session        *session
+	// writeCount is the number of items that the request writes, each with an operation ID.
+	writeCount              int
+	timeout, attemptTimeout time.Duration
+	// waitUntil is the time until which the node may deliberately delay its response.
+	waitUntil time.Time
+	// prepare updates the request before each attempt.
+	prepare func()
+	// check finds failures in a successful response, given whether an earlier response was lost.
+	check func(r *response, isLost bool) *Error
+}
+
+type response struct {
+	status int
+	header http.Header
+	body   []byte
+}
+
+// clientID is a client ID with the numbers of its writes that may still be retried. Its times are
+// wall clock seconds, which also advance while the machine is suspended.
+type clientID struct {
+	text        string
+	usableUntil int64
+	renewAt     atomic.Int64
+	mutex       sync.Mutex
+	last        int64
+	unfinished  []int64
+}
+
+func (id *clientID) begin(count int) (first, lowest int64) {
+	id.mutex.Lock()
+	defer id.mutex.Unlock()
+	first = id.last + 1
+	id.last += int64(count)
+	id.unfinished = append(id.unfinished, first)
+	return first, id.unfinished[0]
+}
+
+func (id *clientID) finish(first int64) {
+	id.mutex.Lock()
+	defer id.mutex.Unlock()
+	i, _ := slices.BinarySearch(id.unfinished, first)
+	id.unfinished = slices.Delete(id.unfinished, i, i+1)
+}
+
+func (c *cluster) usableID() *clientID {
+	if id := c.id.Load(); id != nil && time.Now().Unix() < id.usableUntil {
+		return id
+	}
+	return nil
+}
+
+func (c *cluster) clientID(ctx context.Context, deadline time.Time) (*clientID, error) {
+	if id := c.usableID(); id != nil {
+		if due, now := id.renewAt.Load(), time.Now().Unix(); now > due && id.renewAt.CompareAndSwap(due, now+30) {
+			// If this fails, leaderless tables remain writable with the current ID.
+			go func() { _, _ = c.grant(context.Background()) }()
+		}
+		return id, nil
+	}
+	ctx, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	if err := enter(ctx, c.granting); err != nil {
+		return nil, err
+	}
+	defer func() { <-c.granting }()
+	if id := c.usableID(); id != nil {
+		return id, nil
+	}
+	return c.grant(ctx)
+}
+
+func (c *cluster) grant(ctx context.Context) (*clientID, error) {
+	requestedAt := time.Now()
+	target := "/v1/clients?lifetimeMillis=" + millis(clientIDLifetime)
+	var granted struct{ Client string }
+	if err := c.call(ctx, &request{method: http.MethodPost, target: target}, &granted); err != nil {
+		return nil, err
+	}
+	id := &clientID{text: granted.Client, usableUntil: requestedAt.Add(clientIDLifetime / 10 * 9).Unix()}
+	id.renewAt.Store(requestedAt.Add(clientIDLifetime / 2).Unix())
+	c.id.Store(id)
+	return id, nil
+}
+
+// call sends a request and decodes its JSON response.
+func (c *cluster) call(ctx context.Context, r *request, result any) error {
+	received, err := c.send(ctx, r)
+	if err != nil {
+		return err
+	}
+	if err := json.Unmarshal(received.body, result); err != nil {
+		return unknown("invalid response: "+err.Error(), err).final(r.writeCount > 0)
+	}
+	return nil
+}
+
+// send executes a request. A write gets an operation ID, so that it is applied once.
+func (c *cluster) send(ctx context.Context, r *request) (*response, error) {
+	if r.session != nil {
+		if err := enter(ctx, r.session.turn); err != nil {
+			return nil, err
+		}
+		defer func() { <-r.session.turn }()
+	}
+	deadline, hasDeadline := ctx.Deadline()
+	if own := time.Now().Add(r.wait() + cmp.Or(r.timeout, c.timeout)); !hasDeadline ||
+		(r.timeout != 0 && own.Before(deadline)) {
+		deadline = own
+	}
+	if r.header == nil {
+		r.header = make(http.Header, 4)
+	}
+	if r.writeCount > 0 {
+		id, err := c.clientID(ctx, deadline)
+		if err != nil {
+			return nil, err
+		}
+		first, lowest := id.begin(r.writeCount)
+		defer id.finish(first)
+		r.header["Gamut-Operation-Id"] = []string{id.text + "." + strconv.FormatInt(first, 10)}
+		r.header["Gamut-Lowest-Unfinished"] = []string{strconv.FormatInt(lowest, 10)}
+		// The client ID must outlive the retries.
+		if latest := time.Now().Add(attemptMax); latest.Before(deadline) {
+			deadline = latest
+		}
+	}
+	return c.retry(ctx, r, deadline)
+}
+
+func (r *request) wait() time.Duration {
+	if r.waitUntil.IsZero() {
+		return 0
+	}
+	return max(0, time.Until(r.waitUntil))
+}
+
+// retry sends a request to one node after another until it has a conclusive response.
+func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*response, error) {
+	start := time.Now()
+	limit := cmp.Or(r.attemptTimeout, c.attemptTimeout)
+	node, untrusted, isLost := int(c.node.Load()), 0, false
+	for failures, now := 1, start; ; failures, now = failures+1, time.Now() {
+		if c.isClosed.Load() {
+			return nil, invalid("the client is closed", nil).final(isLost)
+		}
+		budget, wait := min(limit, deadline.Sub(now), attemptMax), r.wait()
+		c.prepare(r, budget, now.Sub(start))
+		received, failure := c.attempt(ctx, c.bases[node], r, wait+budget+grace)
+		if failure == nil && r.check != nil {
+			failure = r.check(received, isLost)
+		}
+		if failure == nil {
+			return received, nil
+		}
+		isLost = isLost || (r.writeCount > 0 && failure.isUnknown())
+		var verification *tls.CertificateVerificationError
+		if errors.As(failure.cause, &verification) {
+			untrusted++
+		}
+		if !failure.isRetryable() || untrusted >= len(c.bases) || errors.Is(ctx.Err(), context.Canceled) {
+			return nil, failure.final(isLost)
+		}
+		node = (node + 1) % len(c.bases)
+		c.node.Store(int32(node))
+		if time.Since(now) >= wait+budget/10*9 {
+			limit = min(2*limit, attemptMax)
+		}
+		pause := retryAfter(received)
+		if failures >= len(c.bases) {
+			pause += backoff(failures)
+		}
+		if time.Until(deadline) <= pause || !sleep(ctx, pause) {
+			failure.cause = errors.Join(failure.cause, cmp.Or(ctx.Err(), context.DeadlineExceeded))
+			return nil, failure.final(isLost)
+		}
+	}
+}
+
+func (c *cluster) prepare(r *request, budget, age time.Duration) {
+	if age > 0 {
+		// The transport may still be reading the header of the previous attempt.
+		r.header = r.header.Clone()
+	}
+	if r.prepare != nil {
+		r.prepare()
+	}
+	r.header["Gamut-Timeout-Millis"] = []string{millis(max(budget, time.Millisecond))}
+	if r.writeCount > 0 {
+		r.header["Gamut-Attempt-Age-Millis"] = []string{millis(age)}
+	}
+	if r.session != nil {
+		r.header["Gamut-Session"] = []string{r.session.token.Load().(string)}
+	}
+	if c.authorization != "" {
+		r.header["Authorization"] = []string{c.authorization}
+	}
+}
+
+// attempt sends a request once. The transport repeats a write only if it has sent none of it.
+func (c *cluster) attempt(ctx context.Context, base string, r *request, timeout time.Duration) (*response, *Error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	var wasSent atomic.Bool
+	if r.writeCount > 0 {
+		trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { wasSent.Store(true) }}
+		ctx = httptrace.WithClientTrace(ctx, trace)
+	}
+	sent, err := http.NewRequestWithContext(ctx, r.method, base+r.target, bytes.NewReader(r.body))
+	if err != nil {
+		return nil, invalid(err.Error(), err)
+	}
+	sent.Header = r.header
+	received, err := c.roundTrip(sent)
+	switch {
+	case err != nil && hasControlCharacter(r.header):
+		return nil, invalid("a token, version or context contains a control character", nil)
+	case err != nil && wasSent.Load():
+		return nil, unknown(fmt.Sprintf("no response from %s: %v", base, err), err)
+	case err != nil:
+		return nil, unavailable(fmt.Sprintf("no response from %s: %v", base, err), err)
+	}
+	if token := received.header["Gamut-Session"]; r.session != nil && len(token) > 0 {
+		r.session.token.Store(token[0])
+	}
+	return received, received.failure(base)
+}
+
+func (c *cluster) roundTrip(sent *http.Request) (*response, error) {
+	received, err := c.transport.RoundTrip(sent)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = received.Body.Close() }()
+	body, err := io.ReadAll(received.Body)
+	return &response{received.StatusCode, received.Header, body}, err
+}
+
+func hasControlCharacter(header http.Header) bool {
+	for _, values := range header {
+		if strings.ContainsFunc(values[0], unicode.IsControl) {
+			return true
+		}
+	}
+	return false
+}
+
+func (r *response) failure(base string) *Error {
+	if r.status == http.StatusOK || r.status == http.StatusMultipleChoices {
+		return nil
+	}
+	failure := new(Error)
+	if json.Unmarshal(r.body, failure) == nil && (failure.Outcome == "refused" || failure.isUnknown()) {
+		return failure
+	}
+	// The response is from a proxy or another program.
+	reason := fmt.Sprintf("%s returned HTTP status %d", base, r.status)
+	if r.status >= 500 || r.status == http.StatusRequestTimeout || r.status == http.StatusTooManyRequests {
+		return unknown(reason, nil)
+	}
+	return invalid(reason+"; check that it is a node's HTTP port", nil)
+}
+
+func retryAfter(r *response) time.Duration {
+	if r == nil || r.status != http.StatusTooManyRequests {
+		return 0
+	}
+	seconds, _ := strconv.Atoi(r.header.Get("Retry-After"))
+	return jitter(time.Duration(max(0, seconds)) * time.Second)
+}
+
+func backoff(failures int) time.Duration {
+	return jitter(min(500*time.Millisecond, 5*time.Millisecond<<min(failures, 10)))
+}
+
+func jitter(d time.Duration) time.Duration { return d/2 + rand.N(d/2+1) }
+
+// millis formats a duration as milliseconds, rounded up.
+func millis(d time.Duration) string {
+	return strconv.FormatInt((d + time.Millisecond - 1).Milliseconds(), 10)
+}
+
+// sleep reports whether the time has passed before the context ended.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}
+
+// enter takes the only slot of a channel.
+func enter(ctx context.Context, turn chan struct{}) error {
+	select {
+	case turn <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return unavailable("not sent: "+ctx.Err().Error(), ctx.Err())
+	}
+}

@@ -1,0 +1,183 @@
+package gamutdb
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"time"
+)
+
+// Tx is one run of a transaction. Its writes take effect at the commit, and an invalid write fails
+// the commit. It is not safe for concurrent use.
+type Tx struct {
+	client *Client
+	slots  []*slot
+	byKey  map[slotKey]*slot
+	err    error
+}
+
+type slotKey struct {
+	table string
+	key   Key
+}
+
+// slot is what a transaction has done with one key, in the form of the HTTP API.
+type slot struct {
+	Table string `json:"table"`
+	keyJSON
+	valueJSON
+	writeOptions
+	Delete bool        `json:"delete,omitempty"`
+	Change *changeJSON `json:"change,omitempty"`
+
+	isRead, isWritten bool
+	// read is nil if the item did not exist.
+	read *Sibling
+}
+
+// Transact runs body in a serializable transaction. If body returns an error, nothing is written.
+// After a conflict, body runs again, so it should have no other side effects.
+func (c *Client) Transact(ctx context.Context, body func(*Tx) error) error {
+	deadline, hasDeadline := ctx.Deadline()
+	if !hasDeadline {
+		deadline = time.Now().Add(c.cluster.timeout)
+	}
+	for failures := 0; ; failures++ {
+		tx := &Tx{client: c, byKey: map[slotKey]*slot{}}
+		if err := body(tx); err != nil {
+			return err
+		}
+		err := tx.commit(ctx)
+		if !hasCode(err, "transaction_conflict") && !tx.isStale(err) {
+			return err
+		}
+		if pause := backoff(failures); time.Until(deadline) < pause || !sleep(ctx, pause) {
+			reason := "concurrent writes to the same items aborted every attempt of the transaction"
+			return &Error{Outcome: "refused", Code: "transaction_conflict", Reason: reason, cause: ctx.Err()}
+		}
+	}
+}
+
+// Get reads an item, or returns an error that matches ErrNotFound. The transaction commits only if
+// the item is still unchanged.
+func (tx *Tx) Get(ctx context.Context, table *Table, key Key) (*Item, error) {
+	s := tx.slot(table, key)
+	if s.Change != nil {
+		return nil, invalid("a key cannot be read after a change in the same transaction", nil)
+	}
+	if !s.isRead && !s.isWritten {
+		plain := &Client{cluster: tx.client.cluster}
+		item, err := plain.Table(table.name).AtLevel("linearizable").Get(ctx, key)
+		if err == nil {
+			s.read = &item.Siblings[0]
+		} else if !errors.Is(err, ErrNotFound) {
+			return nil, err
+		}
+		s.isRead = true
+	}
+	switch {
+	case s.isWritten && !s.Delete:
+		return &Item{Key: key, Siblings: []Sibling{s.sibling()}}, nil
+	case s.isWritten || s.read == nil:
+		return nil, &Error{Outcome: "refused", Code: "not_found", Reason: "the item does not exist"}
+	}
+	return &Item{Key: key, Siblings: []Sibling{*s.read}}, nil
+}
+
+// Put stores a value. A condition refers to the item as it was before the transaction.
+func (tx *Tx) Put(table *Table, key Key, value any, options ...WriteOption) {
+	encoded, err := encodeValue(value)
+	tx.err = errors.Join(tx.err, err)
+	tx.write(table, key, applyOptions(options), nil).valueJSON = encoded
+}
+
+// Delete deletes an item if it exists.
+func (tx *Tx) Delete(table *Table, key Key, options ...WriteOption) {
+	tx.write(table, key, applyOptions(options), nil).Delete = true
+}
+
+// Change updates a document without reading it. It must be the only write to its key.
+func (tx *Tx) Change(table *Table, key Key, steps []Step, options ...WriteOption) {
+	o := applyOptions(options)
+	change := &changeJSON{steps, o.initial, o.TTL}
+	o.TTL = ""
+	tx.write(table, key, o, change)
+}
+
+func (tx *Tx) slot(table *Table, key Key) *slot {
+	s := tx.byKey[slotKey{table.name, key}]
+	if s == nil {
+		s = &slot{Table: table.name, keyJSON: key.json()}
+		tx.byKey[slotKey{table.name, key}] = s
+		tx.slots = append(tx.slots, s)
+	}
+	return s
+}
+
+func (tx *Tx) write(table *Table, key Key, o writeOptions, change *changeJSON) *slot {
+	s := tx.slot(table, key)
+	if s.isWritten {
+		if s.Change != nil || change != nil || o.condition != (condition{}) {
+			tx.err = errors.Join(tx.err, invalid("the key is already written; combine the writes into one", nil))
+		}
+		o.condition = s.condition
+	}
+	s.isWritten, s.writeOptions, s.Change, s.valueJSON, s.Delete = true, o, change, valueJSON{}, false
+	return s
+}
+
+func (s *slot) version() string {
+	if s.read == nil {
+		return ""
+	}
+	return s.read.Version
+}
+
+// requireUnchanged replaces the condition of a key that was read with one on its version.
+func (s *slot) requireUnchanged() error {
+	version := s.version()
+	if (s.IfVersion != nil && *s.IfVersion != version) || (s.IfAbsent && s.read != nil) || (s.IfPresent && s.read == nil) {
+		reason := "the condition on a key of table " + s.Table + " is not satisfied"
+		return &Error{Outcome: "refused", Code: "condition_not_met", Reason: reason, CurrentVersion: version}
+	}
+	s.condition = condition{IfAbsent: true}
+	if s.read != nil {
+		s.condition = condition{IfVersion: &version}
+	}
+	return nil
+}
+
+func (tx *Tx) commit(ctx context.Context) error {
+	var writes, reads []*slot
+	for _, s := range tx.slots {
+		if s.isRead {
+			tx.err = errors.Join(tx.err, s.requireUnchanged())
+		}
+		if s.isWritten {
+			writes = append(writes, s)
+		} else if s.isRead {
+			reads = append(reads, s)
+		}
+	}
+	if tx.slots = slices.Concat(writes, reads); tx.err != nil || len(tx.slots) == 0 {
+		return tx.err
+	}
+	body, err := marshal(map[string]any{"items": tx.slots})
+	if err != nil {
+		return err
+	}
+	r := &request{method: http.MethodPost, target: "/v1/transactions", body: body, session: tx.client.session, writeCount: 1}
+	_, err = tx.client.cluster.send(ctx, r)
+	return err
+}
+
+// isStale reports whether a commit failed because an item changed after it was read.
+func (tx *Tx) isStale(err error) bool {
+	var failure *Error
+	if !errors.As(err, &failure) || failure.Code != "condition_not_met" || failure.Item == nil {
+		return false
+	}
+	s := tx.slots[*failure.Item]
+	return s.isRead && (s.Change == nil || failure.CurrentVersion != s.version())
+}

@@ -1,0 +1,276 @@
+"""The asyncio API. It mirrors the blocking API."""
+
+import asyncio
+import time
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
+from contextlib import closing, suppress
+from itertools import count
+from typing import Any, Self, TypeVar, Unpack
+
+from ._config import Config, ConnectOptions
+from ._errors import GamutError, RejectedError, UnavailableError
+from ._http import AsyncPool, Attempt, NoResponse, Response
+from ._locks import Lease
+from ._retry import Cluster, Operation, Session
+from ._tables import TableOperations, create_table
+from ._transactions import NamedTable, TransactionBuffer
+from ._values import (
+    Change,
+    Changed,
+    ChangeEvent,
+    ChangePage,
+    Item,
+    Key,
+    Number,
+    Page,
+    ScanOptions,
+    WriteOptions,
+)
+
+T = TypeVar("T")
+
+# Each call in progress occupies a connection. Further calls wait.
+_CALLS_MAX = 128
+
+
+def connect_async(*addresses: str, **options: Unpack[ConnectOptions]) -> "AsyncClient":
+    """Returns a client that fails over between nodes, given as `HOST:PORT` of their HTTP ports.
+
+    Connections are opened on demand, so the first call reports an unreachable cluster.
+    """
+    config = Config(addresses, options)
+    return AsyncClient(Cluster(config), AsyncPool(config), None)
+
+
+class AsyncClient:
+    """A client of a cluster. Use it from one event loop."""
+
+    def __init__(self, cluster: Cluster, pool: AsyncPool, session: Session | None):
+        self._cluster = cluster
+        self._pool = pool
+        self._session = session
+        # Session tokens cannot be merged, so the calls of a session run one at a time.
+        self._turn = asyncio.Semaphore(1 if session else _CALLS_MAX)
+
+    def table(self, name: str) -> "AsyncTable":
+        """Returns a handle for a table, without checking that it exists."""
+        return AsyncTable(self, name)
+
+    async def create_table(
+        self, name: str, *, exist_ok: bool = False, **options: Any
+    ) -> "AsyncTable":
+        """Creates a table with options of `gamut table create`, such as `strategy="leaderless"`.
+
+        With `exist_ok`, an existing table is returned unchanged, whatever its options are.
+        """
+        await self._run(create_table(self._cluster, name, exist_ok, options))
+        return self.table(name)
+
+    def session(self, token: str | None = None) -> "AsyncClient":
+        """Returns a view of this client whose calls read their own writes on any node."""
+        return AsyncClient(self._cluster, self._pool, Session(token or "new"))
+
+    @property
+    def session_token(self) -> str | None:
+        """The token with which another process resumes this session, or None outside a session."""
+        return self._session.token if self._session else None
+
+    async def transaction(self, body: Callable[["AsyncTransaction"], Awaitable[T]]) -> T:
+        """Runs `body` in a serializable transaction, and returns its result.
+
+        After a conflict, `body` runs again, so it should have no other side effects.
+        """
+        deadline = time.monotonic() + self._cluster.config.timeout
+        for failures in count():
+            transaction = AsyncTransaction(self)
+            result = await body(transaction)
+            if await self._run(transaction._commit(deadline, failures)):
+                break
+        return result
+
+    def lock(
+        self, name: str, *, lease: float = 10, wait: float = 60, owner: str | None = None
+    ) -> "AsyncLock":
+        """Returns a lock for an `async with` statement, which waits up to `wait` seconds for it."""
+        return AsyncLock(self, name, lease, wait, owner)
+
+    async def close(self) -> None:
+        """Closes the connections of this client. Closing a session has no effect."""
+        if self._session is None:
+            self._pool.close()
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+    async def _run(self, operation: Operation[T]) -> T:
+        async with self._turn:
+            return await self._run_concurrently(operation)
+
+    async def _run_concurrently(self, operation: Operation[T]) -> T:
+        if self._pool.is_closed:
+            raise RejectedError("the client is closed", "unavailable")
+        result: Response | NoResponse | None = None
+        with closing(operation):
+            while True:
+                try:
+                    step = operation.send(result)
+                except StopIteration as end:
+                    value: T = end.value
+                    return value
+                if isinstance(step, Attempt):
+                    result = await self._pool.send(step)
+                else:
+                    await asyncio.sleep(step)
+
+
+class AsyncTable:
+    """A table. A write returns if it was applied, and otherwise raises `RejectedError` or
+    `UnknownOutcomeError`."""
+
+    def __init__(self, client: AsyncClient, name: str):
+        self.name = name
+        self._client = client
+        self._operations = TableOperations(client._cluster, name, client._session)
+
+    async def get(self, key: Key, *, level: str | None = None) -> Item | None:
+        """Returns an item, or None if it does not exist."""
+        return await self._client._run(self._operations.get(key, level))
+
+    async def put(self, key: Key, value: Any, **options: Unpack[WriteOptions]) -> str:
+        """Stores `bytes` unchanged and any other value as JSON. Returns the new version."""
+        return await self._client._run(self._operations.put(key, value, options))
+
+    async def delete(self, key: Key, **options: Unpack[WriteOptions]) -> str:
+        """Deletes an item if it exists. Returns the version of the deletion."""
+        return await self._client._run(self._operations.delete(key, options))
+
+    async def change(self, key: Key, change: Change, **options: Unpack[WriteOptions]) -> Changed:
+        """Updates fields of a document atomically."""
+        return await self._client._run(self._operations.change(key, change, options))
+
+    async def increment(
+        self,
+        key: Key,
+        amount: Number = 1,
+        *,
+        at_least: Number | None = None,
+        at_most: Number | None = None,
+    ) -> Number | None:
+        """Adds to a number or counter. Returns the result if the table's strategy knows it."""
+        return await self._client._run(self._operations.increment(key, amount, at_least, at_most))
+
+    async def get_many(
+        self, keys: Iterable[Key], *, level: str | None = None
+    ) -> list[Item | None | GamutError]:
+        """Reads a batch. Each key has its own result, which can be an error."""
+        return await self._client._run(self._operations.get_many(keys, level))
+
+    async def put_many(
+        self, items: Mapping[Any, Any], **options: Unpack[WriteOptions]
+    ) -> list[str | GamutError]:
+        """Writes a batch, not atomically. Check each result: it is a version or an error."""
+        return await self._client._run(self._operations.put_many(items, options))
+
+    def scan(self, **options: Unpack[ScanOptions]) -> AsyncIterator[Item]:
+        """Iterates over all matching items, fetching them page by page."""
+        return _items(lambda token: self.scan_page(limit=1000, token=token, **options))
+
+    async def scan_page(
+        self, *, limit: int = 100, token: str | None = None, **options: Unpack[ScanOptions]
+    ) -> Page:
+        return await self._client._run(self._operations.scan_page(limit, token, options))
+
+    def query(
+        self, index: str, *, equal: Any = None, start: Any = None, end: Any = None
+    ) -> AsyncIterator[Item]:
+        """Iterates over the items that an index finds. Use a tuple for several fields."""
+        values = {"equal": equal, "from": start, "to": end}
+        return _items(
+            lambda token: self._client._run(self._operations.query_page(index, values, 1000, token))
+        )
+
+    async def read_changes(
+        self, start: str, *, wait: float = 0, partition: int | None = None
+    ) -> ChangePage:
+        """Returns the changes after `"start"`, `"now"` or a position, waiting up to `wait`."""
+        operation = self._operations.read_changes(start, wait, partition)
+        return await self._client._run_concurrently(operation)
+
+    async def changes(
+        self, start: str, *, partition: int | None = None
+    ) -> AsyncIterator[ChangeEvent]:
+        """Follows the change feed indefinitely, also through outages.
+
+        `"now"` is the time at which the iteration begins.
+        """
+        while True:
+            try:
+                page = await self.read_changes(start, wait=5, partition=partition)
+            except UnavailableError:
+                if start == "now":
+                    raise
+                await asyncio.sleep(0.5)
+                continue
+            for each in page.changes:
+                yield each
+            start = page.position
+
+
+async def _items(read: Callable[[str | None], Awaitable[Page]]) -> AsyncIterator[Item]:
+    page = await read(None)
+    for each in page.items:
+        yield each
+    while page.token is not None:
+        page = await read(page.token)
+        for each in page.items:
+            yield each
+
+
+class AsyncTransaction(TransactionBuffer):
+    """The reads and writes of `AsyncClient.transaction`."""
+
+    def __init__(self, client: AsyncClient):
+        super().__init__(client._cluster, client._session)
+        self._client = client
+
+    async def get(self, table: NamedTable | str, key: Key) -> Item | None:
+        """Reads an item. The transaction commits only if the item is still unchanged."""
+        return await self._client._run(self._get(table, key))
+
+
+class AsyncLock(Lease):
+    """A distributed lock. Leaving its block raises `LockLostError` if it was lost."""
+
+    def __init__(
+        self, client: AsyncClient, name: str, lease: float, wait: float, owner: str | None
+    ):
+        super().__init__(client._cluster, name, lease, wait, owner)
+        self.lost = asyncio.Event()
+        """Set when the lock is lost."""
+        self._run = client._run_concurrently
+
+    async def __aenter__(self) -> Self:
+        try:
+            await self._run(self._acquire())
+        except asyncio.CancelledError:
+            await self._run(self._release())
+            raise
+        self._keeper = asyncio.create_task(self._keep())
+        return self
+
+    async def _keep(self) -> None:
+        with suppress(RejectedError):  # The client is closed.
+            while self.is_held:
+                await asyncio.sleep(self._until_renewal())
+                await self._run(self._renew())
+        self.lost.set()
+
+    async def __aexit__(self, error: type[BaseException] | None, *_: object) -> None:
+        was_held = self.is_held
+        self._keeper.cancel()
+        await self._run(self._release())
+        if not was_held and error is None:
+            raise self._lost_error()

@@ -1,0 +1,71 @@
+"""Connection settings."""
+
+import os
+import ssl
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TypedDict
+from urllib.parse import urlsplit
+
+
+class ConnectOptions(TypedDict, total=False):
+    credentials: str | os.PathLike[str]
+    """A directory from `gamut user create --save`, with `ca.crt` and `token`. Enables TLS."""
+    token: str
+    """A token that replaces the one in `credentials`. Enables TLS."""
+    timeout: float
+    """Seconds for each call, including its retries. The default is 10."""
+    attempt_timeout: float
+    """Seconds after which the client first tries another node. The default is 2."""
+    decimals: bool
+    """Whether all fractions in documents are decoded as `Decimal`."""
+
+
+@dataclass(frozen=True, slots=True)
+class Address:
+    host: str
+    port: int
+    authority: str
+
+
+class Config:
+    def __init__(self, addresses: tuple[str, ...], options: ConnectOptions):
+        unknown = options.keys() - ConnectOptions.__optional_keys__
+        if unknown:
+            raise TypeError(f"unknown options: {', '.join(sorted(unknown))}")
+        texts = [part.strip() for each in addresses for part in each.split(",") if part.strip()]
+        if not texts:
+            raise ValueError("specify at least one address, such as localhost:7401")
+        self.addresses = [_parse_address(text) for text in texts]
+        self.timeout = options.get("timeout", 10.0)
+        self.attempt_timeout = options.get("attempt_timeout", 2.0)
+        if not (0 < self.timeout <= 300 and self.attempt_timeout > 0):
+            raise ValueError("timeouts must be positive and at most 300 seconds")
+        self.decimals = options.get("decimals", False)
+        self.token = options.get("token")
+        self.tls: ssl.SSLContext | None = None
+        credentials = options.get("credentials")
+        if credentials is not None:
+            self._load(Path(credentials))
+        elif self.token is not None or any(text.startswith("https://") for text in texts):
+            self.tls = ssl.create_default_context()
+        if self.tls and any(text.startswith("http://") for text in texts):
+            raise ValueError("an http:// address cannot be combined with TLS or a token")
+        self.token = self.token and self.token.strip()
+
+    def _load(self, directory: Path) -> None:
+        self.tls = ssl.create_default_context(cadata=(directory / "ca.crt").read_text("utf-8-sig"))
+        if self.token is not None:
+            return
+        if (directory / "tls.key").exists() and not (directory / "token").exists():
+            self.tls.load_cert_chain(directory / "tls.crt", directory / "tls.key")
+        else:
+            self.token = (directory / "token").read_text("utf-8-sig")
+
+
+def _parse_address(text: str) -> Address:
+    url = urlsplit(text if "://" in text else "//" + text)
+    is_plain = url.path in ("", "/") and not url.query and url.username is None
+    if url.scheme not in ("", "http", "https") or not (url.hostname and url.port and is_plain):
+        raise ValueError(f"invalid address {text!r}: expected HOST:PORT, with a node's HTTP port")
+    return Address(url.hostname, url.port, url.netloc)

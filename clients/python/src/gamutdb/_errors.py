@@ -1,0 +1,95 @@
+"""Exceptions, and their mapping from the error codes of the HTTP API."""
+
+from collections.abc import Mapping
+from typing import Any
+
+
+class GamutError(Exception):
+    """The base class of all errors. `code` is one of the error codes in the manual."""
+
+    def __init__(self, message: str, code: str = "", details: Mapping[str, Any] | None = None):
+        super().__init__(message)
+        self.code = code
+        self.details: Mapping[str, Any] = details or {}
+
+
+class RejectedError(GamutError):
+    """The request had no effect and never will."""
+
+
+class UnknownOutcomeError(GamutError):
+    """The write may have been applied, or may still be applied, at most once."""
+
+
+class UnavailableError(RejectedError):
+    """The request could not be executed before its timeout. A later retry may succeed."""
+
+
+class ConditionError(RejectedError):
+    """A condition or bound of the write is not satisfied."""
+
+    @property
+    def current_version(self) -> str | None:
+        """The version of the item, or None if it does not exist."""
+        return self.details.get("currentVersion")
+
+
+class FencedError(RejectedError):
+    """The lock of the write has a newer holder."""
+
+
+class LockHeldError(RejectedError):
+    """The lock did not become free in time."""
+
+
+class ChangesGoneError(RejectedError):
+    """The requested changes are no longer retained."""
+
+    @property
+    def position(self) -> str:
+        """The oldest position from which the feed can be read."""
+        return str(self.details.get("position", "start"))
+
+
+class LockLostError(GamutError):
+    """The lease of a lock ended while the application was using the lock."""
+
+
+class SiblingsError(GamutError):
+    """An item has several concurrent values, and choosing one would lose the others."""
+
+
+_CLASSES: dict[str, type[GamutError]] = {
+    "unknown_outcome": UnknownOutcomeError,
+    "internal": UnknownOutcomeError,
+    "unavailable": UnavailableError,
+    "overloaded": UnavailableError,
+    "body_timeout": UnavailableError,
+    "condition_not_met": ConditionError,
+    "fenced": FencedError,
+    "lock_held": LockHeldError,
+    "changes_gone": ChangesGoneError,
+}
+
+# Replicated state decides these, after checking whether an earlier attempt was applied.
+_CONCLUSIVE = frozenset({"condition_not_met", "fenced", "transaction_conflict"})
+
+
+def from_json(error: Mapping[str, Any]) -> GamutError:
+    """Converts an error object of the HTTP API."""
+    code = str(error["code"])
+    default = UnknownOutcomeError if error.get("outcome") == "unknown" else RejectedError
+    message = ". ".join(str(error[part]) for part in ("reason", "advice") if error.get(part))
+    return _CLASSES.get(code, default)(message, code, error)
+
+
+def is_retryable(error: GamutError) -> bool:
+    return isinstance(error, UnknownOutcomeError | UnavailableError)
+
+
+def after_lost_attempt(error: GamutError) -> GamutError:
+    """Returns the outcome of a write of which an earlier attempt may have been applied."""
+    if error.code in _CONCLUSIVE:
+        return error
+    message = f"the write may have been applied; the last attempt failed with: {error}"
+    return UnknownOutcomeError(message, "unknown_outcome")

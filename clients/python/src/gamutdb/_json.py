@@ -1,0 +1,43 @@
+"""JSON without rounding: a number that a float cannot represent is a `Decimal`."""
+
+import json
+from collections.abc import Callable
+from decimal import Decimal
+from typing import Any
+
+_encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode
+
+
+def _number(text: str) -> float | Decimal:
+    rounded = float(text)
+    if repr(rounded) == text:
+        return rounded
+    exact = Decimal(text)
+    return rounded if Decimal(repr(rounded)) == exact else exact
+
+
+def decoder(decimals: bool) -> Callable[[bytes], Any]:
+    decode = json.JSONDecoder(parse_float=Decimal if decimals else _number).decode
+    return lambda data: decode(data.decode())
+
+
+def dumps(value: Any) -> bytes:
+    try:
+        return _encode(value).encode()
+    except TypeError:
+        return _with_decimals(value).encode()
+
+
+def _with_decimals(value: Any) -> str:
+    if isinstance(value, Decimal):
+        if not value.is_finite():
+            raise ValueError(f"JSON cannot represent {value}")
+        return str(value)
+    if isinstance(value, dict):
+        # Encoding each name on its own applies the rules for names that are not strings.
+        names = (_encode({name: 0})[1:-2] for name in value)
+        members = (n + _with_decimals(v) for n, v in zip(names, value.values(), strict=True))
+        return "{" + ",".join(members) + "}"
+    if isinstance(value, list | tuple):
+        return "[" + ",".join(map(_with_decimals, value)) + "]"
+    return _encode(value)

@@ -1,0 +1,115 @@
+"""The lease of a distributed lock."""
+
+import os
+import secrets
+import socket
+from contextlib import suppress
+from time import monotonic
+from urllib.parse import quote
+
+from . import _json
+from ._errors import GamutError, LockLostError, RejectedError, UnavailableError
+from ._retry import Cluster, Operation, Request
+
+# A renewal guarantees the lock for this part of the lease, from when it was sent.
+_GUARANTEED = 7 / 8
+
+
+class Lease:
+    """A claim to a lock. A background task renews it until it is released or lost."""
+
+    def __init__(self, cluster: Cluster, name: str, lease: float, wait: float, owner: str | None):
+        self.name = name
+        self._cluster = cluster
+        self._lease = lease
+        self._wait = wait
+        self._owner = owner or f"{socket.gethostname()}/{os.getpid()}"
+        self._path = "/v1/locks/" + quote(name, safe="")
+        self._claim = ""
+        self._token: int | None = None
+        self._valid_until = 0.0
+
+    @property
+    def token(self) -> int:
+        """The fencing token, which is higher than that of every earlier holder."""
+        if self._token is None:
+            raise RuntimeError(f"lock {self.name} has not been acquired")
+        return self._token
+
+    @property
+    def is_held(self) -> bool:
+        """Whether the lease is still certain. Use `fenced_by` to protect writes."""
+        return monotonic() < self._valid_until
+
+    def _acquire(self) -> Operation[None]:
+        if self._claim:
+            raise RuntimeError("a lock object can be acquired once; call lock() again")
+        wait_until = monotonic() + self._wait
+        while True:
+            self._claim = secrets.token_hex(16)
+            try:
+                if (yield from self._request(wait_until)):
+                    return
+            except GamutError as error:
+                if isinstance(error, UnavailableError):
+                    yield from self._release()
+                if error.code != "claim_gone":
+                    raise
+            if monotonic() > wait_until + self._cluster.config.timeout:
+                raise UnavailableError(f"the lease of lock {self.name} expired", "unavailable")
+
+    def _request(self, wait_until: float) -> Operation[bool]:
+        claim = {"claim": self._claim, "owner": self._owner, "leaseMillis": int(self._lease * 1000)}
+        sent_at = 0.0
+
+        def prepare(request: Request) -> None:
+            nonlocal sent_at
+            sent_at = monotonic()
+            wait = max(0, int((wait_until - sent_at) * 1000))
+            request.body = _json.dumps({**claim, "waitMillis": wait})
+
+        request = Request("POST", self._path, wait_until=wait_until, prepare=prepare)
+        held = self._cluster.loads((yield from self._cluster.send(request)).body)
+        self._token = held["fencingToken"]
+        # The response may have been delayed, so its validity counts from the request.
+        self._valid_until = sent_at + held["validMillis"] / 1000
+        if self._valid_until - monotonic() < self._lease / 2:
+            self._valid_until = yield from self._extend(self._lease * _GUARANTEED)
+        return self.is_held
+
+    def _extend(self, timeout: float) -> Operation[float]:
+        request = Request("PUT", f"{self._path}/{self._claim}", timeout=timeout)
+        request.attempt_timeout = min(self._lease / 8, self._cluster.config.attempt_timeout)
+        sent_at = 0.0
+
+        def prepare(_: Request) -> None:
+            nonlocal sent_at
+            sent_at = monotonic()
+
+        request.prepare = prepare
+        yield from self._cluster.send(request)
+        return sent_at + self._lease * _GUARANTEED
+
+    def _until_renewal(self) -> float:
+        return max(0, self._valid_until - monotonic() - self._lease * 5 / 8)
+
+    def _renew(self) -> Operation[bool]:
+        """Returns False if the lock is lost or released."""
+        valid_until = 0.0
+        if self.is_held:
+            with suppress(RejectedError):
+                valid_until = yield from self._extend(self._valid_until - monotonic())
+        # A lock that was reported as lost stays lost.
+        self._valid_until = valid_until if self.is_held else 0
+        return self.is_held
+
+    def _release(self) -> Operation[None]:
+        self._valid_until = 0
+        request = Request("DELETE", f"{self._path}/{self._claim}")
+        request.timeout = min(self._lease, self._cluster.config.timeout)
+        with suppress(GamutError):  # The lease ends by itself.
+            yield from self._cluster.send(request)
+
+    def _lost_error(self) -> LockLostError:
+        message = f"the lease of lock {self.name} ended, so another client may have held it"
+        return LockLostError(message, "claim_gone")

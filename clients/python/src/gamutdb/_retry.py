@@ -1,0 +1,233 @@
+"""Failover and exactly-once retries.
+
+An operation is a generator without I/O, which the blocking and the asyncio client both run. It
+yields an `Attempt` to send a request, or a number of seconds to sleep.
+"""
+
+import os
+import random
+import ssl
+import threading
+from collections.abc import Callable, Generator
+from dataclasses import dataclass, field
+from time import monotonic, time
+from typing import Any, TypeVar
+
+from . import _json
+from ._config import Address, Config
+from ._errors import (
+    GamutError,
+    RejectedError,
+    UnavailableError,
+    UnknownOutcomeError,
+    after_lost_attempt,
+    from_json,
+    is_retryable,
+)
+from ._http import Attempt, NoResponse, Response
+
+T = TypeVar("T")
+Operation = Generator[Attempt | float, Response | NoResponse | None, T]
+
+_CLIENT_ID_SECONDS = 3600
+# The time for a node's own timeout response to arrive.
+_GRACE_SECONDS = 0.25
+
+
+@dataclass(slots=True)
+class Session:
+    token: str
+
+
+@dataclass(slots=True)
+class Request:
+    method: str
+    target: str
+    headers: dict[str, str] = field(default_factory=dict)
+    body: bytes = b""
+    session: Session | None = None
+    is_write: bool = False
+    timeout: float | None = None
+    attempt_timeout: float | None = None
+    wait_until: float = 0
+    """The time until which the node may deliberately delay its response."""
+    prepare: Callable[["Request"], None] | None = None
+    """Updates the request before each attempt."""
+    check: Callable[[Response, bool], GamutError | None] | None = None
+    """Finds failures in a successful response, given whether an earlier response was lost."""
+
+
+class _ClientId:
+    """A client ID, and the numbers of its writes that may still be retried."""
+
+    def __init__(self, text: str, requested_at: float):
+        self.text = text
+        self.pid = os.getpid()
+        # Unlike the monotonic clock, the wall clock advances while the machine is suspended.
+        self.renew_at = requested_at + _CLIENT_ID_SECONDS / 2
+        self.usable_until = requested_at + _CLIENT_ID_SECONDS * 0.9
+        self._lock = threading.Lock()
+        self._next = 1
+        self._unfinished: dict[int, None] = {}
+
+    def begin(self, count: int) -> tuple[int, int]:
+        """Returns the first of `count` new numbers, and the lowest unfinished number."""
+        with self._lock:
+            first = self._next
+            self._next += count
+            self._unfinished[first] = None
+            return first, next(iter(self._unfinished))
+
+    def finish(self, first: int) -> None:
+        with self._lock:
+            del self._unfinished[first]
+
+
+def backoff(failures: int) -> float:
+    return random.uniform(0.5, 1) * min(0.5, 0.005 * 2.0 ** min(failures, 10))
+
+
+class Cluster:
+    """The state that the operations of one client share. Thread-safe."""
+
+    def __init__(self, config: Config):
+        self.config = config
+        self.loads = _json.decoder(config.decimals)
+        self._node = random.randrange(len(config.addresses))
+        self._id: _ClientId | None = None
+        self._granting_until = 0.0
+
+    def write(self, request: Request, count: int = 1) -> Operation[Response]:
+        """Sends a write of `count` items with an operation ID, so that it is applied once."""
+        timeout = request.timeout or self.config.timeout
+        deadline = monotonic() + timeout
+        client = self._id
+        if client is None or time() > client.renew_at or client.pid != os.getpid():
+            client = yield from self._client_id(deadline)
+        first, lowest = client.begin(count)
+        request.headers["Gamut-Operation-Id"] = f"{client.text}.{first}"
+        request.headers["Gamut-Lowest-Unfinished"] = str(lowest)
+        request.is_write = True
+        request.timeout = max(0.001, deadline - monotonic())
+        try:
+            return (yield from self.send(request))
+        finally:
+            client.finish(first)
+
+    def _client_id(self, deadline: float) -> Operation[_ClientId]:
+        while True:
+            old = self._id
+            if old is not None and (old.pid != os.getpid() or time() >= old.usable_until):
+                old = None
+            is_granting = monotonic() < self._granting_until
+            if old is not None and (is_granting or time() <= old.renew_at):
+                return old
+            if not is_granting or monotonic() >= deadline:
+                return (yield from self._grant(old, deadline))
+            yield 0.005
+
+    def _grant(self, old: _ClientId | None, deadline: float) -> Operation[_ClientId]:
+        requested_at = time()
+        request = Request("POST", f"/v1/clients?lifetimeMillis={_CLIENT_ID_SECONDS * 1000}")
+        request.timeout = max(0.001, deadline - monotonic()) / (1 if old is None else 10)
+        self._granting_until = monotonic() + (1 if old is None else 30)
+        try:
+            response = yield from self.send(request)
+        except UnavailableError:
+            if old is None:
+                raise
+            return old  # Leaderless tables remain writable without a majority.
+        self._id = granted = _ClientId(self.loads(response.body)["client"], requested_at)
+        self._granting_until = 0
+        return granted
+
+    def send(self, request: Request) -> Operation[Response]:
+        """Sends a request to one node after another until it has a conclusive response."""
+        addresses = self.config.addresses
+        start = now = monotonic()
+        deadline = max(start, request.wait_until) + (request.timeout or self.config.timeout)
+        limit = request.attempt_timeout or self.config.attempt_timeout
+        node, failures, untrusted, is_lost = self._node, 0, 0, False
+        while True:
+            budget = min(limit, deadline - now)
+            age = now - start if failures else 0
+            data = self._encode(request, addresses[node], budget, age)
+            wait = max(0, request.wait_until - now)
+            result = yield Attempt(addresses[node], data, wait + budget + _GRACE_SECONDS)
+            assert result is not None
+            error = self._failure(request, addresses[node], result, is_lost)
+            if error is None:
+                assert isinstance(result, Response)
+                return result
+            is_lost |= request.is_write and isinstance(error, UnknownOutcomeError)
+            failures += 1
+            pause = 0.0 if failures < len(addresses) else backoff(failures)
+            if isinstance(result, NoResponse):
+                untrusted += isinstance(result.cause, ssl.SSLCertVerificationError)
+            elif result.status == 429 and result.headers.get("retry-after", "").isdigit():
+                pause += int(result.headers["retry-after"]) * random.uniform(0.5, 1)
+            is_retried = is_retryable(error) and untrusted < len(addresses)
+            if is_retried:
+                self._node = node = (node + 1) % len(addresses)
+            if not is_retried or monotonic() + pause >= deadline:
+                raise _final(error, is_lost)
+            if monotonic() - now >= wait + budget * 0.9:
+                limit *= 2
+            yield pause
+            now = monotonic()
+            if now >= deadline:
+                raise _final(error, is_lost)
+
+    def _encode(self, request: Request, address: Address, budget: float, age: float) -> bytes:
+        if request.prepare:
+            request.prepare(request)
+        headers = request.headers
+        headers["Host"] = address.authority
+        headers["Gamut-Timeout-Millis"] = str(max(1, int(budget * 1000)))
+        if "Gamut-Operation-Id" in headers:
+            headers["Gamut-Attempt-Age-Millis"] = str(int(age * 1000) + (age > 0))
+        if request.session:
+            headers["Gamut-Session"] = request.session.token
+        if self.config.token:
+            headers["Authorization"] = "Bearer " + self.config.token
+        if request.method != "GET":
+            headers["Content-Length"] = str(len(request.body))
+        if not "".join(headers.values()).isprintable():
+            raise ValueError("a token, version or context contains a control character")
+        lines = "".join([f"{name}: {value}\r\n" for name, value in headers.items()])
+        return f"{request.method} {request.target} HTTP/1.1\r\n{lines}\r\n".encode() + request.body
+
+    def _failure(
+        self, request: Request, address: Address, result: Response | NoResponse, is_lost: bool
+    ) -> GamutError | None:
+        if isinstance(result, NoResponse):
+            cause = str(result.cause) or type(result.cause).__name__
+            message = f"no response from {address.authority}: {cause}"
+            if result.was_sent:
+                return UnknownOutcomeError(message, "unknown_outcome")
+            return UnavailableError(message, "unavailable")
+        if request.session and "gamut-session" in result.headers:
+            request.session.token = result.headers["gamut-session"]
+        if result.status in (200, 300):
+            return request.check(result, is_lost) if request.check else None
+        return self._error(address, result)
+
+    def _error(self, address: Address, response: Response) -> GamutError:
+        try:
+            body: Any = self.loads(response.body)
+            if body["outcome"] in ("refused", "unknown"):
+                return from_json(body)
+        except (ValueError, KeyError, TypeError):
+            pass  # The response is from a proxy or another program.
+        message = f"{address.authority} returned HTTP status {response.status}"
+        if response.status >= 500 or response.status in (408, 429):
+            return UnknownOutcomeError(message, "unknown_outcome")
+        return RejectedError(f"{message}; check that it is a node's HTTP port", "invalid_request")
+
+
+def _final(error: GamutError, is_lost: bool) -> GamutError:
+    if is_lost:
+        return after_lost_attempt(error)
+    if isinstance(error, UnknownOutcomeError):
+        return UnavailableError(str(error), "unavailable")
+    return error

@@ -1,0 +1,264 @@
+"""The blocking API."""
+
+import threading
+import time
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import AbstractContextManager, closing, nullcontext
+from itertools import count
+from typing import Any, Self, TypeVar, Unpack
+
+from ._config import Config, ConnectOptions
+from ._errors import GamutError, RejectedError, UnavailableError
+from ._http import Attempt, NoResponse, Pool, Response
+from ._locks import Lease
+from ._retry import Cluster, Operation, Session
+from ._tables import TableOperations, create_table
+from ._transactions import NamedTable, TransactionBuffer
+from ._values import (
+    Change,
+    Changed,
+    ChangeEvent,
+    ChangePage,
+    Item,
+    Key,
+    Number,
+    Page,
+    ScanOptions,
+    WriteOptions,
+)
+
+T = TypeVar("T")
+
+
+def connect(*addresses: str, **options: Unpack[ConnectOptions]) -> "Client":
+    """Returns a client that fails over between nodes, given as `HOST:PORT` of their HTTP ports.
+
+    Connections are opened on demand, so the first call reports an unreachable cluster.
+    """
+    config = Config(addresses, options)
+    return Client(Cluster(config), Pool(config), None)
+
+
+class Client:
+    """A client of a cluster. Thread-safe; an application needs only one."""
+
+    def __init__(self, cluster: Cluster, pool: Pool, session: Session | None):
+        self._cluster = cluster
+        self._pool = pool
+        self._session = session
+        # Session tokens cannot be merged, so the calls of a session run one at a time.
+        self._turn: AbstractContextManager[Any] = threading.Lock() if session else nullcontext()
+
+    def table(self, name: str) -> "Table":
+        """Returns a handle for a table, without checking that it exists."""
+        return Table(self, name)
+
+    def create_table(self, name: str, *, exist_ok: bool = False, **options: Any) -> "Table":
+        """Creates a table with options of `gamut table create`, such as `strategy="leaderless"`.
+
+        With `exist_ok`, an existing table is returned unchanged, whatever its options are.
+        """
+        self._run(create_table(self._cluster, name, exist_ok, options))
+        return self.table(name)
+
+    def session(self, token: str | None = None) -> "Client":
+        """Returns a view of this client whose calls read their own writes on any node."""
+        return Client(self._cluster, self._pool, Session(token or "new"))
+
+    @property
+    def session_token(self) -> str | None:
+        """The token with which another process resumes this session, or None outside a session."""
+        return self._session.token if self._session else None
+
+    def transaction(self, body: Callable[["Transaction"], T]) -> T:
+        """Runs `body` in a serializable transaction, and returns its result.
+
+        After a conflict, `body` runs again, so it should have no other side effects.
+        """
+        deadline = time.monotonic() + self._cluster.config.timeout
+        for failures in count():
+            transaction = Transaction(self)
+            result = body(transaction)
+            if self._run(transaction._commit(deadline, failures)):
+                break
+        return result
+
+    def lock(
+        self, name: str, *, lease: float = 10, wait: float = 60, owner: str | None = None
+    ) -> "Lock":
+        """Returns a lock for a `with` statement, which waits up to `wait` seconds for it."""
+        return Lock(self, name, lease, wait, owner)
+
+    def close(self) -> None:
+        """Closes the connections of this client. Closing a session has no effect."""
+        if self._session is None:
+            self._pool.close()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def _run(self, operation: Operation[T]) -> T:
+        with self._turn:
+            return self._run_concurrently(operation)
+
+    def _run_concurrently(self, operation: Operation[T]) -> T:
+        if self._pool.is_closed:
+            raise RejectedError("the client is closed", "unavailable")
+        result: Response | NoResponse | None = None
+        with closing(operation):
+            while True:
+                try:
+                    step = operation.send(result)
+                except StopIteration as end:
+                    value: T = end.value
+                    return value
+                if isinstance(step, Attempt):
+                    result = self._pool.send(step)
+                else:
+                    time.sleep(step)
+
+
+class Table:
+    """A table. A write returns if it was applied, and otherwise raises `RejectedError` or
+    `UnknownOutcomeError`."""
+
+    def __init__(self, client: Client, name: str):
+        self.name = name
+        self._client = client
+        self._operations = TableOperations(client._cluster, name, client._session)
+
+    def get(self, key: Key, *, level: str | None = None) -> Item | None:
+        """Returns an item, or None if it does not exist."""
+        return self._client._run(self._operations.get(key, level))
+
+    def put(self, key: Key, value: Any, **options: Unpack[WriteOptions]) -> str:
+        """Stores `bytes` unchanged and any other value as JSON. Returns the new version."""
+        return self._client._run(self._operations.put(key, value, options))
+
+    def delete(self, key: Key, **options: Unpack[WriteOptions]) -> str:
+        """Deletes an item if it exists. Returns the version of the deletion."""
+        return self._client._run(self._operations.delete(key, options))
+
+    def change(self, key: Key, change: Change, **options: Unpack[WriteOptions]) -> Changed:
+        """Updates fields of a document atomically."""
+        return self._client._run(self._operations.change(key, change, options))
+
+    def increment(
+        self,
+        key: Key,
+        amount: Number = 1,
+        *,
+        at_least: Number | None = None,
+        at_most: Number | None = None,
+    ) -> Number | None:
+        """Adds to a number or counter. Returns the result if the table's strategy knows it."""
+        return self._client._run(self._operations.increment(key, amount, at_least, at_most))
+
+    def get_many(
+        self, keys: Iterable[Key], *, level: str | None = None
+    ) -> list[Item | None | GamutError]:
+        """Reads a batch. Each key has its own result, which can be an error."""
+        return self._client._run(self._operations.get_many(keys, level))
+
+    def put_many(
+        self, items: Mapping[Any, Any], **options: Unpack[WriteOptions]
+    ) -> list[str | GamutError]:
+        """Writes a batch, not atomically. Check each result: it is a version or an error."""
+        return self._client._run(self._operations.put_many(items, options))
+
+    def scan(self, **options: Unpack[ScanOptions]) -> Iterator[Item]:
+        """Iterates over all matching items, fetching them page by page."""
+        return _items(lambda token: self.scan_page(limit=1000, token=token, **options))
+
+    def scan_page(
+        self, *, limit: int = 100, token: str | None = None, **options: Unpack[ScanOptions]
+    ) -> Page:
+        return self._client._run(self._operations.scan_page(limit, token, options))
+
+    def query(
+        self, index: str, *, equal: Any = None, start: Any = None, end: Any = None
+    ) -> Iterator[Item]:
+        """Iterates over the items that an index finds. Use a tuple for several fields."""
+        values = {"equal": equal, "from": start, "to": end}
+        return _items(
+            lambda token: self._client._run(self._operations.query_page(index, values, 1000, token))
+        )
+
+    def read_changes(
+        self, start: str, *, wait: float = 0, partition: int | None = None
+    ) -> ChangePage:
+        """Returns the changes after `"start"`, `"now"` or a position, waiting up to `wait`."""
+        operation = self._operations.read_changes(start, wait, partition)
+        return self._client._run_concurrently(operation)
+
+    def changes(self, start: str, *, partition: int | None = None) -> Iterator[ChangeEvent]:
+        """Follows the change feed indefinitely, also through outages.
+
+        `"now"` is the time at which the iteration begins.
+        """
+        while True:
+            try:
+                page = self.read_changes(start, wait=5, partition=partition)
+            except UnavailableError:
+                if start == "now":
+                    raise
+                time.sleep(0.5)
+                continue
+            yield from page.changes
+            start = page.position
+
+
+def _items(read: Callable[[str | None], Page]) -> Iterator[Item]:
+    page = read(None)
+    yield from page.items
+    while page.token is not None:
+        page = read(page.token)
+        yield from page.items
+
+
+class Transaction(TransactionBuffer):
+    """The reads and writes of `Client.transaction`."""
+
+    def __init__(self, client: Client):
+        super().__init__(client._cluster, client._session)
+        self._client = client
+
+    def get(self, table: NamedTable | str, key: Key) -> Item | None:
+        """Reads an item. The transaction commits only if the item is still unchanged."""
+        return self._client._run(self._get(table, key))
+
+
+class Lock(Lease):
+    """A distributed lock. Leaving its `with` block raises `LockLostError` if it was lost."""
+
+    def __init__(self, client: Client, name: str, lease: float, wait: float, owner: str | None):
+        super().__init__(client._cluster, name, lease, wait, owner)
+        self.lost = threading.Event()
+        """Set when the lock is lost."""
+        self._run = client._run_concurrently
+        self._released = threading.Event()
+
+    def __enter__(self) -> Self:
+        self._run(self._acquire())
+        threading.Thread(target=self._keep, name=f"gamut-lock-{self.name}", daemon=True).start()
+        return self
+
+    def _keep(self) -> None:
+        try:
+            while not self._released.wait(self._until_renewal()) and self._run(self._renew()):
+                pass
+        except RejectedError:
+            pass  # The client is closed.
+        finally:
+            if not self._released.is_set():
+                self.lost.set()
+
+    def __exit__(self, error: type[BaseException] | None, *_: object) -> None:
+        was_held = self.is_held
+        self._released.set()
+        self._run(self._release())
+        if not was_held and error is None:
+            raise self._lost_error()

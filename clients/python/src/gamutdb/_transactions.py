@@ -1,0 +1,139 @@
+"""Optimistic transactions: buffered writes, committed if the items that were read are unchanged."""
+
+from copy import deepcopy
+from time import monotonic
+from typing import Any, Protocol, Unpack
+
+from . import _json
+from ._errors import ConditionError, RejectedError, UnavailableError
+from ._retry import Cluster, Operation, Request, Session, backoff
+from ._tables import TableOperations
+from ._values import (
+    Change,
+    Condition,
+    Item,
+    Key,
+    Sibling,
+    Ttl,
+    change_json,
+    check_options,
+    condition_json,
+    key_json,
+    present,
+    split_key,
+    ttl_text,
+    value_json,
+)
+
+_Slot = tuple[str, tuple[bytes, bytes]]
+
+
+class NamedTable(Protocol):
+    @property
+    def name(self) -> str: ...
+
+
+def _slot(table: NamedTable | str, key: Key) -> _Slot:
+    return table if isinstance(table, str) else table.name, split_key(key)
+
+
+class TransactionBuffer:
+    """One run of a transaction. Its writes take effect at the commit."""
+
+    def __init__(self, cluster: Cluster, session: Session | None):
+        self._cluster = cluster
+        self._session = session
+        self._reads: dict[_Slot, Item | None] = {}
+        self._actions: dict[_Slot, dict[str, Any]] = {}
+        self._conditions: dict[_Slot, dict[str, Any]] = {}
+        self._values: dict[_Slot, tuple[Any, ...]] = {}
+
+    def put(
+        self,
+        table: NamedTable | str,
+        key: Key,
+        value: Any,
+        *,
+        ttl: Ttl | None = None,
+        **condition: Unpack[Condition],
+    ) -> None:
+        """Stores a value. A condition refers to the item as it was before the transaction."""
+        value = deepcopy(value)
+        slot = self._write(table, key, value_json(value) | present(ttl=ttl_text(ttl)), condition)
+        self._values[slot] = (value,)
+
+    def delete(self, table: NamedTable | str, key: Key, **condition: Unpack[Condition]) -> None:
+        self._values[self._write(table, key, {"delete": True}, condition)] = ()
+
+    def change(self, table: NamedTable | str, key: Key, change: Change) -> None:
+        """Changes a document without reading it. It must be the only write to its key."""
+        self._write(table, key, {"change": change_json(change, None)}, {})
+
+    def _write(
+        self, table: NamedTable | str, key: Key, action: dict[str, Any], condition: Condition
+    ) -> _Slot:
+        check_options(condition, Condition.__optional_keys__)
+        slot = _slot(table, key)
+        earlier = self._actions.get(slot)
+        if earlier is not None and ("change" in earlier or "change" in action or condition):
+            raise ValueError(f"{key!r} is already written; combine the writes into one")
+        self._actions[slot] = action
+        self._conditions.setdefault(slot, condition_json(condition))
+        return slot
+
+    def _get(self, table: NamedTable | str, key: Key) -> Operation[Item | None]:
+        slot = _slot(table, key)
+        if slot in self._values:
+            written = self._values[slot]
+            return Item(key, (Sibling(deepcopy(written[0]), ""),)) if written else None
+        if slot in self._actions:
+            raise ValueError(f"{key!r} cannot be read after a change in the same transaction")
+        if slot not in self._reads:
+            item = yield from TableOperations(self._cluster, slot[0], None).get(key, "linearizable")
+            self._reads.setdefault(slot, item)
+        return deepcopy(self._reads[slot])
+
+    def _version(self, slot: _Slot) -> str | None:
+        item = self._reads[slot]
+        return None if item is None else item.version
+
+    def _item(self, slot: _Slot) -> dict[str, Any]:
+        condition = self._conditions.get(slot, {})
+        if slot in self._reads:
+            version = self._version(slot)
+            is_met = condition.get("ifVersion", version) == version
+            if not is_met or ("ifAbsent" if version else "ifPresent") in condition:
+                message = f"the condition on a key of table {slot[0]} is not satisfied"
+                raise ConditionError(message, "condition_not_met", {"currentVersion": version})
+            condition = {"ifVersion": version} if version else {"ifAbsent": True}
+        return {"table": slot[0], **key_json(slot[1]), **condition, **self._actions.get(slot, {})}
+
+    def _commit(self, deadline: float, failures: int) -> Operation[bool]:
+        """Returns False if the transaction must run again."""
+        slots = list({**self._actions, **self._reads})
+        if not slots:
+            return True
+        body = _json.dumps({"items": [self._item(slot) for slot in slots]})
+        request = Request("POST", "/v1/transactions", body=body, session=self._session)
+        try:
+            yield from self._cluster.write(request)
+            return True
+        except RejectedError as error:
+            if error.code != "transaction_conflict" and not self._is_stale(error, slots):
+                raise
+        pause = backoff(failures)
+        if monotonic() + pause > deadline:
+            message = "concurrent writes to the same items aborted every attempt of the transaction"
+            raise UnavailableError(message, "transaction_conflict")
+        yield pause
+        return False
+
+    def _is_stale(self, error: RejectedError, slots: list[_Slot]) -> bool:
+        """Returns whether a commit failed because an item changed after it was read."""
+        if not isinstance(error, ConditionError) or "item" not in error.details:
+            return False
+        slot = slots[error.details["item"]]
+        has_change = "change" in self._actions.get(slot, {})
+        return slot in self._reads and (
+            not has_change or error.current_version != self._version(slot)
+        )

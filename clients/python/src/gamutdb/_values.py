@@ -1,0 +1,254 @@
+"""The data types of the API, and their form in JSON."""
+
+from base64 import b64decode, b64encode
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from decimal import Decimal
+from math import ceil
+from typing import Any, Literal, Protocol, TypedDict
+
+from ._errors import SiblingsError
+
+Key = str | bytes | tuple[str | bytes, str | bytes]
+"""A partition key, or a partition key and a sort key."""
+
+Number = int | float | Decimal
+Ttl = float | timedelta | Literal["never"]
+
+
+class Fence(Protocol):
+    """A lock and one of its fencing tokens."""
+
+    @property
+    def name(self) -> str: ...
+    @property
+    def token(self) -> int: ...
+
+
+class Condition(TypedDict, total=False):
+    if_absent: bool
+    if_present: bool
+    if_version: str
+
+
+class WriteOptions(Condition, total=False):
+    ttl: Ttl
+    context: str | None
+    fenced_by: Fence
+
+
+class ScanOptions(TypedDict, total=False):
+    prefix: str | bytes
+    start: str | bytes
+    end: str | bytes
+    within: str | bytes
+    sort_prefix: str | bytes
+    level: str
+
+
+@dataclass(frozen=True, slots=True)
+class Sibling:
+    """One value of an item: `bytes`, or a decoded JSON document."""
+
+    value: Any
+    version: str
+    expires: datetime | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Item:
+    """An item with its values. Only leaderless and multi-leader tables have several."""
+
+    key: Key
+    siblings: tuple[Sibling, ...]
+    context: str | None = None
+    """Pass this to a write to replace exactly these siblings."""
+
+    @property
+    def value(self) -> Any:
+        """The only value. Raises `SiblingsError` if there are several."""
+        return self._single().value
+
+    @property
+    def version(self) -> str:
+        """The version of the only value, for `if_version`."""
+        return self._single().version
+
+    @property
+    def expires(self) -> datetime | None:
+        return self._single().expires
+
+    def _single(self) -> Sibling:
+        if len(self.siblings) != 1:
+            raise SiblingsError(
+                f"{self.key!r} has {len(self.siblings)} concurrent values;"
+                " merge item.siblings, and write the result with context=item.context"
+            )
+        return self.siblings[0]
+
+
+@dataclass(frozen=True, slots=True)
+class Page:
+    """A page of a scan or query. It can be empty although more items follow."""
+
+    items: list[Item]
+    token: str | None
+    """The token for the next page, or None after the last."""
+
+
+@dataclass(frozen=True, slots=True)
+class Changed:
+    """The result of a `Change`."""
+
+    version: str
+    numbers: Mapping[str, Number]
+    """The new values of the fields that were added to."""
+
+
+@dataclass(frozen=True, slots=True)
+class ChangeEvent:
+    """A change to one item. `after` is None if the item was deleted or has expired."""
+
+    key: Key
+    before: Item | None
+    after: Item | None
+    version: str
+    time: datetime
+    position: str
+
+
+@dataclass(frozen=True, slots=True)
+class ChangePage:
+    """Changes in feed order. The reader has caught up if there are none."""
+
+    changes: list[ChangeEvent]
+    position: str
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """Atomic updates to the fields of a document. Each method returns a longer change."""
+
+    steps: tuple[Mapping[str, Any], ...] = ()
+    initial: Mapping[str, Any] | None = None
+    """The document to start from if the item does not exist."""
+
+    def add(
+        self,
+        field: str,
+        amount: Number,
+        *,
+        at_least: Number | None = None,
+        at_most: Number | None = None,
+    ) -> "Change":
+        """Adds to a number. The write is rejected if the result would be out of bounds."""
+        return self._then({"add": field, "amount": amount, **bounds(at_least, at_most)})
+
+    def set(self, field: str, value: Any) -> "Change":
+        return self._then({"set": field, "value": value})
+
+    def append(self, field: str, value: Any) -> "Change":
+        return self._then({"append": field, "value": value})
+
+    def remove(self, field: str) -> "Change":
+        return self._then({"remove": field})
+
+    def _then(self, step: Mapping[str, Any]) -> "Change":
+        return Change((*self.steps, step), self.initial)
+
+
+def present(**fields: Any) -> dict[str, Any]:
+    """Returns the fields that are not None."""
+    return {name: value for name, value in fields.items() if value is not None}
+
+
+def bounds(at_least: Number | None, at_most: Number | None) -> dict[str, Any]:
+    return present(atLeast=at_least, atMost=at_most)
+
+
+def check_options(options: Mapping[str, Any], allowed: frozenset[str]) -> None:
+    """Rejects options that would otherwise turn a conditional write into a plain one."""
+    for name, value in options.items():
+        if name not in allowed:
+            raise TypeError(f"unknown option {name!r}; expected one of {sorted(allowed)}")
+        if name in ("if_version", "fenced_by") and not value:
+            raise ValueError(f"{name} must not be {value!r}")
+
+
+def ttl_text(ttl: Ttl | None) -> str | None:
+    if ttl is None or isinstance(ttl, str):
+        return ttl
+    return f"{ceil(1000 * (ttl.total_seconds() if isinstance(ttl, timedelta) else ttl))}ms"
+
+
+def to_bytes(part: str | bytes) -> bytes:
+    if isinstance(part, str):
+        return part.encode()
+    if isinstance(part, bytes):
+        return part
+    raise TypeError(f"a key must be str or bytes, not {type(part).__name__}")
+
+
+def split_key(key: Key) -> tuple[bytes, bytes]:
+    partition, sort = key if isinstance(key, tuple) else (key, b"")
+    return to_bytes(partition), to_bytes(sort)
+
+
+def key_json(key: Key) -> dict[str, Any]:
+    partition, sort = split_key(key)
+    return {"keyBase64": b64encode(partition).decode(), "sortBase64": b64encode(sort).decode()}
+
+
+def value_json(value: Any) -> dict[str, Any]:
+    if isinstance(value, bytes | bytearray):
+        return {"base64": b64encode(value).decode()}
+    return {"document": value}
+
+
+def change_json(change: Change, ttl: Ttl | None) -> dict[str, Any]:
+    return present(steps=change.steps, initial=change.initial, ttl=ttl_text(ttl))
+
+
+def condition_json(options: Condition) -> dict[str, Any]:
+    return present(
+        ifAbsent=options.get("if_absent") or None,
+        ifPresent=options.get("if_present") or None,
+        ifVersion=options.get("if_version"),
+    )
+
+
+def parse_time(text: str | None) -> datetime | None:
+    return None if text is None else datetime.fromisoformat(text)
+
+
+def parse_key(json: Mapping[str, Any]) -> Key:
+    key: str | bytes = json["key"] if "key" in json else b64decode(json["keyBase64"])
+    sort: str | bytes = json.get("sort") or b64decode(json.get("sortBase64", ""))
+    return (key, sort) if sort else key
+
+
+def parse_item(key: Key, json: Mapping[str, Any]) -> Item:
+    siblings = tuple(map(_parse_sibling, json.get("siblings") or [json]))
+    return Item(key, siblings, json.get("context"))
+
+
+def _parse_sibling(json: Mapping[str, Any]) -> Sibling:
+    if "document" in json:
+        value = json["document"]
+    else:
+        value = json["text"].encode() if "text" in json else b64decode(json["base64"])
+    return Sibling(value, json.get("version", ""), parse_time(json.get("expires")))
+
+
+def parse_change(json: Mapping[str, Any]) -> ChangeEvent:
+    key = parse_key(json)
+    before, after = json.get("before"), json.get("after")
+    return ChangeEvent(
+        key,
+        parse_item(key, before) if before else None,
+        parse_item(key, after) if after else None,
+        json["version"],
+        datetime.fromisoformat(json["time"]),
+        json["position"],
+    )

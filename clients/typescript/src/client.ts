@@ -1,0 +1,135 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { hasCode, UnavailableError } from "./errors.js";
+import { type ConnectOptions, Pool } from "./http.js";
+import { stringify } from "./json.js";
+import { Lock, type LockOptions } from "./lock.js";
+import { backoff, Cluster, Session } from "./retry.js";
+import { Table } from "./table.js";
+import { Transaction } from "./transaction.js";
+import { checkOptions } from "./values.js";
+
+/** Options of `gamut table create` in camel case, such as `strategy` and `readQuorum`. */
+export interface TableOptions {
+  /** Returns an existing table unchanged, whatever its options are. */
+  existOk?: boolean;
+  [option: string]: unknown;
+}
+
+/**
+ * Returns a client that fails over between nodes, given as HOST:PORT of their HTTP ports.
+ * Connections are opened on demand, so the first call reports an unreachable cluster.
+ */
+export function connect(
+  addresses: string | readonly string[],
+  options: ConnectOptions = {},
+): Client {
+  checkOptions(options, ["credentials", "token", "timeoutMs", "attemptTimeoutMs"]);
+  return new Client(new Cluster(new Pool(addresses, options), options));
+}
+
+/** A client of a cluster. An application needs only one. */
+export class Client {
+  /** @internal */
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly currentSession?: Session,
+  ) {}
+
+  /** Returns a handle for a table, without checking that it exists. */
+  table<T = unknown>(name: string): Table<T> {
+    return new Table(name, this.cluster, this.currentSession);
+  }
+
+  async createTable<T = unknown>(name: string, options: TableOptions = {}): Promise<Table<T>> {
+    const { existOk = false, ...definition } = options;
+    if (existOk && (await this.exists(name))) return this.table(name);
+    const timeoutMs = Math.max(15_000, this.cluster.timeoutMs);
+    const body = stringify({ ...definition, name });
+    try {
+      await this.cluster.send({
+        method: "POST",
+        path: "/v1/tables",
+        headers: {},
+        body,
+        isWrite: !existOk,
+        timeoutMs,
+        attemptTimeoutMs: timeoutMs,
+      });
+    } catch (error) {
+      if (!(existOk && hasCode(error, "table_exists"))) throw error;
+    }
+    return this.table(name);
+  }
+
+  /** Unlike an attempt to create the table, this needs no administrator. */
+  private async exists(name: string): Promise<boolean> {
+    try {
+      await this.cluster.send({
+        method: "GET",
+        path: `/v1/tables/${encodeURIComponent(name)}`,
+        headers: {},
+      });
+      return true;
+    } catch (error) {
+      if (hasCode(error, "no_such_table")) return false;
+      throw error;
+    }
+  }
+
+  /** Returns a view of this client whose calls read their own writes on any node. */
+  session(token?: string): Client {
+    return new Client(this.cluster, new Session(token || "new"));
+  }
+
+  /** The token with which another process resumes this session; undefined outside a session. */
+  get sessionToken(): string | undefined {
+    return this.currentSession?.token;
+  }
+
+  /**
+   * Runs `body` in a serializable transaction, and returns its result. After a conflict, `body`
+   * runs again, so it should have no other side effects.
+   */
+  async transaction<R>(body: (tx: Transaction) => R | Promise<R>): Promise<R> {
+    const deadline = performance.now() + this.cluster.timeoutMs;
+    for (let failures = 0; ; failures++) {
+      const transaction = new Transaction(this.cluster, this.currentSession);
+      const result = await body(transaction);
+      if (await transaction.commit()) return result;
+      const pause = backoff(failures);
+      if (performance.now() + pause > deadline) {
+        const message =
+          "concurrent writes to the same items aborted every attempt of the transaction";
+        throw new UnavailableError(message, "transaction_conflict");
+      }
+      await sleep(pause);
+    }
+  }
+
+  /** Acquires a lock, which the caller must release. See `withLock`. */
+  async lock(name: string, options: LockOptions = {}): Promise<Lock> {
+    checkOptions(options, ["leaseMs", "waitMs", "owner"]);
+    return await new Lock(name, this.cluster, options).acquire();
+  }
+
+  /** Runs `body` under a lock. Rejects with a LockLostError if the lock was lost meanwhile. */
+  async withLock<R>(
+    name: string,
+    body: (lock: Lock) => R | Promise<R>,
+    options: LockOptions = {},
+  ): Promise<R> {
+    const lock = await this.lock(name, options);
+    try {
+      const result = await body(lock);
+      if (!lock.isHeld) throw lock.lostError();
+      return result;
+    } finally {
+      await lock.release();
+    }
+  }
+
+  /** Closes the connections, which ends the calls in progress. Closing a session has no effect. */
+  close(): void {
+    if (this.currentSession === undefined) this.cluster.close();
+  }
+}

@@ -1,0 +1,94 @@
+/** An error object of the HTTP API. */
+export interface ErrorDetails {
+  outcome?: string;
+  code?: string;
+  reason?: string;
+  advice?: string;
+  item?: number;
+  position?: string;
+  currentVersion?: string | null;
+}
+
+/** The base class of all errors. `code` is one of the error codes in the manual. */
+export class GamutError extends Error {
+  constructor(
+    message: string,
+    readonly code: string,
+    readonly details: ErrorDetails = {},
+  ) {
+    super(message);
+    this.name = new.target.name;
+  }
+}
+
+/** The request had no effect and never will. */
+export class RejectedError extends GamutError {}
+
+/** The write may have been applied, or may still be applied, at most once. */
+export class UnknownOutcomeError extends GamutError {}
+
+/** The request could not be executed before its timeout. A later retry may succeed. */
+export class UnavailableError extends RejectedError {}
+
+/** A condition or bound of the write is not satisfied. */
+export class ConditionError extends RejectedError {
+  /** The version of the item, or undefined if it does not exist. */
+  get currentVersion(): string | undefined {
+    return this.details.currentVersion ?? undefined;
+  }
+}
+
+/** The lock of the write has a newer holder. */
+export class FencedError extends RejectedError {}
+
+/** The lock did not become free in time. */
+export class LockHeldError extends RejectedError {}
+
+/** The requested changes are no longer retained. */
+export class ChangesGoneError extends RejectedError {
+  /** The oldest position from which the feed can be read. */
+  get position(): string {
+    return this.details.position ?? "start";
+  }
+}
+
+/** The lease of a lock ended while the application was using the lock. */
+export class LockLostError extends GamutError {}
+
+/** An item has several concurrent values, and choosing one would lose the others. */
+export class SiblingsError extends GamutError {}
+
+const CLASSES = new Map<string, typeof GamutError>([
+  ["unavailable", UnavailableError],
+  ["overloaded", UnavailableError],
+  ["body_timeout", UnavailableError],
+  ["condition_not_met", ConditionError],
+  ["fenced", FencedError],
+  ["lock_held", LockHeldError],
+  ["changes_gone", ChangesGoneError],
+]);
+
+// Replicated state decides these, after checking whether an earlier attempt was applied.
+const CONCLUSIVE = new Set(["condition_not_met", "fenced", "transaction_conflict"]);
+
+export function fromJson(error: ErrorDetails): GamutError {
+  const code = error.code ?? "internal";
+  const type =
+    error.outcome === "unknown" ? UnknownOutcomeError : (CLASSES.get(code) ?? RejectedError);
+  return new type([error.reason, error.advice].filter(Boolean).join(". "), code, error);
+}
+
+export function hasCode(error: unknown, code: string): boolean {
+  return error instanceof GamutError && error.code === code;
+}
+
+export function isRetryable(error: GamutError): boolean {
+  return error instanceof UnknownOutcomeError || error instanceof UnavailableError;
+}
+
+/** Returns the outcome of a write of which an earlier attempt may have been applied. */
+export function afterLostAttempt(error: GamutError): GamutError {
+  if (CONCLUSIVE.has(error.code)) return error;
+  const message = `the write may have been applied; the last attempt failed with: ${error.message}`;
+  return new UnknownOutcomeError(message, "unknown_outcome");
+}

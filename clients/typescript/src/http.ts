@@ -1,0 +1,131 @@
+// Connection settings, and single HTTP requests that are never repeated.
+import { existsSync, readFileSync } from "node:fs";
+import http from "node:http";
+import https from "node:https";
+import { join } from "node:path";
+import type { TLSSocket } from "node:tls";
+
+export interface ConnectOptions {
+  /** A directory from `gamut user create --save`, with `ca.crt` and `token`. Enables TLS. */
+  credentials?: string;
+  /** A token that replaces the one in `credentials`. Enables TLS. */
+  token?: string;
+  /** The time for each call, including its retries. The default is 10,000. */
+  timeoutMs?: number;
+  /** The time after which the client first tries another node. The default is 2,000. */
+  attemptTimeoutMs?: number;
+}
+
+export interface Address {
+  host: string;
+  port: number;
+  authority: string;
+}
+
+export interface Attempt {
+  method: string;
+  path: string;
+  headers: Record<string, string>;
+  body?: string | Uint8Array;
+  signal?: AbortSignal;
+}
+
+export interface Response {
+  status: number;
+  headers: Record<string, string | undefined>;
+  body: Buffer;
+}
+
+export interface NoResponse {
+  cause: Error;
+  wasSent: boolean;
+  isUntrusted: boolean;
+}
+
+// Load balancers and NAT gateways silently drop connections that are idle for longer.
+const IDLE_MS = 30_000;
+const ADDRESS = /^(?:https?:\/\/)?((\[[\da-f:.]+\]|[\w.-]+):(\d{1,5}))\/?$/i;
+
+function parseAddress(text: string): Address {
+  const [, authority, host, port] = ADDRESS.exec(text) ?? [];
+  if (authority === undefined || host === undefined || Number(port) > 65535) {
+    throw new TypeError(`invalid address ${text}: expected HOST:PORT, with a node's HTTP port`);
+  }
+  return { host: host.replace(/^\[|\]$/g, ""), port: Number(port), authority };
+}
+
+export class Pool {
+  readonly addresses: Address[];
+  private readonly agent: http.Agent;
+  private readonly isSecure: boolean;
+  private readonly authorization?: string;
+
+  constructor(addresses: string | readonly string[], { credentials, token }: ConnectOptions) {
+    const texts = [addresses].flat().flatMap((each) => each.split(/[\s,]+/).filter(Boolean));
+    if (texts.length === 0) throw new TypeError("specify an address, such as localhost:7401");
+    this.addresses = texts.map(parseAddress);
+    this.isSecure =
+      (credentials ?? token) !== undefined || texts.some((text) => /^https:\/\//i.test(text));
+    if (this.isSecure && texts.some((text) => /^http:\/\//i.test(text))) {
+      throw new TypeError("an http:// address cannot be combined with TLS or a token");
+    }
+    const options: https.AgentOptions = { keepAlive: true, timeout: IDLE_MS };
+    if (credentials !== undefined) {
+      const read = (name: string) => readFileSync(join(credentials, name), "utf8").trim();
+      const has = (name: string) => existsSync(join(credentials, name));
+      options.ca = read("ca.crt");
+      if (token === undefined && has("tls.key") && !has("token")) {
+        Object.assign(options, { cert: read("tls.crt"), key: read("tls.key") });
+      } else {
+        token ??= read("token");
+      }
+    }
+    this.authorization = token === undefined ? undefined : `Bearer ${token.trim()}`;
+    this.agent = this.isSecure ? new https.Agent(options) : new http.Agent(options);
+  }
+
+  send(address: Address, attempt: Attempt, timeoutMs: number): Promise<Response | NoResponse> {
+    const { method, path, headers, body, signal } = attempt;
+    if (this.authorization !== undefined) headers.authorization = this.authorization;
+    const { host, port } = address;
+    const options = { host, port, method, path, headers, signal, agent: this.agent };
+    const request = (this.isSecure ? https : http).request(options);
+    return new Promise((resolve) => {
+      let wasSent = request.reusedSocket;
+      const timer = setTimeout(() => request.destroy(new Error("timed out")), timeoutMs);
+      const fail = (cause: Error) => {
+        clearTimeout(timer);
+        const isUntrusted = Boolean((request.socket as TLSSocket | null)?.authorizationError);
+        resolve({ cause, wasSent, isUntrusted });
+      };
+      if (!wasSent) {
+        request.once("socket", (socket) => {
+          wasSent = !socket.connecting;
+          if (wasSent) return;
+          socket.prependOnceListener(this.isSecure ? "secureConnect" : "connect", () => {
+            wasSent = true;
+          });
+        });
+      }
+      request.on("error", fail).on("response", (response) => {
+        const chunks: Buffer[] = [];
+        wasSent = true;
+        response.on("data", (chunk: Buffer) => chunks.push(chunk));
+        response.on("error", fail).on("end", () => {
+          clearTimeout(timer);
+          const received = response.headers as Response["headers"];
+          resolve({
+            status: response.statusCode ?? 0,
+            headers: received,
+            body: Buffer.concat(chunks),
+          });
+        });
+      });
+      request.end(body);
+    });
+  }
+
+  close(): void {
+    this.agent.destroy();
+  }
+}

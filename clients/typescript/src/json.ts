@@ -1,0 +1,67 @@
+// JSON without rounding: a number that a double cannot represent is a bigint or an ExactNumber.
+import { randomUUID } from "node:crypto";
+
+const NUMBER = /^-?(0|[1-9]\d*)(?:\.(\d+))?(?:[eE]([-+]?\d+))?$/;
+const MAY_BE_INEXACT = /[\d.]{16}|\d[eE][-+]?\d{3}/;
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+
+// Exact numbers pass through JSON.parse and JSON.stringify as strings with this prefix.
+const MARK = randomUUID();
+const MARKED = new RegExp(`"${MARK}([^"]+)"`, "g");
+
+/** A decimal number that is stored with exactly these digits. */
+export class ExactNumber {
+  constructor(readonly text: string) {
+    if (!NUMBER.test(text)) throw new RangeError(`not a JSON number: ${text}`);
+  }
+
+  toString(): string {
+    return this.text;
+  }
+}
+
+/** Returns a form in which equal numbers have equal text. */
+function canonical(text: string): string {
+  const [, integer = "", fraction = "", exponent = "0"] = NUMBER.exec(text) ?? [];
+  const digits = (integer + fraction).replace(/^0+/, "");
+  const magnitude = digits.length - fraction.length + Number(exponent);
+  let end = digits.length;
+  while (digits[end - 1] === "0") end--;
+  return digits === "" ? "0" : `${digits.slice(0, end)}e${magnitude}`;
+}
+
+function isExact(text: string): boolean {
+  const rounded = Number(text);
+  if (/^-?\d+$/.test(text)) return Number.isSafeInteger(rounded);
+  return Number.isFinite(rounded) && canonical(String(rounded)) === canonical(text);
+}
+
+export function parse<T>(json: string): T {
+  if (!MAY_BE_INEXACT.test(json)) return JSON.parse(json) as T;
+  const marked = json.replace(STRING_OR_NUMBER, (token) =>
+    token.startsWith('"') || isExact(token) ? token : `"${MARK}${token}"`,
+  );
+  if (marked.length === json.length) return JSON.parse(json) as T;
+  return JSON.parse(marked, (_, value: unknown) => {
+    if (typeof value !== "string" || !value.startsWith(MARK)) return value;
+    const text = value.slice(MARK.length);
+    return /^-?\d+$/.test(text) ? BigInt(text) : new ExactNumber(text);
+  }) as T;
+}
+
+export function stringify(document: unknown): string {
+  let isMarked = false;
+  const json = JSON.stringify(document, (_, value: unknown) => {
+    if (typeof value === "number" && !Number.isFinite(value)) {
+      throw new RangeError(`JSON cannot represent ${value}`);
+    }
+    if (value instanceof Map || value instanceof Set) {
+      throw new TypeError("JSON cannot represent a Map or Set; convert it to an object or array");
+    }
+    if (typeof value !== "bigint" && !(value instanceof ExactNumber)) return value;
+    isMarked = true;
+    return MARK + value.toString();
+  }) as string | undefined;
+  if (json === undefined) throw new TypeError(`JSON cannot represent ${typeof document}`);
+  return isMarked ? json.replace(MARKED, "$1") : json;
+}

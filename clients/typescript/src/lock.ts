@@ -1,0 +1,151 @@
+import { randomBytes } from "node:crypto";
+import { hostname } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+import { hasCode, LockLostError, UnavailableError } from "./errors.js";
+import { type Cluster, json } from "./retry.js";
+
+export interface LockOptions {
+  /** The time after which the lock of a failed holder is released. The default is 10,000. */
+  leaseMs?: number;
+  /** The time to wait for the lock. The default is 60,000. */
+  waitMs?: number;
+  /** The name that `gamut locks` shows. The default is the host name and process ID. */
+  owner?: string;
+}
+
+// A renewal guarantees the lock for this part of the lease, from when it was sent.
+const GUARANTEED = 7 / 8;
+
+/** A held distributed lock, which is renewed in the background until it is released or lost. */
+export class Lock {
+  private readonly path: string;
+  private readonly leaseMs: number;
+  private readonly lost = new AbortController();
+  private readonly released = new AbortController();
+  private claim = "";
+  private validUntil = 0;
+  private fencingToken: number | bigint = 0;
+
+  /** @internal */
+  constructor(
+    readonly name: string,
+    private readonly cluster: Cluster,
+    private readonly options: LockOptions,
+  ) {
+    this.path = `/v1/locks/${encodeURIComponent(name)}`;
+    this.leaseMs = options.leaseMs ?? 10_000;
+  }
+
+  /** The fencing token, which is higher than that of every earlier holder. */
+  get token(): number | bigint {
+    return this.fencingToken;
+  }
+
+  /** Whether the lease is still certain. Use `fencedBy` to protect writes. */
+  get isHeld(): boolean {
+    return performance.now() < this.validUntil;
+  }
+
+  /** Aborts with a LockLostError when the lock is lost. */
+  get signal(): AbortSignal {
+    return this.lost.signal;
+  }
+
+  /** Releases the lock. If the cluster is unreachable, the lock expires with its lease. */
+  async release(): Promise<void> {
+    this.released.abort();
+    await this.abandon();
+  }
+
+  /** @internal */
+  async acquire(): Promise<this> {
+    const waitUntil = performance.now() + (this.options.waitMs ?? 60_000);
+    do {
+      this.claim = randomBytes(16).toString("hex");
+      try {
+        await this.request(waitUntil);
+      } catch (error) {
+        if (error instanceof UnavailableError) await this.abandon();
+        if (!hasCode(error, "claim_gone")) throw error;
+      }
+      if (this.isHeld) {
+        void this.keep();
+        return this;
+      }
+    } while (performance.now() < waitUntil + this.cluster.timeoutMs);
+    throw new UnavailableError(`the lease of lock ${this.name} expired`, "unavailable");
+  }
+
+  /** @internal */
+  lostError(): LockLostError {
+    const message = `the lease of lock ${this.name} ended, so another client may have held it`;
+    return new LockLostError(message, "claim_gone");
+  }
+
+  private async request(waitUntil: number): Promise<void> {
+    const owner = this.options.owner ?? `${hostname()}/${process.pid}`;
+    let sentAt = 0;
+    const response = await this.cluster.send({
+      method: "POST",
+      path: this.path,
+      headers: {},
+      waitUntil,
+      prepare: (request) => {
+        sentAt = performance.now();
+        const waitMillis = Math.max(0, Math.floor(waitUntil - sentAt));
+        request.body = JSON.stringify({
+          claim: this.claim,
+          owner,
+          leaseMillis: this.leaseMs,
+          waitMillis,
+        });
+      },
+    });
+    const held = json<{ fencingToken: number | bigint; validMillis: number }>(response);
+    this.fencingToken = held.fencingToken;
+    // The response may have been delayed, so its validity counts from the request.
+    const validUntil = sentAt + held.validMillis;
+    const isShort = validUntil - performance.now() < this.leaseMs / 2;
+    this.validUntil = isShort ? await this.extend(this.leaseMs * GUARANTEED) : validUntil;
+  }
+
+  private async extend(timeoutMs: number): Promise<number> {
+    let sentAt = 0;
+    await this.cluster.send({
+      method: "PUT",
+      path: `${this.path}/${this.claim}`,
+      headers: {},
+      timeoutMs,
+      attemptTimeoutMs: Math.min(this.leaseMs / 8, this.cluster.attemptTimeoutMs),
+      signal: this.released.signal,
+      prepare: () => (sentAt = performance.now()),
+    });
+    return sentAt + this.leaseMs * GUARANTEED;
+  }
+
+  private async keep(): Promise<void> {
+    const { signal } = this.released;
+    try {
+      while (this.isHeld) {
+        const pause = this.validUntil - performance.now() - (this.leaseMs * 5) / 8;
+        await sleep(Math.max(0, pause), undefined, { signal, ref: false });
+        if (!this.isHeld) break;
+        const validUntil = await this.extend(this.validUntil - performance.now());
+        // A lock that was reported as lost stays lost.
+        if (this.isHeld) this.validUntil = validUntil;
+      }
+    } catch {
+      this.validUntil = 0;
+    }
+    if (!signal.aborted) this.lost.abort(this.lostError());
+  }
+
+  private async abandon(): Promise<void> {
+    this.validUntil = 0;
+    const timeoutMs = Math.min(this.leaseMs, this.cluster.timeoutMs);
+    const path = `${this.path}/${this.claim}`;
+    await this.cluster
+      .send({ method: "DELETE", path, headers: {}, timeoutMs })
+      .catch(() => undefined);
+  }
+}

@@ -1,0 +1,147 @@
+import { ConditionError, hasCode } from "./errors.js";
+import { parse, stringify } from "./json.js";
+import type { Cluster, Session } from "./retry.js";
+import { Table } from "./table.js";
+import {
+  type Change,
+  changeJson,
+  checkOptions,
+  type Condition,
+  conditionJson,
+  CONDITIONS,
+  type Item,
+  type ItemJson,
+  type Key,
+  keyJson,
+  parseItem,
+  type Ttl,
+  ttlText,
+  valueJson,
+} from "./values.js";
+
+type Action = ItemJson & { ttl?: string; delete?: boolean; change?: object };
+
+/** What a transaction has done with one key. */
+interface Slot {
+  table: string;
+  key: Key;
+  read?: Promise<Item<unknown> | undefined>;
+  /** The version that was read; null if the item did not exist. */
+  version?: string | null;
+  action?: Action;
+  condition: Condition;
+}
+
+/** One run of a transaction. Its writes take effect at the commit. */
+export class Transaction {
+  private readonly slots = new Map<string, Slot>();
+  private isFinished = false;
+
+  /** @internal */
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly session?: Session,
+  ) {}
+
+  /** Reads an item. The transaction commits only if the item is still unchanged. */
+  async get<T>(table: Table<T>, key: Key): Promise<Item<T> | undefined> {
+    const slot = this.slot(table.name, key);
+    const { action } = slot;
+    if (action?.change)
+      throw new Error("a key cannot be read after a change in the same transaction");
+    if (action) return action.delete ? undefined : parseItem(key, parse(stringify(action)));
+    slot.read ??= new Table(table.name, this.cluster).get(key, { level: "linearizable" });
+    const item = await slot.read;
+    slot.version = item?.version ?? null;
+    return (
+      item &&
+      parseItem(key, {
+        ...parse<ItemJson>(stringify(valueJson(item.value))),
+        version: item.version,
+        expires: item.expires?.toISOString(),
+      })
+    );
+  }
+
+  /** Stores a value. A condition refers to the item as it was before the transaction. */
+  put<T>(table: Table<T>, key: Key, value: T, options: Condition & { ttlMs?: Ttl } = {}): void {
+    const { ttlMs, ...condition } = options;
+    this.write(table.name, key, { ...valueJson(value), ttl: ttlText(ttlMs) }, condition);
+  }
+
+  delete<T>(table: Table<T>, key: Key, condition: Condition = {}): void {
+    this.write(table.name, key, { delete: true }, condition);
+  }
+
+  /** Changes a document without reading it. It must be the only write to its key. */
+  change<T>(table: Table<T>, key: Key, change: Change): void {
+    this.write(table.name, key, { change: changeJson(change) }, {});
+  }
+
+  private slot(table: string, key: Key): Slot {
+    if (this.isFinished) throw new Error("the transaction has ended; await all of its steps");
+    const id = JSON.stringify([table, keyJson(key)]);
+    const slot = this.slots.get(id) ?? { table, key, condition: {} };
+    this.slots.set(id, slot);
+    return slot;
+  }
+
+  private write(table: string, key: Key, action: Action, condition: Condition): void {
+    checkOptions(condition, CONDITIONS);
+    const slot = this.slot(table, key);
+    if (slot.action === undefined) slot.condition = conditionJson(condition);
+    else if (slot.action.change || action.change || Object.keys(condition).length > 0) {
+      throw new Error("the key is already written; combine the writes into one");
+    }
+    // A copy, so that the application can go on modifying its object.
+    slot.action = parse(stringify(action));
+  }
+
+  /**
+   * Returns false if the transaction must run again.
+   * @internal
+   */
+  async commit(): Promise<boolean> {
+    this.isFinished = true;
+    const all = [...this.slots.values()];
+    const slots = [
+      ...all.filter((slot) => slot.action),
+      ...all.filter((slot) => !slot.action && slot.version !== undefined),
+    ];
+    if (slots.length === 0) return true;
+    const body = stringify({ items: slots.map(itemJson) });
+    try {
+      await this.cluster.write({
+        method: "POST",
+        path: "/v1/transactions",
+        headers: {},
+        body,
+        session: this.session,
+      });
+      return true;
+    } catch (error) {
+      if (hasCode(error, "transaction_conflict") || isStale(error, slots)) return false;
+      throw error;
+    }
+  }
+}
+
+function itemJson({ table, key, version, action, condition }: Slot): object {
+  if (version !== undefined) {
+    const isMet = (condition.ifVersion ?? version) === version;
+    if (!isMet || (version === null ? condition.ifPresent : condition.ifAbsent)) {
+      const message = `the condition on a key of table ${table} is not satisfied`;
+      throw new ConditionError(message, "condition_not_met", { currentVersion: version });
+    }
+    condition = version === null ? { ifAbsent: true } : { ifVersion: version };
+  }
+  return { table, ...keyJson(key), ...condition, ...action };
+}
+
+/** Returns whether a commit failed because an item changed after it was read. */
+function isStale(error: unknown, slots: Slot[]): boolean {
+  if (!(error instanceof ConditionError)) return false;
+  const slot = slots[error.details.item ?? -1];
+  if (slot?.version === undefined) return false;
+  return !slot.action?.change || (error.currentVersion ?? null) !== slot.version;
+}

@@ -1,0 +1,54 @@
+package dev.gamut.kafka;
+
+import dev.gamut.client.Gamut;
+import dev.gamut.connector.ConnectionSettings;
+import java.util.Map;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.Importance;
+import org.apache.kafka.common.config.ConfigDef.Type;
+
+/// The configuration that the source and the sink share.
+class ConnectionConfig extends AbstractConfig {
+  private static final String ADDRESSES = "gamut.addresses";
+  private static final String CREDENTIALS = "gamut.credentials";
+  private static final String TOKEN = "gamut.token";
+  private static final String SITE = "gamut.site";
+
+  ConnectionConfig(ConfigDef definition, Map<String, String> properties) {
+    super(definition, properties, false);
+  }
+
+  static ConfigDef connectionDefinition() {
+    return new ConfigDef()
+        .define(
+            ADDRESSES,
+            Type.STRING,
+            ConfigDef.NO_DEFAULT_VALUE,
+            new ConfigDef.NonEmptyString(),
+            Importance.HIGH,
+            "The client ports of some nodes, as host:port, separated by commas.")
+        .define(
+            CREDENTIALS,
+            Type.STRING,
+            "",
+            Importance.HIGH,
+            "A directory on each worker with ca.crt and token. Enables TLS.")
+        .define(
+            TOKEN,
+            Type.PASSWORD,
+            "",
+            Importance.MEDIUM,
+            "A token that replaces the one in the credentials directory.")
+        .define(SITE, Type.STRING, "", Importance.LOW, "The site whose nodes are preferred.");
+  }
+
+  final Gamut connect() {
+    return new ConnectionSettings(
+            getString(ADDRESSES),
+            getString(CREDENTIALS),
+            getPassword(TOKEN).value(),
+            getString(SITE))
+        .connect();
+  }
+}

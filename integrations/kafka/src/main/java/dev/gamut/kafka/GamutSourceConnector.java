@@ -1,0 +1,111 @@
+package dev.gamut.kafka;
+
+import dev.gamut.base.Release;
+import dev.gamut.client.Gamut;
+import dev.gamut.client.GamutException;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.FollowedTables;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.apache.kafka.common.config.Config;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.connect.connector.Task;
+import org.apache.kafka.connect.source.ExactlyOnceSupport;
+import org.apache.kafka.connect.source.SourceConnector;
+
+/// A Kafka Connect source that publishes a snapshot of some tables, and then their changes. See
+/// `docs/how-to/integrate/kafka.md`.
+public final class GamutSourceConnector extends SourceConnector {
+  private Map<String, String> properties = Map.of();
+  private final Map<String, String> tableIds = new TreeMap<>();
+
+  @Override
+  public String version() {
+    return Release.CURRENT.toString();
+  }
+
+  @Override
+  public ConfigDef config() {
+    return SourceConfig.definition();
+  }
+
+  @Override
+  public Class<? extends Task> taskClass() {
+    return GamutSourceTask.class;
+  }
+
+  /// Also checks that the tables can be read and have change feeds.
+  @Override
+  public Config validate(Map<String, String> given) {
+    Config result = super.validate(given);
+    if (result.configValues().stream().allMatch(value -> value.errorMessages().isEmpty())) {
+      SourceConfig config = new SourceConfig(given);
+      List<String> problems = new ArrayList<>();
+      try (Gamut gamut = config.connect()) {
+        config.tables().stream()
+            .map(name -> FollowedTables.fault(gamut.table(name).spec()))
+            .filter(Objects::nonNull)
+            .forEach(problems::add);
+      } catch (GamutException | IllegalArgumentException | UncheckedIOException e) {
+        problems.add(String.valueOf(e.getMessage()));
+      }
+      result.configValues().stream()
+          .filter(value -> value.name().equals("tables"))
+          .forEach(value -> problems.forEach(value::addErrorMessage));
+    }
+    return result;
+  }
+
+  @Override
+  public ExactlyOnceSupport exactlyOnceSupport(Map<String, String> given) {
+    SourceConfig config = new SourceConfig(given);
+    try (Gamut gamut = config.connect()) {
+      boolean isOrdered =
+          config.tables().stream()
+              .allMatch(name -> gamut.table(name).spec().strategy().ordersWrites());
+      return isOrdered ? ExactlyOnceSupport.SUPPORTED : ExactlyOnceSupport.UNSUPPORTED;
+    }
+  }
+
+  /// Needs no node, because Kafka Connect does not restart a connector that fails to start.
+  @Override
+  public void start(Map<String, String> given) {
+    properties = new HashMap<>(given);
+    tableIds.clear();
+  }
+
+  /// Kafka Connect calls this method again if the cluster is unavailable.
+  @Override
+  public List<Map<String, String>> taskConfigs(int count) {
+    if (tableIds.isEmpty()) {
+      SourceConfig config = new SourceConfig(properties);
+      try (Gamut gamut = config.connect()) {
+        Catalog catalog = gamut.catalog();
+        for (String name : config.tables()) {
+          // The tasks report a table that no longer exists.
+          var table = catalog.table(name);
+          tableIds.put(
+              SourceConfig.TASK_TABLE_ID + name,
+              table == null ? "0" : String.valueOf(table.id().value()));
+        }
+      }
+    }
+    List<Map<String, String>> tasks = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      Map<String, String> task = new HashMap<>(properties);
+      task.putAll(tableIds);
+      task.put(SourceConfig.TASK_NUMBER, String.valueOf(i));
+      task.put(SourceConfig.TASK_COUNT, String.valueOf(count));
+      tasks.add(task);
+    }
+    return tasks;
+  }
+
+  @Override
+  public void stop() {}
+}

@@ -1,0 +1,99 @@
+package dev.gamut.kafka;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.model.ChangePosition;
+import dev.gamut.model.TableId;
+import java.util.HexFormat;
+import java.util.Map;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.jspecify.annotations.Nullable;
+
+/// The source offset of one partition. Its form in Kafka Connect is a stored format: see
+/// `docs/internals/formats/kafka-offsets.md`.
+///
+/// @param table changes with each online migration
+/// @param partitions the number of partitions of that table
+/// @param position in the change feed; null before the first snapshot
+/// @param cursor during a snapshot, the last encoded key that was published; empty for none
+record Offset(
+    TableId table,
+    int partitions,
+    Start start,
+    Phase phase,
+    @Nullable String position,
+    Bytes cursor) {
+  private static final int FORMAT = 1;
+
+  /// How the partitions of a table begin.
+  enum Start {
+    /// With a snapshot.
+    SNAPSHOT,
+    /// At the start of the change feed.
+    CHANGES,
+    /// At the start of the change feed, with a snapshot to replace one that a migration
+    /// interrupted.
+    RESNAPSHOT
+  }
+
+  enum Phase {
+    SNAPSHOT,
+    CHANGES,
+    /// The table was replaced, and this partition has been read to its end.
+    ENDED,
+    /// Like [#ENDED], but before its snapshot was complete.
+    ABANDONED
+  }
+
+  static Map<String, Object> sourcePartition(String table, int partition) {
+    return Map.of("table", table, "partition", partition);
+  }
+
+  boolean isFinal() {
+    return phase == Phase.ENDED || phase == Phase.ABANDONED;
+  }
+
+  Offset in(Phase next) {
+    return new Offset(table, partitions, start, next, position, Bytes.EMPTY);
+  }
+
+  Offset at(ChangePosition next) {
+    return new Offset(table, partitions, start, phase, next.toString(), cursor);
+  }
+
+  Offset after(Bytes encodedKey) {
+    return new Offset(table, partitions, start, phase, position, encodedKey);
+  }
+
+  Map<String, Object> toMap() {
+    return Map.of(
+        "format",
+        FORMAT,
+        "tableId",
+        table.value(),
+        "partitions",
+        partitions,
+        "start",
+        start.name(),
+        "phase",
+        phase.name(),
+        "position",
+        position == null ? "" : position,
+        "cursor",
+        cursor.toHex());
+  }
+
+  static Offset of(Map<String, Object> map) {
+    if (!String.valueOf(map.get("format")).equals(String.valueOf(FORMAT))) {
+      throw new ConnectException(
+          "the offset " + map + " is invalid or from a later release of the connector");
+    }
+    String position = String.valueOf(map.get("position"));
+    return new Offset(
+        new TableId(Integer.parseInt(String.valueOf(map.get("tableId")))),
+        Integer.parseInt(String.valueOf(map.get("partitions"))),
+        Start.valueOf(String.valueOf(map.get("start"))),
+        Phase.valueOf(String.valueOf(map.get("phase"))),
+        position.isEmpty() ? null : position,
+        Bytes.wrap(HexFormat.of().parseHex(String.valueOf(map.get("cursor")))));
+  }
+}

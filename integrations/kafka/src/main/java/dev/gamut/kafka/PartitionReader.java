@@ -1,0 +1,201 @@
+package dev.gamut.kafka;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.PartitionId;
+import dev.gamut.client.ChangeEvent;
+import dev.gamut.client.Changes;
+import dev.gamut.client.Gamut;
+import dev.gamut.client.GamutException;
+import dev.gamut.client.Row;
+import dev.gamut.client.Snapshot;
+import dev.gamut.client.SnapshotSplit;
+import dev.gamut.model.ChangePosition;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.PartitionPosition;
+import dev.gamut.model.Table;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
+
+/// Publishes the snapshot of one partition, and then its changes.
+///
+/// Each offset states that the keys up to its cursor are published as of its position. A snapshot
+/// does not survive a restart, so the reader takes a new one, publishes the changes that those keys
+/// have had in between, and continues after the cursor. No row or change is repeated or skipped.
+final class PartitionReader {
+  private static final Duration POLL = Duration.ofSeconds(1);
+
+  private final Gamut gamut;
+  private final SharedSnapshot snapshots;
+  private final Partition partition;
+  private final Events events;
+  private final RecordQueue queue;
+  private Offset offset;
+
+  /// @param name the name under which the table is read, also after it has been replaced
+  record Partition(String name, Table table, int number) {
+    PartitionId id() {
+      return table.partitions().get(number).id();
+    }
+
+    Bytes encode(Key key) {
+      return key.place(table.spec().partitionBy());
+    }
+  }
+
+  PartitionReader(
+      Gamut gamut,
+      SharedSnapshot snapshots,
+      Partition partition,
+      Events events,
+      RecordQueue queue,
+      Offset offset) {
+    this.gamut = gamut;
+    this.snapshots = snapshots;
+    this.partition = partition;
+    this.events = events;
+    this.queue = queue;
+    this.offset = offset;
+  }
+
+  /// Returns when the table has been replaced and this partition has ended.
+  void run() throws InterruptedException {
+    try {
+      while (offset.phase() == Offset.Phase.SNAPSHOT && !trySnapshot()) {
+        Thread.sleep(TableFollower.PAUSE);
+      }
+    } finally {
+      snapshots.release();
+    }
+    if (offset.position() != null) {
+      publishChanges(Long.MAX_VALUE);
+    }
+    advanceTo(
+        offset.phase() == Offset.Phase.SNAPSHOT ? Offset.Phase.ABANDONED : Offset.Phase.ENDED);
+  }
+
+  private void advanceTo(Offset.Phase phase) throws InterruptedException {
+    offset = offset.in(phase);
+    queue.add(List.of(events.progress(offset)), 0);
+  }
+
+  /// Returns true if the snapshot is complete, or impossible because the table was replaced.
+  private boolean trySnapshot() throws InterruptedException {
+    Snapshot snapshot = null;
+    try {
+      snapshot = snapshots.get();
+      ChangePosition taken = snapshot.position(partition.name());
+      if (!taken.table().equals(offset.table())) {
+        return true;
+      }
+      ChangePosition position = taken.of(partition.id());
+      if (offset.position() == null) {
+        offset = offset.at(position);
+      } else if (partition.table().spec().strategy().ordersWrites()) {
+        publishChanges(index(position));
+        offset = offset.at(position);
+      }
+      publishRows(snapshot);
+      advanceTo(Offset.Phase.CHANGES);
+      return true;
+    } catch (GamutException e) {
+      snapshots.discard(snapshot);
+      TableFollower.awaitRecovery(partition.name(), e);
+      return false;
+    }
+  }
+
+  private void publishRows(Snapshot snapshot) throws InterruptedException {
+    SnapshotSplit split = snapshot.splits(partition.name()).get(partition.number());
+    try {
+      Bytes cursor = offset.cursor();
+      split =
+          cursor.isEmpty()
+              ? split
+              : split.after(Key.atPlace(partition.table().spec().partitionBy(), cursor));
+    } catch (MalformedException e) {
+      throw new ConnectException("the offset has an invalid cursor: " + offset, e);
+    }
+    for (Row row : gamut.read(split)) {
+      offset = offset.after(partition.encode(row.key()));
+      queue.add(List.of(events.row(row, offset)), size(row.siblings()));
+    }
+  }
+
+  /// Publishes the changes up to a log index, or to the end of a replaced table.
+  private void publishChanges(long lastIndex) throws InterruptedException {
+    ChangePosition from = ChangePosition.parse(requireNonNull(offset.position()));
+    try (Changes changes = gamut.table(partition.name()).changes(from, partition.number())) {
+      List<ChangeEvent> group = new ArrayList<>();
+      while (!group.isEmpty()
+          || lastIndex == Long.MAX_VALUE
+          || !hasReached(changes.position(), lastIndex)) {
+        changes.poll(POLL).ifPresent(group::add);
+        if (!group.isEmpty() && changes.isPositionExact()) {
+          if (index(changes.position()) > lastIndex) {
+            return;
+          }
+          publish(group, offset.at(changes.position()));
+          group.clear();
+        }
+      }
+    } catch (GamutException.ChangesGoneException e) {
+      boolean isAtEnd = e.position().table().compareTo(offset.table()) > 0;
+      if (!isAtEnd) {
+        throw TableFollower.changesMissed(partition.name(), String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  /// Publishes changes that were committed together. Only the last record has the new offset.
+  private void publish(List<ChangeEvent> group, Offset next) throws InterruptedException {
+    List<ChangeEvent> wanted = group.stream().filter(change -> isPublished(change.key())).toList();
+    List<SourceRecord> records = new ArrayList<>();
+    long bytes = 0;
+    for (int i = 0; i < wanted.size(); i++) {
+      ChangeEvent change = wanted.get(i);
+      records.addAll(events.change(change, offset, i == wanted.size() - 1 ? next : offset));
+      bytes += size(change.siblingsBefore()) + size(change.siblings());
+    }
+    offset = next;
+    queue.add(records, bytes);
+  }
+
+  /// Returns whether consumers may already have a value of a key. Otherwise a snapshot will cover
+  /// it.
+  private boolean isPublished(Key key) {
+    return offset.phase() != Offset.Phase.SNAPSHOT
+        || offset.start() == Offset.Start.RESNAPSHOT
+        || partition.encode(key).compareTo(offset.cursor()) <= 0;
+  }
+
+  private boolean hasReached(ChangePosition position, long lastIndex) {
+    PartitionPosition read = inLog(position);
+    return read != null && read.index() >= lastIndex;
+  }
+
+  /// Returns the index of the last log entry that a position includes in whole or in part.
+  private long index(ChangePosition position) {
+    return requireNonNull(inLog(position)).lastRead();
+  }
+
+  private @Nullable PartitionPosition inLog(ChangePosition position) {
+    Bytes encoded = position.partitions().get(partition.id());
+    try {
+      return encoded == null ? null : PartitionPosition.read(encoded);
+    } catch (MalformedException e) {
+      throw new ConnectException("invalid position " + position, e);
+    }
+  }
+
+  private static long size(List<Item.Sibling> values) {
+    return values.stream().mapToLong(each -> each.value().bytes().length()).sum();
+  }
+}

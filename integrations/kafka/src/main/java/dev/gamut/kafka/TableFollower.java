@@ -1,0 +1,192 @@
+package dev.gamut.kafka;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.client.Gamut;
+import dev.gamut.client.GamutException;
+import dev.gamut.connector.Upserts;
+import dev.gamut.model.ChangePosition;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableId;
+import dev.gamut.model.TableLineage;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.storage.OffsetStorageReader;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Follows a table through its online migrations, for one task.
+///
+/// A migration replaces the table with one that has other partitions. No task starts a new
+/// partition until the committed offsets show that all old ones have ended, which preserves the
+/// order of each key. The tasks need no other coordination.
+final class TableFollower {
+  static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Logger LOG = LoggerFactory.getLogger(TableFollower.class);
+
+  private final Gamut gamut;
+  private final SourceConfig config;
+  private final String name;
+  private final OffsetStorageReader offsets;
+  private final RecordQueue queue;
+
+  /// The table that the connector reads at present, and the committed offsets in it.
+  private record Stage(Table table, Offset.Start start, Map<Integer, Offset> saved) {
+    Offset offset(int partition) {
+      Offset.Phase phase =
+          start == Offset.Start.CHANGES ? Offset.Phase.CHANGES : Offset.Phase.SNAPSHOT;
+      String position =
+          start == Offset.Start.SNAPSHOT ? null : ChangePosition.of(table.id()).toString();
+      Offset first =
+          new Offset(table.id(), table.partitions().size(), start, phase, position, Bytes.EMPTY);
+      return saved.getOrDefault(partition, first);
+    }
+  }
+
+  TableFollower(
+      Gamut gamut,
+      SourceConfig config,
+      String name,
+      OffsetStorageReader offsets,
+      RecordQueue queue) {
+    this.gamut = gamut;
+    this.config = config;
+    this.name = name;
+    this.offsets = offsets;
+    this.queue = queue;
+  }
+
+  void run() throws InterruptedException {
+    for (TableId finished = null; ; Thread.sleep(PAUSE)) {
+      Stage stage;
+      try {
+        TableLineage lineage = gamut.table(name).lineage();
+        stage = lineage.newest().id().equals(finished) ? null : stage(lineage);
+      } catch (GamutException e) {
+        awaitRecovery(name, e);
+        continue;
+      }
+      if (stage != null && stage.table().isCut() && !stage.table().id().equals(finished)) {
+        read(stage);
+        finished = stage.table().id();
+      }
+    }
+  }
+
+  /// Logs a transient failure, and throws any other.
+  static void awaitRecovery(String table, GamutException failure) throws InterruptedException {
+    if (!Upserts.isTransient(failure)) {
+      throw failure;
+    }
+    LOG.warn("cannot read table {} at present; retrying: {}", table, failure.getMessage());
+    Thread.sleep(PAUSE);
+  }
+
+  private Stage stage(TableLineage lineage) {
+    Map<Integer, Offset> saved = committed(lineage);
+    Offset latest = saved.values().stream().max(Comparator.comparing(Offset::table)).orElse(null);
+    if (latest == null) {
+      Table initial =
+          config.startsWithSnapshot()
+              ? lineage.at(ChangePosition.of(config.initialId(name)))
+              : null;
+      return new Stage(
+          requireNonNullElse(initial, lineage.oldest()),
+          config.startsWithSnapshot() ? Offset.Start.SNAPSHOT : Offset.Start.CHANGES,
+          Map.of());
+    }
+    saved.values().removeIf(each -> !each.table().equals(latest.table()));
+    if (saved.values().stream().filter(Offset::isFinal).count() < latest.partitions()) {
+      return new Stage(
+          require(lineage.at(ChangePosition.of(latest.table()))), latest.start(), saved);
+    }
+    Table next =
+        lineage.tables().stream()
+            .filter(each -> latest.table().equals(TableCopy.replaced(each.spec())))
+            .findFirst()
+            .orElse(null);
+    boolean isComplete =
+        saved.values().stream().allMatch(each -> each.phase() == Offset.Phase.ENDED);
+    return new Stage(
+        require(next), isComplete ? Offset.Start.CHANGES : Offset.Start.RESNAPSHOT, Map.of());
+  }
+
+  private Table require(@Nullable Table table) {
+    if (table == null) {
+      throw changesMissed(
+          name, "it was dropped, restored or replaced, and its earlier changes are gone");
+    }
+    return table;
+  }
+
+  static ConnectException changesMissed(String table, String cause) {
+    return new ConnectException(
+        "cannot continue table "
+            + table
+            + " from the committed offsets: "
+            + cause
+            + ". Stop the connector and reset its offsets to take a new snapshot.");
+  }
+
+  private Map<Integer, Offset> committed(TableLineage lineage) {
+    Map<Integer, Offset> saved = new HashMap<>();
+    int count =
+        lineage.tables().stream().mapToInt(each -> each.partitions().size()).max().orElse(0);
+    for (int read = 0; read < count; ) {
+      List<Map<String, Object>> keys =
+          IntStream.range(0, count).mapToObj(i -> Offset.sourcePartition(name, i)).toList();
+      Map<Map<String, Object>, Map<String, Object>> found = offsets.offsets(keys);
+      read = count;
+      for (int i = 0; i < read; i++) {
+        Map<String, Object> offset = found.get(keys.get(i));
+        if (offset != null) {
+          saved.put(i, Offset.of(offset));
+          // A table that no longer exists may have had more partitions.
+          count = Math.max(count, Offset.of(offset).partitions());
+        }
+      }
+    }
+    return saved;
+  }
+
+  /// Returns when this task's partitions of the table have ended.
+  private void read(Stage stage) throws InterruptedException {
+    Table table = stage.table();
+    if (!table.spec().strategy().ordersWrites()) {
+      LOG.warn(
+          "table {} has the strategy {}, so its changes can be repeated or merged",
+          name,
+          table.spec().strategy().label());
+    }
+    List<Integer> owned =
+        IntStream.range(0, table.partitions().size())
+            .filter(i -> config.owns(name, i) && !stage.offset(i).isFinal())
+            .boxed()
+            .toList();
+    try (SharedSnapshot snapshot = new SharedSnapshot(gamut, name, owned.size());
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int partition : owned) {
+        var reader =
+            new PartitionReader(
+                gamut,
+                snapshot,
+                new PartitionReader.Partition(name, table, partition),
+                new Events(config, name, partition),
+                queue,
+                stage.offset(partition));
+        threads.execute(() -> queue.reportFailureOf(reader::run));
+      }
+      // Closing the executor waits for the readers, and passes an interrupt on to them.
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package dev.gamut.kafka;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.client.EmbeddedCluster;
+import dev.gamut.client.EmbeddedConfig;
+import dev.gamut.client.Gamut;
+import dev.gamut.client.Table;
+import dev.gamut.client.WriteOptions;
+import dev.gamut.model.Key;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.connect.data.Decimal;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaBuilder;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.DataException;
+import org.apache.kafka.connect.sink.ErrantRecordReporter;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.apache.kafka.connect.sink.SinkTaskContext;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+final class SinkTest {
+  private static final EmbeddedCluster CLUSTER =
+      Gamut.embedded(EmbeddedConfig.inMemory().withNodes(3));
+  private static final Gamut GAMUT = CLUSTER.client();
+
+  private final List<Long> deadLetters = new ArrayList<>();
+  private final List<SinkRecord> records = new ArrayList<>();
+
+  @AfterAll
+  static void stop() {
+    CLUSTER.close();
+  }
+
+  private void add(@Nullable Object key, @Nullable Object value) {
+    records.add(new SinkRecord("topic", 0, null, key, null, value, records.size()));
+  }
+
+  private void put(String table, String format, String tolerance) {
+    ErrantRecordReporter reporter =
+        (record, error) ->
+            CompletableFuture.runAsync(() -> deadLetters.add(record.kafkaOffset()), Runnable::run);
+    GamutSinkTask task = new GamutSinkTask();
+    task.initialize(SourceWorker.context(SinkTaskContext.class, "errantRecordReporter", reporter));
+    task.start(
+        Map.of(
+            "gamut.addresses",
+            CLUSTER.addresses().getFirst(),
+            "table",
+            table,
+            "value.format",
+            format,
+            "errors.tolerance",
+            tolerance));
+    try {
+      task.put(records);
+    } finally {
+      task.stop();
+    }
+  }
+
+  static Stream<TableSpec> tables() {
+    return Stream.of(
+        TableSpec.consensus("ordered"),
+        TableSpec.leaderless("siblings"),
+        TableSpec.leaderless("set").addWins());
+  }
+
+  @ParameterizedTest
+  @MethodSource("tables")
+  void aRedeliveredBatchLeavesTheLastValueOfEachKey(TableSpec spec) {
+    Table table = GAMUT.createTable(spec.withPartitions(2));
+    add("a", "1");
+    add("b", "1");
+    add("a", "{\"price\": 0.10}");
+    add("b", null);
+    add(null, "1");
+    add("a", "{not json");
+    add("a", '"' + "x".repeat(2 << 20) + '"');
+    add(Map.of("key", 7L, "sort", "s"), "true");
+    add(Map.of("id", 7L), "true");
+    put(spec.name(), "json", "all");
+    assertEquals(List.of(4L, 5L, 6L, 8L), deadLetters.stream().sorted().toList());
+    put(spec.name(), "json", "all");
+    assertEquals(
+        Map.of(Key.of("a"), "{\"price\": 0.10}", Key.of("7", "s"), "true"),
+        table.scan().stream().collect(Collectors.toMap(row -> row.key(), row -> row.text())));
+    assertThrows(DataException.class, () -> put(spec.name(), "json", "none"));
+  }
+
+  @Test
+  void structsBecomeDocumentsWithExactNumbers() {
+    Table table = GAMUT.createTable(TableSpec.consensus("structs").withPartitions(1));
+    Schema schema =
+        SchemaBuilder.struct()
+            .field("total", Decimal.schema(2))
+            .field("day", org.apache.kafka.connect.data.Date.SCHEMA)
+            .field("note", SchemaBuilder.string().optional().defaultValue("none").build())
+            .build();
+    add(
+        "o1",
+        new Struct(schema)
+            .put("total", new BigDecimal("12345678901234567890.10"))
+            .put("day", java.util.Date.from(Instant.EPOCH)));
+    add("o2", Map.of("rate", Double.NaN));
+    put("structs", "auto", "all");
+    assertEquals(
+        "{\"total\":12345678901234567890.10,\"day\":\"1970-01-01\",\"note\":null}",
+        table.get("o1").text().orElseThrow());
+    assertEquals(List.of(1L), deadLetters);
+  }
+
+  @Test
+  void eventsOfTheSourceReproduceBinaryKeysAndExpiry() throws InterruptedException {
+    Table source =
+        GAMUT.createTable(
+            TableSpec.consensus("source").withPartitions(1).withChanges(Duration.ofHours(1)));
+    Table copy = GAMUT.createTable(TableSpec.consensus("copy").withPartitions(1));
+    Bytes binary = Bytes.wrap(new byte[] {-1, 0});
+    Key key = new Key(binary, Bytes.utf8("s"));
+    assertTrue(
+        source
+            .put(key, Value.bytes(binary), WriteOptions.expiringAfter(Duration.ofHours(1)))
+            .isApplied());
+    try (SourceWorker worker =
+        new SourceWorker(
+            Map.of("gamut.addresses", CLUSTER.addresses().getFirst(), "tables", "source"))) {
+      worker.restart(1);
+      worker.pollUntil(() -> !worker.published.isEmpty());
+      worker.published.forEach(record -> add(record.key(), record.value()));
+    }
+    put("copy", "event", "none");
+    assertEquals(binary, copy.get(key).value().orElseThrow().bytes());
+    assertEquals(
+        (double) source.get(key).item().orElseThrow().deadlineMillis(),
+        (double) copy.get(key).item().orElseThrow().deadlineMillis(),
+        5_000);
+  }
+
+  @Test
+  void aMissingOrCounterTableFailsTheTaskInsteadOfFillingTheDeadLetterQueue() {
+    GAMUT.createTable(TableSpec.leaderless("likes").counters().withPartitions(1));
+    add("a", "1");
+    assertThrows(ConnectException.class, () -> put("missing", "json", "all"));
+    assertThrows(ConnectException.class, () -> put("likes", "json", "all"));
+    assertEquals(List.of(), deadLetters);
+  }
+}

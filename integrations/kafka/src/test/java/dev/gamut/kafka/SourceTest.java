@@ -1,0 +1,229 @@
+package dev.gamut.kafka;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.client.EmbeddedCluster;
+import dev.gamut.client.EmbeddedConfig;
+import dev.gamut.client.Gamut;
+import dev.gamut.client.Table;
+import dev.gamut.model.Key;
+import dev.gamut.model.PartitionBy;
+import dev.gamut.model.TableId;
+import dev.gamut.model.TableSpec;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.ExactlyOnceSupport;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+final class SourceTest {
+  private static final EmbeddedCluster CLUSTER =
+      Gamut.embedded(EmbeddedConfig.inMemory().withNodes(3));
+  private static final Gamut GAMUT = CLUSTER.client();
+  private static final Duration HOUR = Duration.ofHours(1);
+  private static final String PADDING = "x".repeat(4_000);
+
+  /// Several times what a task buffers, so that a restart interrupts the snapshot.
+  private static final int LARGE = 4_000;
+
+  @AfterAll
+  static void stop() {
+    CLUSTER.close();
+  }
+
+  private static Map<String, String> settings(String table) {
+    return Map.of("gamut.addresses", String.join(",", CLUSTER.addresses()), "tables", table);
+  }
+
+  private static Table filled(TableSpec spec, int count) {
+    Table table = GAMUT.createTable(spec.withPartitions(3).withChanges(HOUR));
+    var writes =
+        IntStream.range(0, count).mapToObj(i -> table.async().put("k" + i, PADDING)).toList();
+    writes.forEach(write -> assertTrue(write.join().isApplied()));
+    return table;
+  }
+
+  /// Updates, deletes and creates keys throughout the table.
+  private static void modify(Table table, int round) {
+    var writes =
+        IntStream.range(0, 300)
+            .mapToObj(
+                i -> {
+                  String key = "k" + (i * 13 + round);
+                  return i % 4 == 0
+                      ? table.async().delete(key)
+                      : table.async().put(key, "round " + round);
+                })
+            .toList();
+    writes.forEach(write -> assertTrue(write.join().isApplied()));
+  }
+
+  private static Map<String, String> contents(Table table) {
+    return table.scan().stream().collect(Collectors.toMap(row -> row.keyText(), row -> row.text()));
+  }
+
+  private static @Nullable String text(@Nullable Struct item) {
+    return item == null ? null : item.getString("value");
+  }
+
+  /// @param isExact whether each event must start from the value that the previous one left
+  private static Map<String, String> replay(List<SourceRecord> records, boolean isExact) {
+    Map<String, String> state = new HashMap<>();
+    for (SourceRecord record : records) {
+      String key = ((Struct) record.key()).getString("key");
+      if (!(record.value() instanceof Struct event)) {
+        assertFalse(state.containsKey(key), "a tombstone without a delete");
+        continue;
+      }
+      String after = text(event.getStruct("after"));
+      String old = after == null ? state.remove(key) : state.put(key, after);
+      assertTrue(
+          !isExact || Objects.equals(old, text(event.getStruct("before"))),
+          () -> "event " + event.get("op") + " of " + key + " is repeated or follows a gap");
+    }
+    return state;
+  }
+
+  private static void awaitContents(SourceWorker worker, Table table, boolean isExact)
+      throws InterruptedException {
+    Map<String, String> expected = contents(table);
+    worker.pollUntil(() -> replay(worker.published, isExact).equals(expected));
+  }
+
+  @Test
+  void restartsDuringTheSnapshotRepeatAndSkipNothing() throws Exception {
+    Table table = filled(TableSpec.consensus("restarts"), LARGE);
+    try (SourceWorker worker = new SourceWorker(settings("restarts"))) {
+      for (int round = 1; round <= 3; round++) {
+        int published = worker.published.size();
+        worker.restart(1 + round % 2);
+        worker.pollUntil(() -> worker.published.size() > published + 400);
+        assertTrue(worker.inPhase(Offset.Phase.SNAPSHOT) > 0);
+        modify(table, round);
+      }
+      worker.restart(2);
+      awaitContents(worker, table, true);
+      modify(table, 4);
+      awaitContents(worker, table, true);
+      assertTrue(worker.published.stream().anyMatch(record -> record.value() == null));
+    }
+  }
+
+  @Test
+  void migrationsPreserveTheOrderOfEachKey() throws Exception {
+    Table table = filled(TableSpec.consensus("migrated"), 100);
+    try (SourceWorker worker = new SourceWorker(settings("migrated"))) {
+      worker.restart(4);
+      worker.pollUntil(() -> worker.inPhase(Offset.Phase.CHANGES) == 3);
+      modify(table, 1);
+      assertTrue(table.convert(spec -> spec.withPartitions(5), HOUR));
+      modify(table, 1);
+      awaitContents(worker, table, true);
+      worker.close();
+      modify(table, 14);
+      assertTrue(table.convert(spec -> spec.withPartitions(2), HOUR));
+      modify(table, 27);
+      worker.restart(2);
+      awaitContents(worker, table, true);
+    }
+  }
+
+  @Test
+  void aMigrationDuringTheSnapshotStartsAnother() throws Exception {
+    Table table = filled(TableSpec.consensus("interrupted"), LARGE / 2);
+    try (SourceWorker worker = new SourceWorker(settings("interrupted"))) {
+      worker.restart(1);
+      worker.pollUntil(() -> !worker.published.isEmpty());
+      worker.close();
+      assertEquals(0, worker.inPhase(Offset.Phase.CHANGES));
+      modify(table, 1);
+      assertTrue(table.convert(spec -> spec.withPartitions(2), HOUR));
+      modify(table, 2);
+      worker.restart(2);
+      awaitContents(worker, table, false);
+    }
+  }
+
+  @Test
+  void aLeaderlessTableConvergesAndIsNotExactlyOnce() throws Exception {
+    Table table = filled(TableSpec.leaderless("leaderless").lastWriterWins(), LARGE / 2);
+    assertEquals(
+        ExactlyOnceSupport.UNSUPPORTED,
+        new GamutSourceConnector().exactlyOnceSupport(settings("leaderless")));
+    try (SourceWorker worker = new SourceWorker(settings("leaderless"))) {
+      worker.restart(1);
+      worker.pollUntil(() -> !worker.published.isEmpty());
+      modify(table, 1);
+      worker.restart(2);
+      awaitContents(worker, table, false);
+    }
+  }
+
+  @Test
+  void aRecreatedTableFailsTheTask() throws Exception {
+    filled(TableSpec.consensus("recreated"), 10);
+    try (SourceWorker worker = new SourceWorker(settings("recreated"))) {
+      worker.restart(1);
+      worker.pollUntil(() -> worker.inPhase(Offset.Phase.CHANGES) == 3);
+      worker.close();
+      GAMUT.dropTable("recreated");
+      filled(TableSpec.consensus("recreated"), 1);
+      worker.restart(1);
+      ConnectException failure =
+          assertThrows(ConnectException.class, () -> worker.pollUntil(() -> false));
+      assertTrue(String.valueOf(failure.getMessage()).contains("reset its offsets"));
+    }
+  }
+
+  @Test
+  void validationNamesATableWithoutAFeed() {
+    GAMUT.createTable(TableSpec.consensus("plain").withPartitions(1));
+    String errors =
+        new GamutSourceConnector()
+            .validate(settings("plain")).configValues().stream()
+                .flatMap(value -> value.errorMessages().stream())
+                .collect(Collectors.joining());
+    assertTrue(errors.contains("table plain has no change feed"), errors);
+  }
+
+  @Test
+  void offsetsOfFormat1AreRead() {
+    Map<String, Object> stored =
+        Map.of(
+            "format",
+            1L,
+            "tableId",
+            7L,
+            "partitions",
+            8L,
+            "start",
+            "SNAPSHOT",
+            "phase",
+            "SNAPSHOT",
+            "position",
+            "start",
+            "cursor",
+            "610001");
+    assertEquals(
+        new Offset(
+            new TableId(7),
+            8,
+            Offset.Start.SNAPSHOT,
+            Offset.Phase.SNAPSHOT,
+            "start",
+            Key.of("a").place(PartitionBy.RANGE)),
+        Offset.of(stored));
+  }
+}

@@ -1,0 +1,41 @@
+package dev.gamut.spark;
+
+import java.util.Map;
+import org.apache.spark.sql.connector.catalog.Table;
+import org.apache.spark.sql.connector.catalog.TableProvider;
+import org.apache.spark.sql.connector.expressions.Transform;
+import org.apache.spark.sql.sources.DataSourceRegister;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import org.jspecify.annotations.Nullable;
+
+/// The data source `gamut`. See `docs/how-to/integrate/spark.md`.
+///
+/// Spark creates an instance for each `load` or `save`, so the snapshot from which a schema was
+/// inferred is also the one that its DataFrame reads.
+public final class GamutSource implements TableProvider, DataSourceRegister {
+  private @Nullable LeasedSnapshot inferredFrom;
+
+  @Override
+  public String shortName() {
+    return "gamut";
+  }
+
+  @Override
+  public boolean supportsExternalMetadata() {
+    return true;
+  }
+
+  @Override
+  public StructType inferSchema(CaseInsensitiveStringMap given) {
+    SourceOptions options = SourceOptions.of(given);
+    inferredFrom = LeasedSnapshot.of(options);
+    return SchemaInference.infer(options, inferredFrom.use());
+  }
+
+  @Override
+  public Table getTable(
+      StructType schema, Transform[] partitioning, Map<String, String> properties) {
+    return new SparkTable(SourceOptions.of(properties), schema, inferredFrom);
+  }
+}

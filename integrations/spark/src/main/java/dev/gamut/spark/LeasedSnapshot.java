@@ -1,0 +1,95 @@
+package dev.gamut.spark;
+
+import dev.gamut.base.Invariant;
+import dev.gamut.base.Text;
+import dev.gamut.client.Snapshot;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.apache.spark.SparkContext;
+
+/// A snapshot that the driver keeps open for a DataFrame. Thread-safe.
+///
+/// Spark does not tell a source when a DataFrame is no longer needed, and may recompute it at any
+/// time. A snapshot therefore stays open until it has been idle for some time while no job runs.
+final class LeasedSnapshot {
+  /// A partition allows 100 open snapshots, for all of its clients together.
+  private static final int OPEN_MAX = 32;
+
+  private static final Set<LeasedSnapshot> OPEN = ConcurrentHashMap.newKeySet();
+  private static final ScheduledExecutorService TIMER =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("gamut-snapshots").factory());
+
+  static {
+    var unused =
+        TIMER.scheduleWithFixedDelay(
+            () -> OPEN.forEach(LeasedSnapshot::closeIfIdle), 1, 1, TimeUnit.SECONDS);
+    Runtime.getRuntime().addShutdownHook(new Thread(LeasedSnapshot::closeAll));
+  }
+
+  private final SourceOptions options;
+  private final SparkContext spark = SparkContext.getOrCreate();
+  private final Snapshot snapshot;
+  private volatile long usedNanos = System.nanoTime();
+
+  private LeasedSnapshot(SourceOptions options) {
+    this.options = options;
+    snapshot = options.client().snapshot(options.snapshotTables().toArray(String[]::new));
+  }
+
+  /// Takes a snapshot, or returns the open one with the same name.
+  static synchronized LeasedSnapshot of(SourceOptions options) {
+    for (LeasedSnapshot open : options.snapshotName().isEmpty() ? Set.<LeasedSnapshot>of() : OPEN) {
+      if (open.options.snapshotName().equals(options.snapshotName())
+          && open.options.connection().equals(options.connection())) {
+        Invariant.require(
+            open.snapshot.tables().contains(options.table()),
+            "snapshot %s has only the tables %s; list %s in snapshotTables when you first load it",
+            options.snapshotName(),
+            open.snapshot.tables(),
+            options.table());
+        return open;
+      }
+    }
+    if (OPEN.size() >= OPEN_MAX) {
+      OPEN.stream()
+          .min(Comparator.comparingLong(each -> each.usedNanos))
+          .ifPresent(LeasedSnapshot::close);
+    }
+    LeasedSnapshot taken = new LeasedSnapshot(options);
+    OPEN.add(taken);
+    return taken;
+  }
+
+  Snapshot use() {
+    usedNanos = System.nanoTime();
+    if (!OPEN.contains(this)) {
+      throw new IllegalStateException(
+          Text.format(
+              "the snapshot of table %s was released, because it was idle for %d seconds or %d others were used since; call load() again, or raise snapshotIdleSeconds",
+              options.table(), options.snapshotIdleSeconds(), OPEN_MAX));
+    }
+    return snapshot;
+  }
+
+  private void closeIfIdle() {
+    boolean isIdle =
+        System.nanoTime() - usedNanos > TimeUnit.SECONDS.toNanos(options.snapshotIdleSeconds());
+    if (spark.isStopped() || (isIdle && spark.statusTracker().getActiveJobIds().length == 0)) {
+      close();
+    }
+  }
+
+  private void close() {
+    OPEN.remove(this);
+    snapshot.close();
+  }
+
+  private static void closeAll() {
+    OPEN.forEach(LeasedSnapshot::close);
+  }
+}

@@ -1,0 +1,228 @@
+package dev.gamut.spark;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Invariant;
+import dev.gamut.connector.Upserts;
+import dev.gamut.model.Key;
+import dev.gamut.model.Value;
+import dev.gamut.schema.ItemRow;
+import dev.gamut.schema.JsonValue;
+import dev.gamut.schema.JsonValue.JsonArray;
+import dev.gamut.schema.JsonValue.JsonNumber;
+import dev.gamut.schema.JsonValue.JsonObject;
+import dev.gamut.schema.JsonValue.JsonString;
+import dev.gamut.schema.JsonValue.Literal;
+import dev.gamut.schema.JsonValue.Member;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.util.ArrayData;
+import org.apache.spark.sql.catalyst.util.MapData;
+import org.apache.spark.sql.types.ArrayType;
+import org.apache.spark.sql.types.BinaryType;
+import org.apache.spark.sql.types.BooleanType;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DateType;
+import org.apache.spark.sql.types.Decimal;
+import org.apache.spark.sql.types.DecimalType;
+import org.apache.spark.sql.types.IntegerType;
+import org.apache.spark.sql.types.LongType;
+import org.apache.spark.sql.types.MapType;
+import org.apache.spark.sql.types.NullType;
+import org.apache.spark.sql.types.NumericType;
+import org.apache.spark.sql.types.StringType;
+import org.apache.spark.sql.types.StructField;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.sql.types.TimestampNTZType;
+import org.apache.spark.sql.types.TimestampType;
+import org.apache.spark.unsafe.types.UTF8String;
+import org.jspecify.annotations.Nullable;
+
+/// Converts Spark rows to items: the key columns become the key, and the others a JSON document.
+final class RowEncoder {
+  private final StructType schema;
+  private final Map<String, Integer> keyColumns = new HashMap<>();
+  private final Encoder document;
+
+  private interface Encoder {
+    /// Converts a value that is not null.
+    JsonValue encode(Object value);
+  }
+
+  /// @throws IllegalArgumentException if the schema has no key or an unsupported type
+  RowEncoder(SourceOptions options, StructType schema) {
+    this.schema = schema;
+    List<String> names = List.of(schema.fieldNames());
+    String sort =
+        options.sortColumn().isEmpty() && names.contains("_sort") ? "_sort" : options.sortColumn();
+    for (String added : ItemRow.ADDED) {
+      keyColumns.put(added, names.indexOf(added));
+    }
+    keyColumns.put("_key", keyColumn(options.keyColumn(), "keyColumn"));
+    keyColumns.put("_sort", sort.isEmpty() ? -1 : keyColumn(sort, "sortColumn"));
+    document = struct(schema, true);
+  }
+
+  private int keyColumn(String name, String option) {
+    int index = List.of(schema.fieldNames()).indexOf(name);
+    Invariant.require(
+        index >= 0,
+        "the DataFrame has no column %s; name the key with the option %s",
+        name,
+        option);
+    DataType type = schema.fields()[index].dataType();
+    Invariant.require(
+        type instanceof StringType
+            || type instanceof BinaryType
+            || type instanceof LongType
+            || type instanceof IntegerType,
+        "the key column %s has the type %s; cast it to string",
+        name,
+        type.simpleString());
+    return index;
+  }
+
+  Upserts.Write encode(InternalRow row) {
+    Key key = new Key(keyPart(row, "_key"), keyPart(row, "_sort"));
+    Invariant.require(!key.partitionKey().isEmpty(), "a row has a null or empty key");
+    Invariant.require(
+        !Boolean.TRUE.equals(column(row, "_value_is_base64")),
+        "item %s has a binary value, but only documents can be written",
+        key);
+    return new Upserts.Write(key, Value.document(document.encode(row).toJson()));
+  }
+
+  private @Nullable Object column(InternalRow row, String name) {
+    int index = keyColumns.getOrDefault(name, -1);
+    return index < 0 || row.isNullAt(index)
+        ? null
+        : row.get(index, schema.fields()[index].dataType());
+  }
+
+  private Bytes keyPart(InternalRow row, String name) {
+    return switch (column(row, name)) {
+      case null -> Bytes.EMPTY;
+      case byte[] bytes -> Bytes.wrap(bytes.clone());
+      case Object value when Boolean.TRUE.equals(column(row, name + "_is_base64")) ->
+          Bytes.wrap(Base64.getDecoder().decode(value.toString()));
+      case UTF8String text -> Bytes.wrap(text.getBytes().clone());
+      case Object value -> Bytes.utf8(value.toString());
+    };
+  }
+
+  /// Omits null fields, and at the top level the columns that Gamut adds.
+  private static Encoder struct(StructType type, boolean isTopLevel) {
+    StructField[] fields = type.fields();
+    List<FieldOrigin> origins =
+        Stream.of(fields).map(field -> FieldOrigin.of(field, isTopLevel)).toList();
+    List<Encoder> encoders =
+        IntStream.range(0, fields.length)
+            .mapToObj(i -> encoder(fields[i].dataType(), origins.get(i).isJson()))
+            .toList();
+    // Of repeated names, the one that takes effect must come last.
+    List<Integer> order =
+        IntStream.range(0, fields.length)
+            .boxed()
+            .filter(i -> !ItemRow.isAdded(origins.get(i).name()))
+            .sorted(Comparator.comparingInt(i -> -origins.get(i).name().repeats()))
+            .toList();
+    return value -> {
+      InternalRow row = (InternalRow) value;
+      List<Member> members = new ArrayList<>();
+      for (int i : order) {
+        if (!row.isNullAt(i)) {
+          members.add(
+              new Member(
+                  origins.get(i).name(), encoders.get(i).encode(row.get(i, fields[i].dataType()))));
+        }
+      }
+      return new JsonObject(members);
+    };
+  }
+
+  private static Encoder encoder(DataType type, boolean isJson) {
+    return switch (type) {
+      case StructType struct -> struct(struct, false);
+      case ArrayType array -> {
+        Encoder element = encoder(array.elementType(), isJson);
+        yield value -> new JsonArray(elements((ArrayData) value, array.elementType(), element));
+      }
+      case MapType map -> map(map, isJson);
+      case StringType unused when isJson -> value -> json(value.toString());
+      case StringType unused -> value -> new JsonString(value.toString());
+      case BooleanType unused -> value -> (Boolean) value ? Literal.TRUE : Literal.FALSE;
+      case DecimalType unused ->
+          value -> new JsonNumber(((Decimal) value).toJavaBigDecimal().toPlainString());
+      case NumericType unused -> RowEncoder::number;
+      case BinaryType unused ->
+          value -> new JsonString(Base64.getEncoder().encodeToString((byte[]) value));
+      case DateType unused ->
+          value -> new JsonString(LocalDate.ofEpochDay((Integer) value).toString());
+      case TimestampType unused -> value -> new JsonString(instant(value).toString());
+      case TimestampNTZType unused ->
+          value ->
+              new JsonString(
+                  DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(
+                      instant(value).atOffset(ZoneOffset.UTC)));
+      case NullType unused -> value -> Literal.NULL;
+      default ->
+          throw new IllegalArgumentException(
+              "the type " + type.simpleString() + " cannot be written as JSON; cast it to string");
+    };
+  }
+
+  private static Encoder map(MapType type, boolean isJson) {
+    Encoder names = encoder(type.keyType(), false);
+    Encoder values = encoder(type.valueType(), isJson);
+    return value -> {
+      MapData map = (MapData) value;
+      Iterator<JsonValue> encoded = elements(map.valueArray(), type.valueType(), values).iterator();
+      List<Member> members = new ArrayList<>();
+      for (JsonValue name : elements(map.keyArray(), type.keyType(), names)) {
+        members.add(
+            new Member(
+                name instanceof JsonString(String text) ? text : name.toJson(), encoded.next()));
+      }
+      return new JsonObject(members);
+    };
+  }
+
+  private static List<JsonValue> elements(ArrayData array, DataType type, Encoder encoder) {
+    return IntStream.range(0, array.numElements())
+        .mapToObj(i -> array.isNullAt(i) ? Literal.NULL : encoder.encode(array.get(i, type)))
+        .toList();
+  }
+
+  private static JsonValue json(String text) {
+    String fault = Value.document(text).fault();
+    Invariant.require(
+        fault == null,
+        "a column with values of several JSON types must contain JSON text: %s",
+        String.valueOf(fault));
+    return JsonValue.parse(text);
+  }
+
+  private static JsonValue number(Object value) {
+    Invariant.require(
+        Double.isFinite(((Number) value).doubleValue()),
+        "JSON cannot represent %s; replace it with null",
+        value);
+    return new JsonNumber(value.toString());
+  }
+
+  private static Instant instant(Object micros) {
+    return Instant.EPOCH.plus((Long) micros, ChronoUnit.MICROS);
+  }
+}

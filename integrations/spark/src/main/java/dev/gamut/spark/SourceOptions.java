@@ -1,0 +1,111 @@
+package dev.gamut.spark;
+
+import dev.gamut.base.Invariant;
+import dev.gamut.client.Gamut;
+import dev.gamut.client.SnapshotSplit;
+import dev.gamut.connector.ConnectionSettings;
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.spark.SparkContext;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+
+/// The options of a read or write.
+///
+/// @param snapshotName empty unless DataFrames share the snapshot
+/// @param snapshotTables the tables in that snapshot
+/// @param minSplits 0 for the default parallelism of the application
+record SourceOptions(
+    ConnectionSettings connection,
+    String table,
+    String snapshotName,
+    List<String> snapshotTables,
+    long snapshotIdleSeconds,
+    int minSplits,
+    String keyColumn,
+    String sortColumn)
+    implements Serializable {
+  private static final List<String> NAMES =
+      List.of(
+          "addresses",
+          "credentials",
+          "token",
+          "site",
+          "table",
+          "path",
+          "snapshot",
+          "snapshotTables",
+          "snapshotIdleSeconds",
+          "minSplits",
+          "keyColumn",
+          "sortColumn");
+
+  /// The clients of this JVM. Their threads do not prevent it from exiting.
+  private static final Map<ConnectionSettings, Gamut> CLIENTS = new ConcurrentHashMap<>();
+
+  static SourceOptions of(Map<String, String> given) {
+    for (String name : given.keySet()) {
+      Invariant.require(
+          NAMES.stream().anyMatch(name::equalsIgnoreCase),
+          "unknown option %s; the options are %s",
+          name,
+          NAMES);
+    }
+    var options = new CaseInsensitiveStringMap(given);
+    String table = options.getOrDefault("table", options.getOrDefault("path", ""));
+    Invariant.require(!table.isEmpty(), "specify the table with .option(\"table\", NAME)");
+    String snapshot = options.getOrDefault("snapshot", "");
+    Invariant.require(
+        !snapshot.isEmpty() || !options.containsKey("snapshotTables"),
+        "snapshotTables requires the option snapshot, a name that the DataFrames share");
+    String tables = table + "," + options.getOrDefault("snapshotTables", "");
+    var connection =
+        new ConnectionSettings(
+            options.getOrDefault("addresses", ""),
+            options.getOrDefault("credentials", ""),
+            options.getOrDefault("token", ""),
+            options.getOrDefault("site", ""));
+    return new SourceOptions(
+        connection,
+        table,
+        snapshot,
+        Stream.of(tables.split("[\\s,]+")).distinct().toList(),
+        options.getLong("snapshotIdleSeconds", 900),
+        options.getInt("minSplits", 0),
+        options.getOrDefault("keyColumn", "_key"),
+        options.getOrDefault("sortColumn", ""));
+  }
+
+  Gamut client() {
+    return CLIENTS.computeIfAbsent(connection, ConnectionSettings::connect);
+  }
+
+  /// Divides or combines splits into tasks. Call it on the driver.
+  List<List<String>> tasks(List<SnapshotSplit> splits) {
+    if (splits.isEmpty()) {
+      return List.of();
+    }
+    int wanted = minSplits > 0 ? minSplits : SparkContext.getOrCreate().defaultParallelism();
+    Map<Integer, List<SnapshotSplit>> byPartition =
+        splits.stream()
+            .collect(
+                Collectors.groupingBy(SnapshotSplit::partition, TreeMap::new, Collectors.toList()));
+    List<List<String>> tasks = new ArrayList<>();
+    for (List<SnapshotSplit> ofPartition : byPartition.values()) {
+      if (ofPartition.size() == 1) {
+        ofPartition
+            .getFirst()
+            .divide(Math.ceilDiv(wanted, byPartition.size()))
+            .forEach(part -> tasks.add(List.of(part.toString())));
+      } else {
+        tasks.add(ofPartition.stream().map(SnapshotSplit::toString).toList());
+      }
+    }
+    return tasks;
+  }
+}

@@ -1,0 +1,59 @@
+package dev.gamut.spark;
+
+import java.util.Set;
+import org.apache.spark.sql.connector.catalog.SupportsRead;
+import org.apache.spark.sql.connector.catalog.SupportsWrite;
+import org.apache.spark.sql.connector.catalog.TableCapability;
+import org.apache.spark.sql.connector.read.ScanBuilder;
+import org.apache.spark.sql.connector.write.LogicalWriteInfo;
+import org.apache.spark.sql.connector.write.Write;
+import org.apache.spark.sql.connector.write.WriteBuilder;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import org.jspecify.annotations.Nullable;
+
+/// A table of a cluster with the schema of a DataFrame.
+final class SparkTable implements SupportsRead, SupportsWrite {
+  private final SourceOptions options;
+  private final StructType schema;
+  private @Nullable LeasedSnapshot snapshot;
+
+  /// @param snapshot null to take one for the first query
+  SparkTable(SourceOptions options, StructType schema, @Nullable LeasedSnapshot snapshot) {
+    this.options = options;
+    this.schema = schema;
+    this.snapshot = snapshot;
+  }
+
+  @Override
+  public String name() {
+    return "gamut." + options.table();
+  }
+
+  @Override
+  @SuppressWarnings("deprecation") // Its replacement loses the metadata of nested fields.
+  public StructType schema() {
+    return schema;
+  }
+
+  @Override
+  public Set<TableCapability> capabilities() {
+    return Set.of(TableCapability.BATCH_READ, TableCapability.BATCH_WRITE);
+  }
+
+  @Override
+  public synchronized ScanBuilder newScanBuilder(CaseInsensitiveStringMap unused) {
+    snapshot = snapshot == null ? LeasedSnapshot.of(options) : snapshot;
+    return new SnapshotScan.Builder(options, schema, snapshot);
+  }
+
+  @Override
+  public WriteBuilder newWriteBuilder(LogicalWriteInfo info) {
+    return new WriteBuilder() {
+      @Override
+      public Write build() {
+        return new UpsertWrite(options, info.schema());
+      }
+    };
+  }
+}

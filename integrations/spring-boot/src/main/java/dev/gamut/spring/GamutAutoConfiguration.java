@@ -1,0 +1,76 @@
+package dev.gamut.spring;
+
+import dev.gamut.client.CallListener;
+import dev.gamut.client.ClientOptions;
+import dev.gamut.client.EmbeddedCluster;
+import dev.gamut.client.EmbeddedConfig;
+import dev.gamut.client.Gamut;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.List;
+import java.util.Optional;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/// Provides a [Gamut] client with a health indicator and metrics. See
+/// `docs/how-to/integrate/spring-boot.md`.
+@AutoConfiguration
+@EnableConfigurationProperties(GamutProperties.class)
+public final class GamutAutoConfiguration {
+  @Bean
+  @ConditionalOnMissingBean
+  @ConditionalOnBooleanProperty("gamut.embedded.enabled")
+  EmbeddedCluster gamutEmbeddedCluster(GamutProperties properties) {
+    if (Runtime.version().feature() < 25) {
+      throw new IllegalStateException(
+          "gamut.embedded.enabled requires Java 25; run the tests on it, or connect to a cluster");
+    }
+    return Gamut.embedded(EmbeddedConfig.inMemory().withNodes(properties.embedded().nodes()));
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  Gamut gamut(
+      GamutProperties properties,
+      Optional<EmbeddedCluster> embedded,
+      ObjectProvider<CallListener> listeners,
+      ObjectProvider<GamutOptionsCustomizer> customizers) {
+    ClientOptions options = properties.options(embedded.orElse(null));
+    List<CallListener> all = listeners.orderedStream().toList();
+    if (!all.isEmpty()) {
+      options = options.withCallListener(all.size() == 1 ? all.getFirst() : new CallListeners(all));
+    }
+    for (GamutOptionsCustomizer customizer : customizers.orderedStream().toList()) {
+      options = customizer.customize(options);
+    }
+    return Gamut.connect(options);
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(HealthIndicator.class)
+  @ConditionalOnEnabledHealthIndicator("gamut")
+  static final class HealthConfiguration {
+    @Bean
+    @ConditionalOnMissingBean(name = "gamutHealthIndicator")
+    HealthIndicator gamutHealthIndicator(ObjectProvider<Gamut> clients) {
+      return new GamutHealthIndicator(clients.orderedStream().toList());
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(MeterRegistry.class)
+  static final class MetricsConfiguration {
+    /// A binder receives the registry late, so that a meter may depend on the client.
+    @Bean
+    CallTimers gamutCallTimers() {
+      return new CallTimers();
+    }
+  }
+}

@@ -1,0 +1,278 @@
+"""Kills a broker, a Connect worker and each node in turn, while the example connectors run.
+
+Usage: kafka_test.py KAFKA_JARS CONNECTOR_JAR
+"""
+
+import http.client
+import json
+import os
+import random
+import shutil
+import socket
+import sys
+import threading
+import time
+from collections import defaultdict
+from concurrent.futures import ThreadPoolExecutor
+
+import gamutdb
+from confluent_kafka import Consumer, Producer, TopicPartition
+
+from testbed import HOME, Testbed, expect, free_ports, kill, step, wait_for
+
+PARTITIONS = 4
+TOMBSTONE = "tombstone"
+
+
+class Kafka:
+    def __init__(self, testbed, jars, connector):
+        self.testbed = testbed
+        java = f"{os.environ['GAMUT_JAVA21_HOME']}/bin/java"
+        self.java = [
+            java,
+            "-Xmx1g",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            f"{jars}/*",
+        ]
+        self.port = free_ports(3)
+        self.servers = f"127.0.0.1:{self.port}"
+        self.restarted_tasks = 0
+        (testbed.directory / "plugins").mkdir()
+        shutil.copy(connector, testbed.directory / "plugins")
+        self.configure()
+        formatting = [
+            "kafka.tools.StorageTool",
+            "format",
+            "-t",
+            "A" * 21 + "g",
+            "-c",
+            self.file("broker"),
+        ]
+        expect(testbed.start("broker", [*self.java, *formatting]).wait(), 0, "formatting")
+
+    def file(self, name):
+        return self.testbed.directory / f"{name}.properties"
+
+    def configure(self):
+        directory, controller = self.testbed.directory, f"127.0.0.1:{self.port + 1}"
+        self.file("broker").write_text(f"""
+            process.roles=broker,controller
+            node.id=1
+            controller.quorum.voters=1@{controller}
+            controller.listener.names=CONTROLLER
+            listeners=PLAINTEXT://{self.servers},CONTROLLER://{controller}
+            log.dirs={directory}/kafka
+            offsets.topic.replication.factor=1
+            offsets.topic.num.partitions=1
+            transaction.state.log.replication.factor=1
+            transaction.state.log.num.partitions=1
+            transaction.state.log.min.isr=1
+            group.initial.rebalance.delay.ms=0
+            broker.session.timeout.ms=4000
+            broker.heartbeat.interval.ms=1000
+            """)
+        topics = "".join(
+            f"{each}.storage.topic=connect-{each}\n{each}.storage.replication.factor=1\n"
+            for each in ("config", "offset", "status")
+        )
+        self.file("worker").write_text(f"""
+            bootstrap.servers={self.servers}
+            group.id=connect
+            listeners=http://127.0.0.1:{self.port + 2}
+            plugin.path={directory}/plugins
+            plugin.discovery=service_load
+            exactly.once.source.support=enabled
+            key.converter=org.apache.kafka.connect.json.JsonConverter
+            value.converter=org.apache.kafka.connect.json.JsonConverter
+            offset.storage.partitions=1
+            status.storage.partitions=1
+            scheduled.rebalance.max.delay.ms=0
+            consumer.session.timeout.ms=10000
+            {topics}""")
+
+    def start_broker(self):
+        self.broker = self.testbed.start("broker", [*self.java, "kafka.Kafka", self.file("broker")])
+
+        def is_listening():
+            with socket.socket() as probe:
+                return probe.connect_ex(("127.0.0.1", self.port)) == 0
+
+        wait_for("the broker", is_listening)
+
+    def start_worker(self):
+        main = "org.apache.kafka.connect.cli.ConnectDistributed"
+        self.worker = self.testbed.start("worker", [*self.java, main, self.file("worker")])
+        wait_for("the worker", lambda: self.rest("GET", "/health")[0] == 200)
+
+    def rest(self, method, path, body=None):
+        connection = http.client.HTTPConnection("127.0.0.1", self.port + 2, timeout=100)
+        try:
+            connection.request(
+                method, path, body and json.dumps(body), {"Content-Type": "application/json"}
+            )
+            response = connection.getresponse()
+            return response.status, response.read().decode()
+        except OSError as error:
+            return None, str(error)
+        finally:
+            connection.close()
+
+    def deploy(self, name, **changes):
+        config = json.loads((HOME / "examples" / "kafka" / f"{name}.json").read_text())
+        config["gamut.addresses"] = ",".join(self.testbed.native)
+        config["gamut.credentials"] = str(self.testbed.credentials)
+        return self.rest("PUT", f"/connectors/{name}/config", config | changes)
+
+    def restart_failed_tasks(self):
+        """Kafka Connect fails a task whose transaction a broker outage has interrupted."""
+        status, body = self.rest("GET", "/connectors?expand=status")
+        for name, connector in json.loads(body).items() if status == 200 else []:
+            for task in connector["status"]["tasks"]:
+                if task["state"] == "FAILED":
+                    assert "dev.gamut" not in task["trace"], task["trace"]
+                    self.restarted_tasks += 1
+                    self.rest("POST", f"/connectors/{name}/tasks/{task['id']}/restart")
+
+
+class Topic:
+    """Reads the committed records of a topic."""
+
+    def __init__(self, kafka, name, partitions=1):
+        settings = {"bootstrap.servers": kafka.servers, "group.id": "test", "log_level": 0}
+        self.consumer = Consumer(
+            settings | {"isolation.level": "read_committed", "enable.auto.commit": False}
+        )
+        self.name, self.partitions, self.records = name, partitions, []
+        wait_for(f"topic {name}", lambda: name in self.consumer.list_topics(timeout=30).topics)
+        self.consumer.assign([TopicPartition(name, i, 0) for i in range(partitions)])
+
+    def count(self):
+        while batch := self.consumer.consume(10000, 0.2):
+            self.records += [each for each in batch if not each.error()]
+            if len(batch) < 10000:
+                break
+        return len(self.records)
+
+
+class Writers:
+    """Each thread owns some keys, and records its acknowledged writes in order."""
+
+    def __init__(self, table):
+        self.table = table
+        self.expected = defaultdict(list)
+        self.is_done = threading.Event()
+
+    def count(self):
+        return sum(len(values) for values in list(self.expected.values()))
+
+    def load(self):
+        for first in range(0, 2000, 500):
+            items = {f"k{i}": {"n": 0} for i in range(first, first + 500)}
+            assert all(isinstance(each, str) for each in self.table.put_many(items))
+            self.expected.update({key: [value] for key, value in items.items()})
+
+    def run(self, thread):
+        while not self.is_done.wait(0.03):
+            key = f"k{4 * random.randrange(50) + thread}"
+            values = self.expected[key]
+            if values[-1] != TOMBSTONE and random.random() < 0.1:
+                self.table.delete(key)
+                values += [None, TOMBSTONE]
+            else:
+                self.table.put(key, {"n": len(values)})
+                values.append({"n": len(values)})
+
+
+def history(records):
+    found = defaultdict(list)
+    for record in records:
+        event = record.value() and json.loads(record.value())
+        after = event and event["after"] and json.loads(event["after"]["value"])
+        found[json.loads(record.key())["key"]].append(after if event else TOMBSTONE)
+    return found
+
+
+def inject_faults(testbed, kafka, catch_up):
+    step("kill the broker")
+    kill(kafka.broker)
+    time.sleep(3)
+    kafka.start_broker()
+    catch_up()
+    step("kill the worker")
+    kill(kafka.worker)
+    kafka.start_worker()
+    catch_up()
+    for node in ("n1", "n2", "n3"):
+        step(f"kill {node}")
+        testbed.gamut("kill", node)
+        catch_up()
+        testbed.gamut("start", node)
+    step("migrate the table")
+    testbed.gamut("table", "alter", "orders", "--partitions", 3, "--partition-by", "range")
+    catch_up()
+
+
+def check(testbed, db, kafka):
+    writers = Writers(db.create_table("orders", partitions=PARTITIONS, changes="1h"))
+    copy = db.create_table("orders-copy", partitions=2)
+    db.create_table("carts", partitions=1, strategy="leaderless", changes="1h")
+    writers.load()
+    step("start Kafka")
+    kafka.start_broker()
+    kafka.start_worker()
+    expect(kafka.deploy("source", tables="carts")[0], 400, "exactly-once for a leaderless table")
+    status, body = kafka.deploy("source")
+    expect(status, 201, body)
+    progress = Topic(kafka, "gamut-connect-progress", 4)
+    wait_for("the snapshot", lambda: progress.count() == PARTITIONS)
+    status, body = kafka.deploy("sink")
+    expect(status, 201, body)
+    topic = Topic(kafka, "gamut.orders", 4)
+
+    def catch_up():
+        time.sleep(1)
+        count = writers.count()
+        wait_for("the source", lambda: kafka.restart_failed_tasks() or topic.count() >= count, 240)
+
+    with ThreadPoolExecutor(4) as pool:
+        threads = [pool.submit(writers.run, i) for i in range(4)]
+        try:
+            catch_up()
+            inject_faults(testbed, kafka, catch_up)
+        finally:
+            writers.is_done.set()
+        for thread in threads:
+            thread.result()
+    catch_up()
+    time.sleep(3)
+    expect(topic.count(), writers.count(), "the number of committed records")
+    for key, values in history(topic.records).items():
+        expect(values, writers.expected[key], f"the records of {key}")
+    step(
+        f"{topic.count()} records match; {kafka.restarted_tasks} task restarts"
+    )
+
+    producer = Producer({"bootstrap.servers": kafka.servers})
+    producer.produce("gamut.orders", b'{"no": "event"}', b'"bad"')
+    producer.flush(30)
+    final = {key: values[-1] for key, values in writers.expected.items() if values[-1] != TOMBSTONE}
+    wait_for(
+        "the sink",
+        lambda: kafka.restart_failed_tasks() or {i.key: i.value for i in copy.scan()} == final,
+    )
+    dead_letters = Topic(kafka, "gamut-dead-letters")
+    wait_for("the dead letter", dead_letters.count)
+    expect([record.key() for record in dead_letters.records], [b'"bad"'], "dead letters")
+    step("the sink has copied the table")
+
+
+def main():
+    with Testbed() as testbed:
+        db = gamutdb.connect(*testbed.http, credentials=testbed.credentials, timeout=120)
+        check(testbed, db, Kafka(testbed, *sys.argv[1:]))
+
+
+if __name__ == "__main__":
+    main()
