@@ -49,7 +49,7 @@ func (c *Client) Transact(ctx context.Context, body func(*Tx) error) error {
 			return err
 		}
 		err := tx.commit(ctx)
-		if !hasCode(err, "transaction_conflict") && !tx.isStale(err) {
+		if !hasCode(err, "transaction_conflict") && !tx.isStale(ctx, err) {
 			return err
 		}
 		if pause := backoff(failures); time.Until(deadline) < pause || !sleep(ctx, pause) {
@@ -67,11 +67,8 @@ func (tx *Tx) Get(ctx context.Context, table *Table, key Key) (*Item, error) {
 		return nil, invalid("a key cannot be read after a change in the same transaction", nil)
 	}
 	if !s.isRead && !s.isWritten {
-		plain := &Client{cluster: tx.client.cluster}
-		item, err := plain.Table(table.name).AtLevel("linearizable").Get(ctx, key)
-		if err == nil {
-			s.read = &item.Siblings[0]
-		} else if !errors.Is(err, ErrNotFound) {
+		var err error
+		if s.read, err = tx.read(ctx, s); err != nil {
 			return nil, err
 		}
 		s.isRead = true
@@ -127,16 +124,28 @@ func (tx *Tx) write(table *Table, key Key, o writeOptions, change *changeJSON) *
 	return s
 }
 
-func (s *slot) version() string {
-	if s.read == nil {
+// read returns the current value of a key, or nil if it has none.
+func (tx *Tx) read(ctx context.Context, s *slot) (*Sibling, error) {
+	plain := &Client{cluster: tx.client.cluster}
+	item, err := plain.Table(s.Table).AtLevel("linearizable").Get(ctx, s.key())
+	if errors.Is(err, ErrNotFound) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	return &item.Siblings[0], nil
+}
+
+func versionOf(value *Sibling) string {
+	if value == nil {
 		return ""
 	}
-	return s.read.Version
+	return value.Version
 }
 
 // requireUnchanged replaces the condition of a key that was read with one on its version.
 func (s *slot) requireUnchanged() error {
-	version := s.version()
+	version := versionOf(s.read)
 	if (s.IfVersion != nil && *s.IfVersion != version) || (s.IfAbsent && s.read != nil) || (s.IfPresent && s.read == nil) {
 		reason := "the condition on a key of table " + s.Table + " is not satisfied"
 		return &Error{Outcome: "refused", Code: "condition_not_met", Reason: reason, CurrentVersion: version}
@@ -173,11 +182,16 @@ func (tx *Tx) commit(ctx context.Context) error {
 }
 
 // isStale reports whether a commit failed because an item changed after it was read.
-func (tx *Tx) isStale(err error) bool {
+func (tx *Tx) isStale(ctx context.Context, err error) bool {
 	var failure *Error
 	if !errors.As(err, &failure) || failure.Code != "condition_not_met" || failure.Item == nil {
 		return false
 	}
 	s := tx.slots[*failure.Item]
-	return s.isRead && (s.Change == nil || failure.CurrentVersion != s.version())
+	if !s.isRead || s.Change == nil {
+		return s.isRead
+	}
+	// The same error reports a bound of the change.
+	now, err := tx.read(ctx, s)
+	return err != nil || versionOf(now) != versionOf(s.read)
 }

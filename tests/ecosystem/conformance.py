@@ -57,9 +57,11 @@ def check(testbed, db, clients):
     create_credentials(testbed)
     http, native = Proxy(testbed.http), Proxy(testbed.native)
     proxies = {client: native if client == "java" else http for client in clients}
+    failed = []
     for client, proxy in proxies.items():
         step(f"scenarios: {client}")
-        Scenarios(testbed, db, client, proxy).run()
+        failed += Scenarios(testbed, db, client, proxy).run()
+    expect(failed, [], "failed scenarios")
     step("injected bug")
     detect_injected_bug(testbed, db, http)
     with ExitStack() as stack:
@@ -91,7 +93,7 @@ def main(arguments):
     clients = [each for each in arguments if each != "--overhead"] or CLIENTS
     with (
         Testbed() as testbed,
-        gamutdb.connect(*testbed.http, credentials=testbed.credentials) as db,
+        gamutdb.connect(*testbed.http, credentials=testbed.credentials, decimals=True) as db,
     ):
         (measure if "--overhead" in arguments else check)(testbed, db, clients)
 

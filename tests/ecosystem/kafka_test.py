@@ -250,9 +250,7 @@ def check(testbed, db, kafka):
     expect(topic.count(), writers.count(), "the number of committed records")
     for key, values in history(topic.records).items():
         expect(values, writers.expected[key], f"the records of {key}")
-    step(
-        f"{topic.count()} records match; {kafka.restarted_tasks} task restarts"
-    )
+    step(f"{topic.count()} records match; {kafka.restarted_tasks} task restarts")
 
     producer = Producer({"bootstrap.servers": kafka.servers})
     producer.produce("gamut.orders", b'{"no": "event"}', b'"bad"')

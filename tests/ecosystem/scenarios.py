@@ -3,6 +3,7 @@
 import base64
 import signal
 import time
+import traceback
 from decimal import Decimal
 
 from driver import Driver, key
@@ -29,10 +30,18 @@ class Scenarios:
         )
 
     def run(self):
+        """Returns the names of the failed scenarios."""
+        failed = []
         with self.driver() as self.d:
-            for name, scenario in vars(Scenarios).items():
-                if name.startswith("check_"):
-                    scenario(self)
+            for name in filter(lambda name: name.startswith("check_"), vars(Scenarios)):
+                try:
+                    getattr(self, name)()
+                except Exception:
+                    traceback.print_exc()
+                    failed.append(f"{self.client}: {name}")
+                    self.proxy.reset()
+                    self.d.process.send_signal(signal.SIGCONT)
+        return failed
 
     def table(self, purpose, **options):
         return self.db.create_table(f"{self.client}-{purpose}", partitions=2, **options)
@@ -81,7 +90,7 @@ class Scenarios:
 
     def check_batches_and_paging(self):
         table = self.table("pages")
-        self.testbed.gamut("index", "create", table.name, "by-n", "n")
+        self.testbed.gamut("index", "create", table.name, "by-n", "--field", "n")
         table.put("k1", {"n": 1})
         for first in range(0, 2400, 400):
             keys = [key(f"k{i}") for i in range(first, first + 400)]

@@ -231,7 +231,9 @@ class Checks:
 
 def main():
     with Testbed() as testbed:
-        db = gamutdb.connect(*testbed.http, credentials=testbed.credentials, timeout=60)
+        db = gamutdb.connect(
+            *testbed.http, credentials=testbed.credentials, timeout=60, decimals=True
+        )
         step("start Spark")
         spark, workers = start_spark(testbed, str(Path(sys.argv[1]).resolve()))
         try:

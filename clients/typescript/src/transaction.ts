@@ -50,7 +50,7 @@ export class Transaction {
     if (action?.change)
       throw new Error("a key cannot be read after a change in the same transaction");
     if (action) return action.delete ? undefined : parseItem(key, parse(stringify(action)));
-    slot.read ??= new Table(table.name, this.cluster).get(key, { level: "linearizable" });
+    slot.read ??= this.read(slot);
     const item = await slot.read;
     slot.version = item?.version ?? null;
     return (
@@ -76,6 +76,19 @@ export class Transaction {
   /** Changes a document without reading it. It must be the only write to its key. */
   change<T>(table: Table<T>, key: Key, change: Change): void {
     this.write(table.name, key, { change: changeJson(change) }, {});
+  }
+
+  private read({ table, key }: Slot): Promise<Item<unknown> | undefined> {
+    return new Table(table, this.cluster).get(key, { level: "linearizable" });
+  }
+
+  /** Returns whether a commit failed because an item changed after it was read. */
+  private async isStale(error: unknown, slots: Slot[]): Promise<boolean> {
+    if (!(error instanceof ConditionError)) return false;
+    const slot = slots[error.details.item ?? -1];
+    if (slot?.version === undefined) return false;
+    // The same error reports a bound of the change.
+    return !slot.action?.change || ((await this.read(slot))?.version ?? null) !== slot.version;
   }
 
   private slot(table: string, key: Key): Slot {
@@ -120,7 +133,8 @@ export class Transaction {
       });
       return true;
     } catch (error) {
-      if (hasCode(error, "transaction_conflict") || isStale(error, slots)) return false;
+      if (hasCode(error, "transaction_conflict") || (await this.isStale(error, slots)))
+        return false;
       throw error;
     }
   }
@@ -136,12 +150,4 @@ function itemJson({ table, key, version, action, condition }: Slot): object {
     condition = version === null ? { ifAbsent: true } : { ifVersion: version };
   }
   return { table, ...keyJson(key), ...condition, ...action };
-}
-
-/** Returns whether a commit failed because an item changed after it was read. */
-function isStale(error: unknown, slots: Slot[]): boolean {
-  if (!(error instanceof ConditionError)) return false;
-  const slot = slots[error.details.item ?? -1];
-  if (slot?.version === undefined) return false;
-  return !slot.action?.change || (error.currentVersion ?? null) !== slot.version;
 }

@@ -1,6 +1,7 @@
 """Optimistic transactions: buffered writes, committed if the items that were read are unchanged."""
 
 from copy import deepcopy
+from dataclasses import replace
 from time import monotonic
 from typing import Any, Protocol, Unpack
 
@@ -89,9 +90,13 @@ class TransactionBuffer:
         if slot in self._actions:
             raise ValueError(f"{key!r} cannot be read after a change in the same transaction")
         if slot not in self._reads:
-            item = yield from TableOperations(self._cluster, slot[0], None).get(key, "linearizable")
+            item = yield from self._read(slot)
             self._reads.setdefault(slot, item)
-        return deepcopy(self._reads[slot])
+        item = deepcopy(self._reads[slot])
+        return item and replace(item, key=key)
+
+    def _read(self, slot: _Slot) -> Operation[Item | None]:
+        return TableOperations(self._cluster, slot[0], None).get(slot[1], "linearizable")
 
     def _version(self, slot: _Slot) -> str | None:
         item = self._reads[slot]
@@ -119,7 +124,9 @@ class TransactionBuffer:
             yield from self._cluster.write(request)
             return True
         except RejectedError as error:
-            if error.code != "transaction_conflict" and not self._is_stale(error, slots):
+            if error.code != "transaction_conflict" and not (
+                yield from self._is_stale(error, slots)
+            ):
                 raise
         pause = backoff(failures)
         if monotonic() + pause > deadline:
@@ -128,12 +135,13 @@ class TransactionBuffer:
         yield pause
         return False
 
-    def _is_stale(self, error: RejectedError, slots: list[_Slot]) -> bool:
+    def _is_stale(self, error: RejectedError, slots: list[_Slot]) -> Operation[bool]:
         """Returns whether a commit failed because an item changed after it was read."""
         if not isinstance(error, ConditionError) or "item" not in error.details:
             return False
         slot = slots[error.details["item"]]
-        has_change = "change" in self._actions.get(slot, {})
-        return slot in self._reads and (
-            not has_change or error.current_version != self._version(slot)
-        )
+        if slot not in self._reads or "change" not in self._actions.get(slot, {}):
+            return slot in self._reads
+        # The same error reports a bound of the change.
+        now = yield from self._read(slot)
+        return (None if now is None else now.version) != self._version(slot)
