@@ -69,6 +69,7 @@ class Kafka:
             transaction.state.log.replication.factor=1
             transaction.state.log.num.partitions=1
             transaction.state.log.min.isr=1
+            transaction.abort.timed.out.transaction.cleanup.interval.ms=1000
             group.initial.rebalance.delay.ms=0
             broker.session.timeout.ms=4000
             broker.heartbeat.interval.ms=1000
@@ -90,6 +91,7 @@ class Kafka:
             status.storage.partitions=1
             scheduled.rebalance.max.delay.ms=0
             consumer.session.timeout.ms=10000
+            producer.transaction.timeout.ms=15000
             {topics}""")
 
     def start_broker(self):
@@ -234,7 +236,7 @@ def check(testbed, db, kafka):
     def catch_up():
         time.sleep(1)
         count = writers.count()
-        wait_for("the source", lambda: kafka.restart_failed_tasks() or topic.count() >= count, 240)
+        wait_for("the source", lambda: kafka.restart_failed_tasks() or topic.count() >= count)
 
     with ThreadPoolExecutor(4) as pool:
         threads = [pool.submit(writers.run, i) for i in range(4)]

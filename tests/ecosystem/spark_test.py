@@ -225,7 +225,11 @@ class Checks:
             step("kill a worker")
             kill(worker)
             result = total.result(240)
-        assert tracker.getStageInfo(stage[0].stageId).numFailedTasks > 0
+        log = self.testbed.directory / "master.log"
+        assert "Telling app of lost executor" in log.read_text()
+        # The output of the lost executor's tasks was computed again.
+        after = tracker.getStageInfo(stage[0].stageId)
+        assert after.numFailedTasks or after.numCompletedTasks > after.numTasks or after.currentAttemptId, after
         return result
 
 

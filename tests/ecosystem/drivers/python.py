@@ -7,6 +7,7 @@ import asyncio
 import base64
 import http.client
 import inspect
+import itertools
 import json
 import ssl
 import sys
@@ -244,11 +245,11 @@ async def serve(request):
 def inject_renumbering():
     """Gives each attempt a new operation ID, so that a retry is applied again."""
     encode = gamutdb._retry.Cluster._encode
+    numbers = itertools.count(1_000_000)
 
     def renumbering(cluster, request, *arguments):
         if "Gamut-Operation-Id" in request.headers:
-            request.headers["Gamut-Operation-Id"] += "0"
-            cluster._id = None
+            request.headers["Gamut-Operation-Id"] = f"{cluster._id.text}.{next(numbers)}"
         return encode(cluster, request, *arguments)
 
     gamutdb._retry.Cluster._encode = renumbering

@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.TableId;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +45,13 @@ record Offset(
     ABANDONED
   }
 
+  /// Kafka Connect looks up offsets by the serialized map, so its order must be the same in every
+  /// JVM.
   static Map<String, Object> sourcePartition(String table, int partition) {
-    return Map.of("table", table, "partition", partition);
+    Map<String, Object> key = new LinkedHashMap<>();
+    key.put("table", table);
+    key.put("partition", partition);
+    return key;
   }
 
   boolean isFinal() {

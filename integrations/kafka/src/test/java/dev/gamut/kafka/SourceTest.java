@@ -200,6 +200,7 @@ final class SourceTest {
 
   @Test
   void offsetsOfFormat1AreRead() {
+    assertEquals("{table=orders, partition=3}", Offset.sourcePartition("orders", 3).toString());
     Map<String, Object> stored =
         Map.of(
             "format",
