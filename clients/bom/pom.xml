@@ -90,6 +90,31 @@
       </dependency>
       <dependency>
         <groupId>dev.gamut</groupId>
+        <artifactId>gamut-schema</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gamut</groupId>
+        <artifactId>gamut-connector</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gamut</groupId>
+        <artifactId>gamut-kafka</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gamut</groupId>
+        <artifactId>gamut-spark</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gamut</groupId>
+        <artifactId>gamut-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gamut</groupId>
         <artifactId>gamut-api</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -229,7 +229,11 @@ class Checks:
         assert "Telling app of lost executor" in log.read_text()
         # The output of the lost executor's tasks was computed again.
         after = tracker.getStageInfo(stage[0].stageId)
-        assert after.numFailedTasks or after.numCompletedTasks > after.numTasks or after.currentAttemptId, after
+        assert (
+            after.numFailedTasks
+            or after.numCompletedTasks > after.numTasks
+            or after.currentAttemptId
+        ), after
         return result
 
 

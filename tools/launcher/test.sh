@@ -19,7 +19,7 @@ static_checks() {
   : >"$out/checked.new" # older than all that changes from here on
   rm -f "$out/checked"
   forget_old_jars "$home/lab/commands/target"
-  maven -Pbrowser -T 2 verify -DskipTests 2>&1 | tee "$out/compile.log" | show_build
+  maven -Pbrowser,ecosystem -T 2 verify -DskipTests 2>&1 | tee "$out/compile.log" | show_build
   grep -q '^\[INFO\] BUILD SUCCESS' "$out/compile.log" || return 1
   mv "$out/checked.new" "$out/checked"
 }

@@ -30,7 +30,7 @@ type request struct {
 	Ops                                        [][3]any
 	Count                                      int
 	Until                                      json.Number
-	TTLMs, LeaseMs, WaitMs                     time.Duration
+	TTLMs, LeaseMs, WaitMs                     int64
 	Fence, Token                               int64
 
 	db    *gamutdb.Client
@@ -47,7 +47,7 @@ var (
 	settings struct {
 		Addresses   []string
 		Credentials string
-		TimeoutMs   time.Duration
+		TimeoutMs   int64
 	}
 )
 
@@ -58,10 +58,12 @@ func must[T any](value T, err error) T {
 	return value
 }
 
+func millis(count int64) time.Duration { return time.Duration(count) * time.Millisecond }
+
 func main() {
 	must(0, json.Unmarshal([]byte(os.Args[1]), &settings))
 	client := must(gamutdb.Connect(gamutdb.Config{
-		Addresses: settings.Addresses, Credentials: settings.Credentials, Timeout: settings.TimeoutMs * time.Millisecond,
+		Addresses: settings.Addresses, Credentials: settings.Credentials, Timeout: millis(settings.TimeoutMs),
 	}))
 	output := log.New(os.Stdout, "", 0)
 	for input := json.NewDecoder(os.Stdin); input.More(); {
@@ -171,7 +173,7 @@ func put(r *request) (any, error) {
 		options = append(options, gamutdb.IfVersion(r.IfVersion))
 	}
 	if r.TTLMs != 0 {
-		options = append(options, gamutdb.WithTTL(r.TTLMs*time.Millisecond))
+		options = append(options, gamutdb.WithTTL(millis(r.TTLMs)))
 	}
 	if r.Fence != 0 {
 		options = append(options, gamutdb.FencedBy(lock(r.Fence)))
@@ -280,7 +282,7 @@ func changes(r *request) (any, error) {
 }
 
 func acquire(r *request) (any, error) {
-	options := gamutdb.LockOptions{Lease: r.LeaseMs * time.Millisecond, Wait: r.WaitMs * time.Millisecond}
+	options := gamutdb.LockOptions{Lease: millis(r.LeaseMs), Wait: millis(r.WaitMs)}
 	if r.WaitMs == 0 {
 		options.Wait = gamutdb.NoWait
 	}

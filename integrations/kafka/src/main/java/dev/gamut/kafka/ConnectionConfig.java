@@ -6,7 +6,6 @@ import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
-import org.apache.kafka.common.config.ConfigDef.Type;
 
 /// The configuration that the source and the sink share.
 class ConnectionConfig extends AbstractConfig {
@@ -23,24 +22,25 @@ class ConnectionConfig extends AbstractConfig {
     return new ConfigDef()
         .define(
             ADDRESSES,
-            Type.STRING,
+            ConfigDef.Type.STRING,
             ConfigDef.NO_DEFAULT_VALUE,
             new ConfigDef.NonEmptyString(),
             Importance.HIGH,
             "The client ports of some nodes, as host:port, separated by commas.")
         .define(
             CREDENTIALS,
-            Type.STRING,
+            ConfigDef.Type.STRING,
             "",
             Importance.HIGH,
             "A directory on each worker with ca.crt and token. Enables TLS.")
         .define(
             TOKEN,
-            Type.PASSWORD,
+            ConfigDef.Type.PASSWORD,
             "",
             Importance.MEDIUM,
             "A token that replaces the one in the credentials directory.")
-        .define(SITE, Type.STRING, "", Importance.LOW, "The site whose nodes are preferred.");
+        .define(
+            SITE, ConfigDef.Type.STRING, "", Importance.LOW, "The site whose nodes are preferred.");
   }
 
   final Gamut connect() {

@@ -165,8 +165,7 @@ final class RecordWrites {
       case String text -> text;
       case Boolean flag -> flag;
       case Number number -> number(number);
-      case java.util.Date date ->
-          time(Instant.ofEpochMilli(date.getTime()), schema == null ? null : schema.name());
+      case java.util.Date date -> time(date.toInstant(), schema == null ? null : schema.name());
       case List<?> list ->
           list.stream()
               .map(each -> json(each, schema == null ? null : schema.valueSchema()))

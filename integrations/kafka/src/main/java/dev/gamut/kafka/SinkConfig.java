@@ -4,7 +4,6 @@ import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
-import org.apache.kafka.common.config.ConfigDef.Type;
 
 /// The configuration of the sink.
 final class SinkConfig extends ConnectionConfig {
@@ -19,14 +18,14 @@ final class SinkConfig extends ConnectionConfig {
     return connectionDefinition()
         .define(
             TABLE,
-            Type.STRING,
+            ConfigDef.Type.STRING,
             "${topic}",
             new ConfigDef.NonEmptyString(),
             Importance.HIGH,
             "The table to write. ${topic} stands for the record's topic.")
         .define(
             FORMAT,
-            Type.STRING,
+            ConfigDef.Type.STRING,
             "auto",
             ConfigDef.ValidString.in("auto", "json", "event"),
             Importance.HIGH,

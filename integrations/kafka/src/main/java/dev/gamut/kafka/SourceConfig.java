@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
-import org.apache.kafka.common.config.ConfigDef.Type;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
@@ -31,33 +30,33 @@ final class SourceConfig extends ConnectionConfig {
     return connectionDefinition()
         .define(
             TABLES,
-            Type.LIST,
+            ConfigDef.Type.LIST,
             ConfigDef.NO_DEFAULT_VALUE,
             SourceConfig::requireTables,
             Importance.HIGH,
             "The tables to read. Each needs a change feed.")
         .define(
             TOPIC_PREFIX,
-            Type.STRING,
+            ConfigDef.Type.STRING,
             "gamut.",
             Importance.HIGH,
             "A table's records go to the topic with this prefix and the table's name.")
         .define(
             START,
-            Type.STRING,
+            ConfigDef.Type.STRING,
             "snapshot",
             ConfigDef.ValidString.in("snapshot", "earliest"),
             Importance.MEDIUM,
             "Whether a new connector starts with a snapshot, or at the oldest retained change.")
         .define(
             TOMBSTONES,
-            Type.BOOLEAN,
+            ConfigDef.Type.BOOLEAN,
             true,
             Importance.MEDIUM,
             "Whether a tombstone follows each delete event, for log compaction.")
         .define(
             PROGRESS_TOPIC,
-            Type.STRING,
+            ConfigDef.Type.STRING,
             "gamut-connect-progress",
             new ConfigDef.NonEmptyString(),
             Importance.LOW,

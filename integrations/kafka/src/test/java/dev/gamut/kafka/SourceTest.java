@@ -131,7 +131,7 @@ final class SourceTest {
       assertTrue(table.convert(spec -> spec.withPartitions(5), HOUR));
       modify(table, 1);
       awaitContents(worker, table, true);
-      worker.close();
+      worker.stop();
       modify(table, 14);
       assertTrue(table.convert(spec -> spec.withPartitions(2), HOUR));
       modify(table, 27);
@@ -146,7 +146,7 @@ final class SourceTest {
     try (SourceWorker worker = new SourceWorker(settings("interrupted"))) {
       worker.restart(1);
       worker.pollUntil(() -> !worker.published.isEmpty());
-      worker.close();
+      worker.stop();
       assertEquals(0, worker.inPhase(Offset.Phase.CHANGES));
       modify(table, 1);
       assertTrue(table.convert(spec -> spec.withPartitions(2), HOUR));
@@ -177,7 +177,7 @@ final class SourceTest {
     try (SourceWorker worker = new SourceWorker(settings("recreated"))) {
       worker.restart(1);
       worker.pollUntil(() -> worker.inPhase(Offset.Phase.CHANGES) == 3);
-      worker.close();
+      worker.stop();
       GAMUT.dropTable("recreated");
       filled(TableSpec.consensus("recreated"), 1);
       worker.restart(1);

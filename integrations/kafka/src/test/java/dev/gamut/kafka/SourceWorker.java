@@ -42,7 +42,7 @@ final class SourceWorker implements AutoCloseable, OffsetStorageReader {
   }
 
   void restart(int count) {
-    close();
+    stop();
     GamutSourceConnector connector = new GamutSourceConnector();
     connector.start(properties);
     for (Map<String, String> config : connector.taskConfigs(count)) {
@@ -87,6 +87,10 @@ final class SourceWorker implements AutoCloseable, OffsetStorageReader {
 
   @Override
   public void close() {
+    stop();
+  }
+
+  void stop() {
     tasks.forEach(GamutSourceTask::stop);
     tasks.clear();
   }

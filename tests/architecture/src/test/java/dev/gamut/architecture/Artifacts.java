@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 /// What programs depend on: `.ci/artifacts` builds one that does.
 final class Artifacts {
   private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
-  private static final Pattern OURS = Pattern.compile("<artifactId>gamut-([a-z]+)</artifactId>");
+  private static final Pattern OURS = Pattern.compile("<artifactId>gamut-([a-z-]+)</artifactId>");
 
   /// Of use only to the build itself.
   private static final Set<String> INTERNAL =
-      Set.of("testing", "browser", "architecture", "integration", "fuzz");
+      Set.of("testing", "browser", "architecture", "integration", "fuzz", "conformance");
 
   private static List<String> all(Pattern pattern, String file) throws IOException {
     String text = Files.readString(Sources.ROOT.resolve(file));

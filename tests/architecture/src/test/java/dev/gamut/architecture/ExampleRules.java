@@ -34,7 +34,13 @@ final class ExampleRules {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"examples/program/pom.xml", "examples/calls/pom.xml", "examples/shop/pom.xml"})
+      strings = {
+        "examples/program/pom.xml",
+        "examples/calls/pom.xml",
+        "examples/shop/pom.xml",
+        "examples/spring-boot/pom.xml",
+        "tests/ecosystem/kafka/pom.xml"
+      })
   void examplesNameTheVersionsOfTheBuild(String example) throws IOException {
     String pom = read("pom.xml");
     Map<String, String> versions = versions(pom);

@@ -6,6 +6,8 @@ import dev.gamut.base.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Nodes say which release they run: the one that the build makes.
 final class ReleaseRules {
@@ -15,5 +17,17 @@ final class ReleaseRules {
     assertTrue(
         pom.contains("<revision>" + Release.CURRENT + "</revision>"),
         "pom.xml has another <revision> than Release.CURRENT: " + Release.CURRENT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "package.json",
+        "clients/typescript/package.json",
+        "clients/python/pyproject.toml"
+      })
+  void theClientPackagesHaveTheSameVersion(String file) throws IOException {
+    String text = Files.readString(Sources.ROOT.resolve(file)).replace("\": ", " = ");
+    assertTrue(text.contains("version = \"" + Release.CURRENT + "\""), file);
   }
 }

@@ -20,7 +20,8 @@ final class Sources {
   /// Surefire runs a module's tests in that module's folder.
   static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
-  private static final Set<String> NOT_OURS = Set.of("target", ".git", ".gamut", ".idea", ".cache");
+  private static final Set<String> NOT_OURS =
+      Set.of("target", ".git", ".gamut", ".idea", ".cache", "node_modules", "dist");
 
   /// Its manifest has the name of a JSON file, but is not text.
   private static final Path ENCRYPTED_SAMPLE = Path.of("backup", "archive-1");
@@ -66,7 +67,9 @@ final class Sources {
 
   private static final class TextFiles extends SimpleFileVisitor<Path> {
     private static final Set<String> ENDINGS =
-        Set.of("java", "md", "xml", "sh", "proto", "yml", "yaml", "js", "css", "html", "json");
+        Set.of(
+            "java", "md", "xml", "sh", "proto", "yml", "yaml", "js", "css", "html", "json", "py",
+            "ts", "go");
 
     private final List<Path> found;
 

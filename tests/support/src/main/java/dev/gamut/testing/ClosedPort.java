@@ -12,7 +12,7 @@ public final class ClosedPort implements AutoCloseable {
 
   public ClosedPort() {
     try {
-      socket.bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0));
+      socket.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
