@@ -12,7 +12,7 @@
   <version>1</version>
 
   <properties>
-    <java.version>21</java.version>
+    <maven.compiler.release>21</maven.compiler.release>
     <gamut.version>0.4.0</gamut.version>
   </properties>
 

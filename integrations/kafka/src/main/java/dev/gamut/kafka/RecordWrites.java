@@ -68,7 +68,8 @@ final class RecordWrites {
       throw new DataException(
           "the key has the fields "
               + fields.keySet()
-              + ", but only key, sort and base64 are supported; select a field with the ExtractField transformation");
+              + ", but only key, sort and base64 are supported; select a field with the"
+              + " ExtractField transformation");
     }
     Key found =
         new Key(keyPart(fields.get("key")), keyPart(requireNonNullElse(fields.get("sort"), "")));
@@ -88,7 +89,8 @@ final class RecordWrites {
     if (bytes == null) {
       throw new DataException(
           part == null
-              ? "the record has no key; set one with the ValueToKey and ExtractField transformations"
+              ? "the record has no key; set one with the ValueToKey and ExtractField"
+                  + " transformations"
               : "a key must be a string, bytes or an integer, not "
                   + part.getClass().getSimpleName());
     }

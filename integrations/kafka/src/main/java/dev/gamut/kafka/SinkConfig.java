@@ -29,8 +29,9 @@ final class SinkConfig extends ConnectionConfig {
             "auto",
             ConfigDef.ValidString.in("auto", "json", "event"),
             Importance.HIGH,
-            "auto stores strings and bytes unchanged, and other values as JSON documents."
-                + " json treats strings and bytes as JSON text. event applies the events of the Gamut source.");
+            "auto stores strings and bytes unchanged, and other values as JSON documents. json"
+                + " treats strings and bytes as JSON text. event applies the events of the Gamut"
+                + " source.");
   }
 
   String table(String topic) {

@@ -70,7 +70,8 @@ final class LeasedSnapshot {
     if (!OPEN.contains(this)) {
       throw new IllegalStateException(
           Text.format(
-              "the snapshot of table %s was released, because it was idle for %d seconds or %d others were used since; call load() again, or raise snapshotIdleSeconds",
+              "the snapshot of table %s was released, because it was idle for %d seconds or %d"
+                  + " others were used since; call load() again, or raise snapshotIdleSeconds",
               options.table(), options.snapshotIdleSeconds(), OPEN_MAX));
     }
     return snapshot;

@@ -141,11 +141,13 @@ final class TestTierRules {
     assertEquals(List.of(), missing);
   }
 
-  /// The tests in `examples` run in `.ci/artifacts`.
+  /// The tests in `examples` run in `.ci/artifacts` and `.ci/spring-boot`.
   @Test
   void everyModuleWithTestsIsInTheBuild() throws IOException {
     String pom = Files.readString(Sources.ROOT.resolve("pom.xml"));
-    String artifacts = Files.readString(Sources.ROOT.resolve(".ci/artifacts"));
+    String artifacts =
+        Files.readString(Sources.ROOT.resolve(".ci/artifacts"))
+            + Files.readString(Sources.ROOT.resolve(".ci/spring-boot"));
     List<String> outside =
         TESTS.stream()
             .map(TestTierRules::module)
