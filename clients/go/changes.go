@@ -40,6 +40,7 @@ func (t *Table) ReadChanges(ctx context.Context, from string, wait time.Duration
 		// A retry would skip the changes that were made during the lost attempt.
 		wait = 0
 	}
+	wait = min(wait, time.Minute)
 	target := withQuery(t.path+"/changes", "from", from, "waitMillis", millis(wait))
 	var found struct {
 		Changes []struct {
@@ -50,7 +51,7 @@ func (t *Table) ReadChanges(ctx context.Context, from string, wait time.Duration
 		}
 		Position string
 	}
-	r := &request{method: http.MethodGet, target: target, waitUntil: time.Now().Add(wait)}
+	r := &request{method: http.MethodGet, target: target, waitUntil: time.Now().Add(wait), isUrgent: true}
 	if err := t.client.cluster.call(ctx, r, &found); err != nil {
 		return ChangePage{}, err
 	}

@@ -14,6 +14,7 @@ import (
 	"io/fs"
 	"maps"
 	"math/rand/v2"
+	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -59,6 +60,7 @@ func Connect(config Config) (*Client, error) {
 		timeout:        cmp.Or(config.Timeout, 10*time.Second),
 		attemptTimeout: cmp.Or(config.AttemptTimeout, 2*time.Second),
 		granting:       make(chan struct{}, 1),
+		calls:          make(chan struct{}, callsMax),
 		transport: &http.Transport{
 			MaxIdleConnsPerHost: 256,
 			// Load balancers and NAT gateways silently drop connections that are idle for longer.
@@ -71,14 +73,16 @@ func Connect(config Config) (*Client, error) {
 	if c.bases, err = baseURLs(config); err != nil {
 		return nil, err
 	}
-	token := config.Token
+	c.credentials.Store(&credentials{token: strings.TrimSpace(config.Token)})
 	if config.Credentials != "" {
-		if c.transport.TLSClientConfig, token, err = loadCredentials(config.Credentials, token); err != nil {
+		if err := c.load(config); err != nil {
 			return nil, fmt.Errorf("gamut: cannot load the credentials: %w", err)
 		}
-	}
-	if token = strings.TrimSpace(strings.TrimPrefix(token, "\ufeff")); token != "" {
-		c.authorization = "Bearer " + token
+		c.transport.DialTLSContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+			_ = c.load(config) // The files may have been rotated. While one is replaced, the old ones apply.
+			dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: 10 * time.Second}, Config: c.credentials.Load().tls}
+			return dialer.DialContext(ctx, network, address)
+		}
 	}
 	c.node.Store(rand.Int32N(int32(len(c.bases))))
 	return &Client{cluster: c}, nil
@@ -103,6 +107,19 @@ func baseURLs(config Config) ([]string, error) {
 		return nil, errors.New("gamut: specify at least one address, such as localhost:7401")
 	}
 	return bases, nil
+}
+
+type credentials struct {
+	tls   *tls.Config
+	token string
+}
+
+func (c *cluster) load(config Config) error {
+	settings, token, err := loadCredentials(config.Credentials, config.Token)
+	if err == nil {
+		c.credentials.Store(&credentials{settings, strings.TrimSpace(strings.TrimPrefix(token, "\ufeff"))})
+	}
+	return err
 }
 
 func loadCredentials(directory, token string) (*tls.Config, string, error) {

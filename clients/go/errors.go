@@ -60,7 +60,7 @@ type Error struct {
 }
 
 func (e *Error) Error() string {
-	return strings.TrimSuffix("gamut: "+e.Reason+". "+e.Advice, ". ")
+	return strings.TrimSuffix("gamut: "+e.Reason+"; "+e.Advice, "; ")
 }
 
 // Unwrap returns the network or context error that caused e, if any.

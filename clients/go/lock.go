@@ -27,6 +27,9 @@ type LockOptions struct {
 // NoWait is the value of LockOptions.Wait that fails at once if the lock is held.
 const NoWait time.Duration = -1
 
+// waitMax is below the limit that nodes set for the wait of one request.
+const waitMax = 4 * time.Minute
+
 // Lock is a held distributed lock, which is renewed in the background until it is released or lost.
 type Lock struct {
 	cluster    *cluster
@@ -55,7 +58,7 @@ func (c *Client) Lock(ctx context.Context, name string, options LockOptions) (*L
 	l.lease = cmp.Or(options.Lease, 10*time.Second)
 	waitUntil := time.Now().Add(cmp.Or(options.Wait, time.Minute))
 	for time.Since(waitUntil) < c.cluster.timeout {
-		validUntil, err := l.request(ctx, owner, waitUntil)
+		validUntil, err := l.request(ctx, owner, time.Now().Add(min(time.Until(waitUntil), waitMax)))
 		if err == nil && time.Now().Before(validUntil) {
 			l.validUntil.Store(&validUntil)
 			l.held, l.end = context.WithCancelCause(context.WithoutCancel(ctx))
@@ -63,9 +66,10 @@ func (c *Client) Lock(ctx context.Context, name string, options LockOptions) (*L
 			return l, nil
 		}
 		if errors.Is(err, ErrUnavailable) {
-			l.abandon(context.WithoutCancel(ctx))
+			l.abandon(ctx)
 		}
-		if err != nil && !hasCode(err, "claim_gone") {
+		isWaiting := errors.Is(err, ErrLockHeld) && time.Until(waitUntil) > 10*time.Millisecond
+		if err != nil && !hasCode(err, "claim_gone") && !isWaiting {
 			return nil, err
 		}
 	}
@@ -81,8 +85,8 @@ func (l *Lock) IsHeld() bool { return l.held.Err() == nil && time.Now().Before(*
 // Context returns a context that ends when the lock is released, or with the cause ErrLockLost.
 func (l *Lock) Context() context.Context { return l.held }
 
-// Release releases the lock, and returns ErrLockLost if it was lost before. If the cluster is
-// unreachable, the lock expires with its lease.
+// Release releases the lock, even if the context has ended, and returns ErrLockLost if it was lost
+// before. If the cluster is unreachable, the lock expires with its lease.
 func (l *Lock) Release(ctx context.Context) error {
 	if !l.IsHeld() {
 		l.end(ErrLockLost)
@@ -101,7 +105,7 @@ func (l *Lock) request(ctx context.Context, owner string, waitUntil time.Time) (
 	_, _ = rand.Read(random) // It never fails.
 	l.claim = hex.EncodeToString(random)
 	var sentAt time.Time
-	r := &request{method: http.MethodPost, target: l.path, waitUntil: waitUntil}
+	r := &request{method: http.MethodPost, target: l.path, waitUntil: waitUntil, isUrgent: true}
 	r.prepare = func() {
 		sentAt = time.Now()
 		r.body, _ = marshal(map[string]any{ // Strings and integers can always be encoded.
@@ -129,6 +133,7 @@ func (l *Lock) extend(ctx context.Context, timeout time.Duration) (time.Time, er
 	_, err := l.cluster.send(ctx, &request{
 		method:         http.MethodPut,
 		target:         l.path + "/" + l.claim,
+		isUrgent:       true,
 		attemptTimeout: min(l.lease/8, l.cluster.attemptTimeout),
 		prepare:        func() { sentAt = time.Now() },
 	})
@@ -148,6 +153,6 @@ func (l *Lock) keep() {
 }
 
 func (l *Lock) abandon(ctx context.Context) {
-	r := &request{method: http.MethodDelete, target: l.path + "/" + l.claim, timeout: min(l.lease, l.cluster.timeout)}
-	_, _ = l.cluster.send(ctx, r) // The lease ends by itself.
+	r := &request{method: http.MethodDelete, target: l.path + "/" + l.claim, timeout: min(l.lease, l.cluster.timeout), isUrgent: true}
+	_, _ = l.cluster.send(context.WithoutCancel(ctx), r) // The lease ends by itself.
 }

@@ -26,18 +26,23 @@ const (
 	// grace is the time for a node's own timeout response to arrive.
 	grace      = 250 * time.Millisecond
 	attemptMax = 5 * time.Minute
+	// callsMax limits the calls in progress, each of which occupies a connection. Further calls wait.
+	callsMax = 128
+	// spreadMax ends a client ID whose lowest unfinished write is stuck, because partitions keep
+	// every outcome after that write.
+	spreadMax = 16_384
 )
 
 // cluster is the state that the operations of one client share.
 type cluster struct {
 	bases                   []string
 	transport               *http.Transport
-	authorization           string
+	credentials             atomic.Pointer[credentials]
 	timeout, attemptTimeout time.Duration
 	node                    atomic.Int32
 	isClosed                atomic.Bool
 	id                      atomic.Pointer[clientID]
-	granting                chan struct{}
+	granting, calls         chan struct{}
 }
 
 type request struct {
@@ -45,6 +50,8 @@ type request struct {
 	header         http.Header
 	body           []byte
 	session        *session
+	// isUrgent exempts a request from callsMax: it is long-running, or other calls depend on it.
+	isUrgent bool
 	// writeCount is the number of items that the request writes, each with an operation ID.
 	writeCount              int
 	timeout, attemptTimeout time.Duration
@@ -71,6 +78,7 @@ type clientID struct {
 	mutex       sync.Mutex
 	last        int64
 	unfinished  []int64
+	isSpread    bool
 }
 
 func (id *clientID) begin(count int) (first, lowest int64) {
@@ -79,6 +87,10 @@ func (id *clientID) begin(count int) (first, lowest int64) {
 	first = id.last + 1
 	id.last += int64(count)
 	id.unfinished = append(id.unfinished, first)
+	if id.last-id.unfinished[0] > spreadMax && !id.isSpread {
+		id.isSpread = true
+		id.renewAt.Store(0)
+	}
 	return first, id.unfinished[0]
 }
 
@@ -120,7 +132,7 @@ func (c *cluster) grant(ctx context.Context) (*clientID, error) {
 	requestedAt := time.Now()
 	target := "/v1/clients?lifetimeMillis=" + millis(clientIDLifetime)
 	var granted struct{ Client string }
-	if err := c.call(ctx, &request{method: http.MethodPost, target: target}, &granted); err != nil {
+	if err := c.call(ctx, &request{method: http.MethodPost, target: target, isUrgent: true}, &granted); err != nil {
 		return nil, err
 	}
 	id := &clientID{text: granted.Client, usableUntil: requestedAt.Add(clientIDLifetime / 10 * 9).Unix()}
@@ -148,6 +160,12 @@ func (c *cluster) send(ctx context.Context, r *request) (*response, error) {
 			return nil, err
 		}
 		defer func() { <-r.session.turn }()
+	}
+	if !r.isUrgent {
+		if err := enter(ctx, c.calls); err != nil {
+			return nil, err
+		}
+		defer func() { <-c.calls }()
 	}
 	deadline, hasDeadline := ctx.Deadline()
 	if own := time.Now().Add(r.wait() + cmp.Or(r.timeout, c.timeout)); !hasDeadline ||
@@ -204,7 +222,10 @@ func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*r
 		if errors.As(failure.cause, &verification) {
 			untrusted++
 		}
-		if !failure.isRetryable() || untrusted >= len(c.bases) || errors.Is(ctx.Err(), context.Canceled) {
+		if untrusted >= len(c.bases) {
+			failure.Code, failure.Advice = "untrusted_certificate", "check ca.crt"
+		}
+		if !failure.isRetryable() || errors.Is(ctx.Err(), context.Canceled) {
 			return nil, failure.final(isLost)
 		}
 		node = (node + 1) % len(c.bases)
@@ -238,8 +259,8 @@ func (c *cluster) prepare(r *request, budget, age time.Duration) {
 	if r.session != nil {
 		r.header["Gamut-Session"] = []string{r.session.token.Load().(string)}
 	}
-	if c.authorization != "" {
-		r.header["Authorization"] = []string{c.authorization}
+	if token := c.credentials.Load().token; token != "" {
+		r.header["Authorization"] = []string{"Bearer " + token}
 	}
 }
 
@@ -261,6 +282,8 @@ func (c *cluster) attempt(ctx context.Context, base string, r *request, timeout 
 	switch {
 	case err != nil && hasControlCharacter(r.header):
 		return nil, invalid("a token, version or context contains a control character", nil)
+	case err != nil && strings.Contains(err.Error(), "malformed HTTP"):
+		return nil, unknown(fmt.Sprintf("%s: %v; check that it is a node's HTTP port", base, err), err)
 	case err != nil && wasSent.Load():
 		return nil, unknown(fmt.Sprintf("no response from %s: %v", base, err), err)
 	case err != nil:
@@ -335,7 +358,7 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	return ctx.Err() == nil
 }
 
-// enter takes the only slot of a channel.
+// enter takes a slot of a channel.
 func enter(ctx context.Context, turn chan struct{}) error {
 	select {
 	case turn <- struct{}{}:

@@ -13,9 +13,12 @@ type Range struct {
 	Prefix string
 	// Start (inclusive) and End (exclusive) bound the partition keys of a range-partitioned table.
 	Start, End string
-	// Within selects the items of one partition key whose sort keys begin with SortPrefix.
-	Within, SortPrefix string
+
+	within *Key
 }
+
+// Within selects the items of one partition key whose sort keys begin with sortPrefix.
+func Within(partition, sortPrefix string) Range { return Range{within: &Key{partition, sortPrefix}} }
 
 // IndexRange selects items by the values of the indexed fields, in the order of the fields.
 type IndexRange struct {
@@ -38,9 +41,15 @@ func (t *Table) Scan(ctx context.Context, keys Range) iter.Seq2[*Item, error] {
 
 // ScanPage returns up to limit items. The token is empty for the first page.
 func (t *Table) ScanPage(ctx context.Context, keys Range, limit int, token string) (Page, error) {
+	var within Key
+	if keys.within != nil {
+		if within = *keys.within; within.Partition == "" {
+			return Page{}, invalid("a partition key must not be empty", nil)
+		}
+	}
 	return t.page(ctx, t.path+"/items", limit, token, "encoding", "base64url",
 		"prefix", base64URL(keys.Prefix), "from", base64URL(keys.Start), "to", base64URL(keys.End),
-		"within", base64URL(keys.Within), "sort", base64URL(keys.SortPrefix))
+		"within", base64URL(within.Partition), "sort", base64URL(within.Sort))
 }
 
 // Query iterates over the items that an index finds. An error ends the iteration.
@@ -56,6 +65,9 @@ func (t *Table) Query(ctx context.Context, index string, values IndexRange) iter
 				return Page{}, err
 			}
 			query = append(query, name, string(encoded))
+		}
+		if query == nil {
+			return Page{}, invalid("specify Equal, Start or End", nil)
 		}
 		return t.page(ctx, t.path+"/indexes/"+url.PathEscape(index)+"/items", pageLimit, token, query...)
 	})

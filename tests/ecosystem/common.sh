@@ -19,7 +19,7 @@ quietly() { # COMMAND…: prints its output only if it fails
 
 # Sets GAMUT_JAVA21_HOME to an installed JDK 21, or to one from conda-forge.
 find_java21() {
-  for candidate in "${GAMUT_JAVA21_HOME:-}" /usr/lib/jvm/*21* "$home/.cache/jdk21/lib/jvm"; do
+  for candidate in "${GAMUT_JAVA21_HOME:-}" /usr/lib/jvm/*21* "$home/target/jdk21/lib/jvm"; do
     if grep -qs '^JAVA_VERSION="21' "$candidate/release"; then
       export GAMUT_JAVA21_HOME="$candidate"
       return
@@ -29,8 +29,8 @@ find_java21() {
     printf '%s\n' "$0: install JDK 21 and set GAMUT_JAVA21_HOME, or install micromamba" >&2
     exit 1
   }
-  quietly micromamba create -y -p "$home/.cache/jdk21" -c conda-forge openjdk=21
-  export GAMUT_JAVA21_HOME="$home/.cache/jdk21/lib/jvm"
+  quietly micromamba create -y -p "$home/target/jdk21" -c conda-forge openjdk=21
+  export GAMUT_JAVA21_HOME="$home/target/jdk21/lib/jvm"
 }
 
 # Runs the Maven and the JDK that ./gamut uses.

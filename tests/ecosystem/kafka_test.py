@@ -228,7 +228,7 @@ def check(testbed, db, kafka):
     status, body = kafka.deploy("source")
     expect(status, 201, body)
     progress = Topic(kafka, "gamut-connect-progress", 4)
-    wait_for("the snapshot", lambda: progress.count() == PARTITIONS)
+    wait_for("the snapshot", lambda: progress.count() == 2 * PARTITIONS)
     status, body = kafka.deploy("sink")
     expect(status, 201, body)
     topic = Topic(kafka, "gamut.orders", 4)
@@ -266,6 +266,20 @@ def check(testbed, db, kafka):
     wait_for("the dead letter", dead_letters.count)
     expect([record.key() for record in dead_letters.records], [b'"bad"'], "dead letters")
     step("the sink has copied the table")
+    check_large_items_and_reset(kafka, writers.table, topic)
+
+
+def check_large_items_and_reset(kafka, table, topic):
+    count = topic.count()
+    for letter in "ab":
+        table.put("large", letter * 1_000_000)
+    wait_for("the events of a large item", lambda: topic.count() == count + 2)
+    expect(kafka.rest("PUT", "/connectors/source/stop")[0], 204, "stopping")
+    wait_for("the reset", lambda: kafka.rest("DELETE", "/connectors/source/offsets")[0] == 200)
+    expect(kafka.rest("PUT", "/connectors/source/resume")[0], 202, "resuming")
+    count += 2 + len(list(table.scan()))
+    wait_for("a new snapshot", lambda: topic.count() == count)
+    step("resetting the offsets has started a new snapshot")
 
 
 def main():

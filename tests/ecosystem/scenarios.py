@@ -1,6 +1,7 @@
 """The behavior that every client must have, checked one feature at a time."""
 
 import base64
+import shutil
 import signal
 import time
 import traceback
@@ -225,3 +226,9 @@ class Scenarios:
         for name in ("wrong-token", "wrong-ca"):
             with self.driver(credentials=self.testbed.directory / name) as stranger:
                 expect(stranger.call("increment", **item)["outcome"], "rejected", name)
+        rotated = self.testbed.directory / f"{self.client}-rotated"
+        shutil.copytree(self.testbed.directory / "wrong-ca", rotated)
+        with self.driver(credentials=rotated) as driver:
+            expect(driver.call("get", **item)["outcome"], "rejected", "before a rotation")
+            shutil.copy(self.testbed.credentials / "ca.crt", rotated)
+            wait_for("the new authority", lambda: driver.call("get", **item)["outcome"] == "ok", 30)

@@ -120,7 +120,8 @@ class Checks:
         expect({name: (in_sql[name], kind) for name, kind in frame.dtypes}, TYPES, "the types")
         copy = self.db.create_table("copy", partitions=2, strategy="leaderless")
         for _ in range(2):
-            self.write(frame, "copy")
+            self.write(frame, "copy", jsonColumns="mixed,huge")
+        expect_failure("jsonColumns", lambda: self.write(frame, "copy"))
         expect({i.key: i.value for i in copy.scan()}, DOCUMENTS, "documents written twice")
         expect(self.reader().load("copy").count(), 3, "rows of a leaderless table")
         expect_failure(
@@ -152,6 +153,10 @@ class Checks:
 
     def expiry(self):
         frame = self.reader().option("snapshotIdleSeconds", 1).load("typed")
+        time.sleep(3)
+        expect_failure("call load() again", frame.count)
+        named = self.reader().options(snapshot="idle", snapshotIdleSeconds=1).schema("_key string")
+        frame = named.load("typed")
         time.sleep(3)
         expect_failure("call load() again", frame.count)
 

@@ -75,7 +75,7 @@ export function fromJson(error: ErrorDetails): GamutError {
   const code = error.code ?? "internal";
   const type =
     error.outcome === "unknown" ? UnknownOutcomeError : (CLASSES.get(code) ?? RejectedError);
-  return new type([error.reason, error.advice].filter(Boolean).join(". "), code, error);
+  return new type([error.reason, error.advice].filter(Boolean).join("; "), code, error);
 }
 
 export function hasCode(error: unknown, code: string): boolean {

@@ -54,11 +54,25 @@ function parseAddress(text: string): Address {
   return { host: host.replace(/^\[|\]$/g, ""), port: Number(port), authority };
 }
 
+interface Credentials {
+  tls: https.AgentOptions;
+  token?: string;
+}
+
+function loadCredentials(directory: string, token?: string): Credentials {
+  const read = (name: string) => readFileSync(join(directory, name), "utf8").trim();
+  const has = (name: string) => existsSync(join(directory, name));
+  const ca = read("ca.crt");
+  return token === undefined && has("tls.key") && !has("token")
+    ? { tls: { ca, cert: read("tls.crt"), key: read("tls.key") } }
+    : { tls: { ca }, token: token?.trim() ?? read("token") };
+}
+
 export class Pool {
   readonly addresses: Address[];
   private readonly agent: http.Agent;
   private readonly isSecure: boolean;
-  private readonly authorization?: string;
+  private token?: string;
 
   constructor(addresses: string | readonly string[], { credentials, token }: ConnectOptions) {
     const texts = [addresses].flat().flatMap((each) => each.split(/[\s,]+/).filter(Boolean));
@@ -70,23 +84,33 @@ export class Pool {
       throw new TypeError("an http:// address cannot be combined with TLS or a token");
     }
     const options: https.AgentOptions = { keepAlive: true, timeout: IDLE_MS };
-    if (credentials !== undefined) {
-      const read = (name: string) => readFileSync(join(credentials, name), "utf8").trim();
-      const has = (name: string) => existsSync(join(credentials, name));
-      options.ca = read("ca.crt");
-      if (token === undefined && has("tls.key") && !has("token")) {
-        Object.assign(options, { cert: read("tls.crt"), key: read("tls.key") });
-      } else {
-        token ??= read("token");
-      }
-    }
-    this.authorization = token === undefined ? undefined : `Bearer ${token.trim()}`;
+    this.token = token?.trim();
     this.agent = this.isSecure ? new https.Agent(options) : new http.Agent(options);
+    if (credentials !== undefined) this.reloadOnConnect(() => loadCredentials(credentials, token));
+  }
+
+  /** Reads the credentials now, and again for each connection, because they may be rotated. */
+  private reloadOnConnect(load: () => Credentials): void {
+    let current = load();
+    this.token = current.token;
+    const agent = this.agent as unknown as {
+      createConnection(options: object, ...rest: unknown[]): unknown;
+    };
+    const connect = agent.createConnection.bind(agent);
+    agent.createConnection = (options, ...rest) => {
+      try {
+        current = load();
+        this.token = current.token;
+      } catch {
+        // A file is being replaced.
+      }
+      return connect({ ...options, ...current.tls }, ...rest);
+    };
   }
 
   send(address: Address, attempt: Attempt, timeoutMs: number): Promise<Response | NoResponse> {
     const { method, path, headers, body, signal } = attempt;
-    if (this.authorization !== undefined) headers.authorization = this.authorization;
+    if (this.token !== undefined) headers.authorization = `Bearer ${this.token}`;
     const { host, port } = address;
     const options = { host, port, method, path, headers, signal, agent: this.agent };
     const request = (this.isSecure ? https : http).request(options);

@@ -9,6 +9,9 @@ const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const MARK = randomUUID();
 const MARKED = new RegExp(`"${MARK}([^"]+)"`, "g");
 
+// JSON.stringify would store these as {}.
+const OPAQUE = [Map, Set, Promise, ArrayBuffer, Blob];
+
 /** A decimal number that is stored with exactly these digits. */
 export class ExactNumber {
   constructor(readonly text: string) {
@@ -51,17 +54,26 @@ export function parse<T>(json: string): T {
 
 export function stringify(document: unknown): string {
   let isMarked = false;
-  const json = JSON.stringify(document, (_, value: unknown) => {
-    if (typeof value === "number" && !Number.isFinite(value)) {
-      throw new RangeError(`JSON cannot represent ${value}`);
-    }
-    if (value instanceof Map || value instanceof Set) {
-      throw new TypeError("JSON cannot represent a Map or Set; convert it to an object or array");
-    }
-    if (typeof value !== "bigint" && !(value instanceof ExactNumber)) return value;
-    isMarked = true;
-    return MARK + value.toString();
-  }) as string | undefined;
+  const json = JSON.stringify(
+    document,
+    function (this: Record<string, unknown>, name, value: unknown) {
+      // The second argument is the result of toJSON, which applications also define for bigint.
+      const original = this[name];
+      if (typeof value === "number" && !Number.isFinite(value))
+        throw new RangeError(`JSON cannot represent ${value}`);
+      if (
+        ArrayBuffer.isView(original) ||
+        (typeof value === "object" && OPAQUE.some((type) => value instanceof type))
+      ) {
+        throw new TypeError(
+          `JSON cannot represent ${Object.prototype.toString.call(original)}; convert it first`,
+        );
+      }
+      if (typeof original !== "bigint" && !(original instanceof ExactNumber)) return value;
+      isMarked = true;
+      return MARK + original.toString();
+    },
+  ) as string | undefined;
   if (json === undefined) throw new TypeError(`JSON cannot represent ${typeof document}`);
   return isMarked ? json.replace(MARKED, "$1") : json;
 }

@@ -15,6 +15,8 @@ export interface LockOptions {
 
 // A renewal guarantees the lock for this part of the lease, from when it was sent.
 const GUARANTEED = 7 / 8;
+// Nodes limit the wait of one request.
+const WAIT_MAX_MS = 240_000;
 
 /** A held distributed lock, which is renewed in the background until it is released or lost. */
 export class Lock {
@@ -63,10 +65,11 @@ export class Lock {
     do {
       this.claim = randomBytes(16).toString("hex");
       try {
-        await this.request(waitUntil);
+        await this.request(Math.min(waitUntil, performance.now() + WAIT_MAX_MS));
       } catch (error) {
         if (error instanceof UnavailableError) await this.abandon();
-        if (!hasCode(error, "claim_gone")) throw error;
+        const isWaiting = hasCode(error, "lock_held") && performance.now() + 10 < waitUntil;
+        if (!hasCode(error, "claim_gone") && !isWaiting) throw error;
       }
       if (this.isHeld) {
         void this.keep();

@@ -15,6 +15,8 @@ import { parse } from "./json.js";
 import { Semaphore } from "./semaphore.js";
 
 const CLIENT_ID_MS = 3_600_000;
+// Partitions keep every outcome after the lowest unfinished write, so a stuck write ends the ID.
+const SPREAD_MAX = 16_384;
 // The time for a node's own timeout response to arrive.
 const GRACE_MS = 250;
 // Each call in progress occupies a connection. Further calls wait.
@@ -81,17 +83,18 @@ export class Cluster {
   }
 
   read(request: Request): Promise<Response> {
-    return (request.session?.turn ?? this.calls).run(() => this.send(request));
+    return this.inTurn(request, () => this.send(request));
   }
 
   /** Sends a write of `count` items with an operation ID, so that it is applied once. */
   write(request: Request, count = 1): Promise<Response> {
-    return (request.session?.turn ?? this.calls).run(async () => {
+    return this.inTurn(request, async () => {
       const start = performance.now();
       const id = this.currentId() ?? (await this.grant());
       const first = id.next;
       id.next += count;
-      const [lowest] = id.unfinished.add(first);
+      const [lowest = first] = id.unfinished.add(first);
+      if (id.next - lowest > SPREAD_MAX && id === this.id) this.renew();
       request.headers["gamut-operation-id"] = `${id.text}.${first}`;
       request.headers["gamut-lowest-unfinished"] = String(lowest);
       request.isWrite = true;
@@ -104,15 +107,21 @@ export class Cluster {
     });
   }
 
+  private inTurn({ session }: Request, call: () => Promise<Response>): Promise<Response> {
+    return session ? session.turn.run(() => this.calls.run(call)) : this.calls.run(call);
+  }
+
   private currentId(): ClientId | undefined {
     const now = Date.now();
     if (this.id === undefined || now > this.id.requestedAt + CLIENT_ID_MS * 0.9) return undefined;
-    if (now > this.renewAt) {
-      this.renewAt = now + 30_000;
-      // If this fails, leaderless tables remain writable with the current ID.
-      this.grant().catch(() => undefined);
-    }
+    if (now > this.renewAt) this.renew();
     return this.id;
+  }
+
+  /** If this fails, leaderless tables remain writable with the current ID. */
+  private renew(): void {
+    this.renewAt = Date.now() + 30_000;
+    this.grant().catch(() => undefined);
   }
 
   private grant(): Promise<ClientId> {
@@ -151,7 +160,13 @@ export class Cluster {
       let pause = failures < addresses.length ? 0 : backoff(failures);
       if ("cause" in result) untrusted += Number(result.isUntrusted);
       else if (result.status === 429) pause += retryAfterMs(result);
-      if (!isRetryable(error) || untrusted >= addresses.length) throw final(error, isLost);
+      if (untrusted >= addresses.length) {
+        throw final(
+          new RejectedError(`${error.message}; check ca.crt`, "untrusted_certificate"),
+          isLost,
+        );
+      }
+      if (!isRetryable(error)) throw final(error, isLost);
       this.node = node = (node + 1) % addresses.length;
       if (performance.now() + pause >= deadline) throw final(error, isLost);
       if (performance.now() - now >= wait + budget * 0.9) limit *= 2;
@@ -188,7 +203,8 @@ function failure(
 ): GamutError | undefined {
   if ("cause" in result) {
     const cause = result.cause.message || (result.cause as NodeJS.ErrnoException).code;
-    const message = `no response from ${address.authority}: ${cause}`;
+    const hint = cause?.startsWith("Parse Error") ? "; check that it is a node's HTTP port" : "";
+    const message = `no response from ${address.authority}: ${cause}${hint}`;
     return result.wasSent
       ? new UnknownOutcomeError(message, "unknown_outcome")
       : new UnavailableError(message, "unavailable");

@@ -233,6 +233,7 @@ export class Table<T = unknown> {
     const [equal, from, to] = [options.equal, options.start, options.end].map((value) =>
       value === undefined ? undefined : stringify([value].flat()),
     );
+    if ((equal ?? from ?? to) === undefined) throw new TypeError("specify equal, start or end");
     const path = `${this.path}/indexes/${encodeURIComponent(index)}/items`;
     return items((token) => this.page(path, { equal, from, to, limit: 1000, token }));
   }
@@ -244,7 +245,7 @@ export class Table<T = unknown> {
   ): Promise<ChangePage<T>> {
     if (!start) throw new TypeError('specify "start", "now" or a position');
     // A retry from "now" would skip the changes that were made during the lost attempt.
-    const waitMillis = start === "now" ? 0 : Math.ceil(waitMs);
+    const waitMillis = start === "now" ? 0 : Math.ceil(Math.min(waitMs, 60_000));
     const path = target(`${this.path}/changes`, { from: start, waitMillis, partition });
     const waitUntil = performance.now() + waitMillis;
     const response = await this.cluster.send({

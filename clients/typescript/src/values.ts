@@ -146,13 +146,13 @@ export interface ItemJson extends KeyJson {
 
 export const CONDITIONS = ["ifAbsent", "ifPresent", "ifVersion"];
 
-/** Rejects options that would otherwise turn a conditional write into a plain one. */
+/** Rejects options that would otherwise drop the condition of a write or scan. */
 export function checkOptions(options: object, allowed: readonly string[]): void {
   for (const [name, value] of Object.entries(options)) {
     if (!allowed.includes(name)) {
       throw new TypeError(`unknown option ${name}; expected one of ${allowed.join(", ")}`);
     }
-    if (!value && (name === "ifVersion" || name === "fencedBy")) {
+    if (!value && (name === "ifVersion" || name === "fencedBy" || name === "within")) {
       throw new TypeError(`${name} must not be empty or undefined`);
     }
   }

@@ -3,7 +3,7 @@
 import asyncio
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
-from contextlib import closing, suppress
+from contextlib import AbstractAsyncContextManager, closing, nullcontext, suppress
 from itertools import count
 from typing import Any, Self, TypeVar, Unpack
 
@@ -29,9 +29,6 @@ from ._values import (
 
 T = TypeVar("T")
 
-# Each call in progress occupies a connection. Further calls wait.
-_CALLS_MAX = 128
-
 
 def connect_async(*addresses: str, **options: Unpack[ConnectOptions]) -> "AsyncClient":
     """Returns a client that fails over between nodes, given as `HOST:PORT` of their HTTP ports.
@@ -50,7 +47,7 @@ class AsyncClient:
         self._pool = pool
         self._session = session
         # Session tokens cannot be merged, so the calls of a session run one at a time.
-        self._turn = asyncio.Semaphore(1 if session else _CALLS_MAX)
+        self._turn: AbstractAsyncContextManager[Any] = asyncio.Lock() if session else nullcontext()
 
     def table(self, name: str) -> "AsyncTable":
         """Returns a handle for a table, without checking that it exists."""
@@ -106,7 +103,7 @@ class AsyncClient:
         await self.close()
 
     async def _run(self, operation: Operation[T]) -> T:
-        async with self._turn:
+        async with self._turn, self._pool.calls():
             return await self._run_concurrently(operation)
 
     async def _run_concurrently(self, operation: Operation[T]) -> T:

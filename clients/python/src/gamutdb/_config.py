@@ -2,6 +2,7 @@
 
 import os
 import ssl
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TypedDict
@@ -33,6 +34,8 @@ class Config:
         unknown = options.keys() - ConnectOptions.__optional_keys__
         if unknown:
             raise TypeError(f"unknown options: {', '.join(sorted(unknown))}")
+        if not all(isinstance(each, str) for each in addresses):
+            raise TypeError("pass each address as an argument, as in connect(*addresses)")
         texts = [part.strip() for each in addresses for part in each.split(",") if part.strip()]
         if not texts:
             raise ValueError("specify at least one address, such as localhost:7401")
@@ -42,25 +45,31 @@ class Config:
         if not (0 < self.timeout <= 300 and self.attempt_timeout > 0):
             raise ValueError("timeouts must be positive and at most 300 seconds")
         self.decimals = options.get("decimals", False)
-        self.token = options.get("token")
+        self.token = self._given_token = options.get("token")
         self.tls: ssl.SSLContext | None = None
-        credentials = options.get("credentials")
-        if credentials is not None:
-            self._load(Path(credentials))
+        self._credentials = options.get("credentials")
+        if self._credentials is not None:
+            self._load(Path(self._credentials))
         elif self.token is not None or any(text.startswith("https://") for text in texts):
             self.tls = ssl.create_default_context()
         if self.tls and any(text.startswith("http://") for text in texts):
             raise ValueError("an http:// address cannot be combined with TLS or a token")
         self.token = self.token and self.token.strip()
 
+    def reload(self) -> None:
+        """Reads the credentials again, which may have been rotated."""
+        if self._credentials is not None:
+            with suppress(OSError, ValueError):  # A file is being replaced.
+                self._load(Path(self._credentials))
+
     def _load(self, directory: Path) -> None:
-        self.tls = ssl.create_default_context(cadata=(directory / "ca.crt").read_text("utf-8-sig"))
-        if self.token is not None:
-            return
-        if (directory / "tls.key").exists() and not (directory / "token").exists():
-            self.tls.load_cert_chain(directory / "tls.crt", directory / "tls.key")
-        else:
-            self.token = (directory / "token").read_text("utf-8-sig")
+        tls = ssl.create_default_context(cadata=(directory / "ca.crt").read_text("utf-8-sig"))
+        if self._given_token is None:
+            if (directory / "tls.key").exists() and not (directory / "token").exists():
+                tls.load_cert_chain(directory / "tls.crt", directory / "tls.key")
+            else:
+                self.token = (directory / "token").read_text("utf-8-sig").strip()
+        self.tls = tls
 
 
 def _parse_address(text: str) -> Address:

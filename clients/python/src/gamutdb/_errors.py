@@ -79,7 +79,7 @@ def from_json(error: Mapping[str, Any]) -> GamutError:
     """Converts an error object of the HTTP API."""
     code = str(error["code"])
     default = UnknownOutcomeError if error.get("outcome") == "unknown" else RejectedError
-    message = ". ".join(str(error[part]) for part in ("reason", "advice") if error.get(part))
+    message = "; ".join(str(error[part]) for part in ("reason", "advice") if error.get(part))
     return _CLASSES.get(code, default)(message, code, error)
 
 

@@ -4,7 +4,6 @@ import asyncio
 import os
 import select
 import socket
-import ssl
 from collections import defaultdict
 from dataclasses import dataclass, field
 from time import monotonic
@@ -16,6 +15,8 @@ from ._config import Address, Config
 
 # Load balancers and NAT gateways silently drop connections that are idle for longer.
 _IDLE_SECONDS = 30
+# Each call in progress occupies a connection. Further calls of the asyncio client wait.
+_CALLS_MAX = 128
 _FAILURES = (OSError, HttpParserError, HttpParserUpgrade)
 
 
@@ -86,7 +87,7 @@ class Pool:
     """Blocking connections. Thread-safe, and safe to use after a fork."""
 
     def __init__(self, config: Config):
-        self._tls = config.tls
+        self._config = config
         self._idle: defaultdict[Address, list[tuple[socket.socket, _Reader]]] = defaultdict(list)
         self._pid = os.getpid()
         self.is_closed = False
@@ -129,8 +130,9 @@ class Pool:
         host = attempt.address.host
         connection = socket.create_connection((host, attempt.address.port), attempt.timeout)
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        if self._tls:
-            connection = self._tls.wrap_socket(connection, server_hostname=host)
+        self._config.reload()
+        if self._config.tls:
+            connection = self._config.tls.wrap_socket(connection, server_hostname=host)
         return connection, _Reader()
 
     def _close_idle(self) -> None:
@@ -178,20 +180,36 @@ class AsyncPool:
     """Connections of one event loop."""
 
     def __init__(self, config: Config):
-        self._tls: ssl.SSLContext | None = config.tls
+        self._config = config
         self._idle: defaultdict[Address, list[_AsyncConnection]] = defaultdict(list)
+        self._loop: asyncio.AbstractEventLoop | None = None
+        self._calls = asyncio.Semaphore(_CALLS_MAX)
         self.is_closed = False
 
-    async def send(self, attempt: Attempt) -> Response | NoResponse:
+    def calls(self) -> asyncio.Semaphore:
+        """Returns the limit on the calls in progress."""
+        self._enter_loop()
+        return self._calls
+
+    def _enter_loop(self) -> asyncio.AbstractEventLoop:
         loop = asyncio.get_running_loop()
+        if loop is not self._loop:
+            # Connections do not outlive their loop, as after a second asyncio.run.
+            self._loop, self._idle = loop, defaultdict(list)
+            self._calls = asyncio.Semaphore(_CALLS_MAX)
+        return loop
+
+    async def send(self, attempt: Attempt) -> Response | NoResponse:
+        loop = self._enter_loop()
         deadline = loop.time() + attempt.timeout
         address = attempt.address
         connection = self._reuse(address)
         if connection is None:
+            self._config.reload()
             try:
                 async with asyncio.timeout_at(deadline):
                     _, connection = await loop.create_connection(
-                        _AsyncConnection, address.host, address.port, ssl=self._tls
+                        _AsyncConnection, address.host, address.port, ssl=self._config.tls
                     )
             except OSError as error:
                 return NoResponse(error, was_sent=False)
@@ -220,7 +238,8 @@ class AsyncPool:
 
     def close(self) -> None:
         self.is_closed = True
-        for connections in self._idle.values():
-            for connection in connections:
-                connection.transport.abort()
+        if self._loop is not None and not self._loop.is_closed():
+            for connections in self._idle.values():
+                for connection in connections:
+                    connection.transport.abort()
         self._idle.clear()

@@ -16,9 +16,25 @@ def _number(text: str) -> float | Decimal:
     return rounded if Decimal(repr(rounded)) == exact else exact
 
 
+def _integer(text: str) -> int | Decimal:
+    try:
+        return int(text)
+    except ValueError:  # Python limits the digits of an integer in a string.
+        return Decimal(text)
+
+
 def decoder(decimals: bool) -> Callable[[bytes], Any]:
-    decode = json.JSONDecoder(parse_float=Decimal if decimals else _number).decode
-    return lambda data: decode(data.decode())
+    parse_float = Decimal if decimals else _number
+    fast = json.JSONDecoder(parse_float=parse_float).decode
+    slow = json.JSONDecoder(parse_float=parse_float, parse_int=_integer).decode
+
+    def decode(data: bytes) -> Any:
+        try:
+            return fast(data.decode())
+        except ValueError:
+            return slow(data.decode())
+
+    return decode
 
 
 def dumps(value: Any) -> bytes:

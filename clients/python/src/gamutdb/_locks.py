@@ -13,6 +13,8 @@ from ._retry import Cluster, Operation, Request
 
 # A renewal guarantees the lock for this part of the lease, from when it was sent.
 _GUARANTEED = 7 / 8
+# Nodes limit the wait of one request.
+_WAIT_MAX = 240
 
 
 class Lease:
@@ -25,6 +27,7 @@ class Lease:
         self._wait = wait
         self._owner = owner or f"{socket.gethostname()}/{os.getpid()}"
         self._path = "/v1/locks/" + quote(name, safe="")
+        self._pid = os.getpid()
         self._claim = ""
         self._token: int | None = None
         self._valid_until = 0.0
@@ -39,7 +42,7 @@ class Lease:
     @property
     def is_held(self) -> bool:
         """Whether the lease is still certain. Use `fenced_by` to protect writes."""
-        return monotonic() < self._valid_until
+        return monotonic() < self._valid_until and self._pid == os.getpid()
 
     def _acquire(self) -> Operation[None]:
         if self._claim:
@@ -48,12 +51,13 @@ class Lease:
         while True:
             self._claim = secrets.token_hex(16)
             try:
-                if (yield from self._request(wait_until)):
+                if (yield from self._request(min(wait_until, monotonic() + _WAIT_MAX))):
                     return
             except GamutError as error:
                 if isinstance(error, UnavailableError):
                     yield from self._release()
-                if error.code != "claim_gone":
+                is_waiting = error.code == "lock_held" and monotonic() + 0.01 < wait_until
+                if error.code != "claim_gone" and not is_waiting:
                     raise
             if monotonic() > wait_until + self._cluster.config.timeout:
                 raise UnavailableError(f"the lease of lock {self.name} expired", "unavailable")

@@ -13,6 +13,8 @@ from dataclasses import dataclass, field
 from time import monotonic, time
 from typing import Any, TypeVar
 
+from httptools import HttpParserError
+
 from . import _json
 from ._config import Address, Config
 from ._errors import (
@@ -30,6 +32,8 @@ T = TypeVar("T")
 Operation = Generator[Attempt | float, Response | NoResponse | None, T]
 
 _CLIENT_ID_SECONDS = 3600
+# Partitions keep every outcome after the lowest unfinished write, so a stuck write ends the ID.
+_SPREAD_MAX = 16_384
 # The time for a node's own timeout response to arrive.
 _GRACE_SECONDS = 0.25
 
@@ -76,7 +80,10 @@ class _ClientId:
             first = self._next
             self._next += count
             self._unfinished[first] = None
-            return first, next(iter(self._unfinished))
+            lowest = next(iter(self._unfinished))
+            if self._next - lowest > _SPREAD_MAX:
+                self.renew_at = 0
+            return first, lowest
 
     def finish(self, first: int) -> None:
         with self._lock:
@@ -166,7 +173,9 @@ class Cluster:
                 untrusted += isinstance(result.cause, ssl.SSLCertVerificationError)
             elif result.status == 429 and result.headers.get("retry-after", "").isdigit():
                 pause += int(result.headers["retry-after"]) * random.uniform(0.5, 1)
-            is_retried = is_retryable(error) and untrusted < len(addresses)
+            if untrusted >= len(addresses):
+                error = RejectedError(f"{error}; check ca.crt", "untrusted_certificate")
+            is_retried = is_retryable(error)
             if is_retried:
                 self._node = node = (node + 1) % len(addresses)
             if not is_retried or monotonic() + pause >= deadline:
@@ -203,6 +212,8 @@ class Cluster:
         if isinstance(result, NoResponse):
             cause = str(result.cause) or type(result.cause).__name__
             message = f"no response from {address.authority}: {cause}"
+            if isinstance(result.cause, HttpParserError):
+                message += "; check that it is a node's HTTP port"
             if result.was_sent:
                 return UnknownOutcomeError(message, "unknown_outcome")
             return UnavailableError(message, "unavailable")

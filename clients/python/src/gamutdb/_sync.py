@@ -1,5 +1,7 @@
 """The blocking API."""
 
+import inspect
+import os
 import threading
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -79,6 +81,8 @@ class Client:
         for failures in count():
             transaction = Transaction(self)
             result = body(transaction)
+            if inspect.isawaitable(result):
+                raise TypeError("an asynchronous transaction requires connect_async")
             if self._run(transaction._commit(deadline, failures)):
                 break
         return result
@@ -242,7 +246,11 @@ class Lock(Lease):
         self._released = threading.Event()
 
     def __enter__(self) -> Self:
-        self._run(self._acquire())
+        try:
+            self._run(self._acquire())
+        except KeyboardInterrupt:
+            self._run(self._release())
+            raise
         threading.Thread(target=self._keep, name=f"gamut-lock-{self.name}", daemon=True).start()
         return self
 
@@ -257,6 +265,8 @@ class Lock(Lease):
                 self.lost.set()
 
     def __exit__(self, error: type[BaseException] | None, *_: object) -> None:
+        if self._pid != os.getpid():
+            return  # The lock belongs to the parent process.
         was_held = self.is_held
         self._released.set()
         self._run(self._release())

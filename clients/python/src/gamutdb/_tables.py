@@ -230,6 +230,8 @@ class TableOperations:
             for name, value in values.items()
             if value is not None
         }
+        if not query:
+            raise ValueError("specify equal, start or end; None matches nothing")
         path = f"{self._path}/indexes/{quote(index, safe='')}/items"
         return self._page(_target(path, present(**query, limit=limit, token=token)))
 
@@ -240,7 +242,7 @@ class TableOperations:
 
     def read_changes(self, start: str, wait: float, partition: int | None) -> Operation[ChangePage]:
         # A retry from "now" would skip the changes that were made during the lost attempt.
-        wait = 0 if start == "now" else wait
+        wait = 0 if start == "now" else min(wait, 60)
         query = present(**{"from": start}, waitMillis=int(wait * 1000), partition=partition)
         request = Request("GET", _target(f"{self._path}/changes", query))
         request.wait_until = monotonic() + wait

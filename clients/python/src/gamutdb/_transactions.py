@@ -44,6 +44,7 @@ class TransactionBuffer:
     def __init__(self, cluster: Cluster, session: Session | None):
         self._cluster = cluster
         self._session = session
+        self._is_finished = False
         self._reads: dict[_Slot, Item | None] = {}
         self._actions: dict[_Slot, dict[str, Any]] = {}
         self._conditions: dict[_Slot, dict[str, Any]] = {}
@@ -74,6 +75,8 @@ class TransactionBuffer:
         self, table: NamedTable | str, key: Key, action: dict[str, Any], condition: Condition
     ) -> _Slot:
         check_options(condition, Condition.__optional_keys__)
+        if self._is_finished:
+            raise RuntimeError("the transaction has ended")
         slot = _slot(table, key)
         earlier = self._actions.get(slot)
         if earlier is not None and ("change" in earlier or "change" in action or condition):
@@ -115,6 +118,7 @@ class TransactionBuffer:
 
     def _commit(self, deadline: float, failures: int) -> Operation[bool]:
         """Returns False if the transaction must run again."""
+        self._is_finished = True
         slots = list({**self._actions, **self._reads})
         if not slots:
             return True

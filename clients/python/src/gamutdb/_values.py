@@ -168,11 +168,11 @@ def bounds(at_least: Number | None, at_most: Number | None) -> dict[str, Any]:
 
 
 def check_options(options: Mapping[str, Any], allowed: frozenset[str]) -> None:
-    """Rejects options that would otherwise turn a conditional write into a plain one."""
+    """Rejects options that would otherwise drop the condition of a write or scan."""
     for name, value in options.items():
         if name not in allowed:
             raise TypeError(f"unknown option {name!r}; expected one of {sorted(allowed)}")
-        if name in ("if_version", "fenced_by") and not value:
+        if name in ("if_version", "fenced_by", "within") and not value:
             raise ValueError(f"{name} must not be {value!r}")
 
 

@@ -21,6 +21,7 @@ import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TrackedPosition;
+import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.TrackedChanges;
@@ -71,6 +72,10 @@ public final class Snapshot implements AutoCloseable {
     for (String name : names) {
       // Reports an unknown table or a missing privilege in the usual way.
       var unused = gamut.table(name).spec();
+      if (name.equals(LocksTable.NAME)) {
+        throw new GamutException.BadRequestException(
+            "table " + name + " has no snapshots; list the locks instead");
+      }
     }
     Snapshot snapshot = new Snapshot(gamut, names.stream().distinct().toList());
     try {
@@ -229,7 +234,7 @@ public final class Snapshot implements AutoCloseable {
     return requireNonNull(reader.table(name));
   }
 
-  /// Releases the snapshot on all nodes. Its splits can no longer be read. This method is
+  /// Releases the snapshot on all nodes. Do not read its splits afterward. This method is
   /// idempotent.
   @Override
   public void close() {

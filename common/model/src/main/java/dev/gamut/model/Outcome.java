@@ -42,6 +42,10 @@ public sealed interface Outcome {
     /// The outcome of a transaction that conflicts with completed or pending writes.
     public static final Aborted COLLISION = new Aborted(-1, "");
 
+    /// The outcome of a transaction whose operation id a partition knows from another write.
+    public static final Aborted REUSED =
+        new Aborted(-1, "its operation id was used for another write");
+
     private static final String UNAVAILABLE = "unavailable: ";
 
     /// Returns the outcome of a transaction in which a partition was unavailable, so that a later

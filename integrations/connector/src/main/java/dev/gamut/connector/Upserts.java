@@ -23,12 +23,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Applies upserts and deletes so that repeating them gives the same result, under every strategy.
 /// The writes of one key are applied in order, and those of different keys concurrently.
 public final class Upserts {
+  /// Nodes shed larger bursts of batch requests, which costs more time than it saves.
+  private static final int IN_FLIGHT_MAX = 100;
+
   private static final int ROUND_COUNT_MAX = 1_000;
   private static final long ROUND_BYTES_MAX = 8 << 20;
   private static final Duration PAUSE = Duration.ofMillis(250);
@@ -70,8 +74,14 @@ public final class Upserts {
       String trouble = null;
       Map<Integer, CompletableFuture<WriteResult>> round = Map.of();
       try {
-        round = send(writes, pending.values());
+        ConflictPolicy policy = policy();
+        round = send(writes, pending.values(), policy);
+        // A write that waited for the cutover of a migration may have needed a context.
+        if (policy == ConflictPolicy.LAST_WRITER_WINS && policy() != policy) {
+          continue;
+        }
       } catch (GamutException e) {
+        round = Map.of();
         trouble = transientOrThrow(e);
       }
       for (Map.Entry<Integer, CompletableFuture<WriteResult>> each : round.entrySet()) {
@@ -97,10 +107,7 @@ public final class Upserts {
     return invalid;
   }
 
-  /// Sends the first pending write of some keys. The table may have been migrated since the last
-  /// round, so its definition is read again.
-  private Map<Integer, CompletableFuture<WriteResult>> send(
-      List<Write> writes, Collection<ArrayDeque<Integer>> pending) {
+  private ConflictPolicy policy() {
     TableSpec spec = table.spec();
     ConflictPolicy policy =
         spec.strategy().hasQuorums() ? spec.quorums().conflict() : ConflictPolicy.LAST_WRITER_WINS;
@@ -108,24 +115,34 @@ public final class Upserts {
         policy != ConflictPolicy.COUNTER,
         "table %s stores counters, which cannot be overwritten; use another table",
         table.name());
+    return policy;
+  }
+
+  /// Sends the first pending write of some keys, and returns when all of them have ended.
+  private Map<Integer, CompletableFuture<WriteResult>> send(
+      List<Write> writes, Collection<ArrayDeque<Integer>> pending, ConflictPolicy policy)
+      throws InterruptedException {
+    Semaphore window = new Semaphore(IN_FLIGHT_MAX);
     Map<Integer, CompletableFuture<WriteResult>> round = new LinkedHashMap<>();
     long bytes = 0;
     for (ArrayDeque<Integer> queue : pending) {
       Write write = writes.get(queue.element());
+      window.acquire();
       // Without the context of a read, a write would become a sibling of the old value.
-      round.put(
-          queue.element(),
+      CompletableFuture<WriteResult> sent =
           policy == ConflictPolicy.LAST_WRITER_WINS
               ? send(write, WriteOptions.DEFAULT)
               : table
                   .async()
                   .get(write.key())
-                  .thenCompose(old -> send(write, WriteOptions.seen(old.context()))));
+                  .thenCompose(old -> send(write, WriteOptions.seen(old.context())));
+      round.put(queue.element(), sent.whenComplete((result, failure) -> window.release()));
       bytes += write.value().bytes().length();
       if (round.size() == ROUND_COUNT_MAX || bytes > ROUND_BYTES_MAX) {
         break;
       }
     }
+    window.acquire(IN_FLIGHT_MAX);
     return round;
   }
 

@@ -1,9 +1,15 @@
 package dev.gamut.kafka;
 
 import dev.gamut.client.Gamut;
+import dev.gamut.client.GamutException;
 import dev.gamut.connector.ConnectionSettings;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 
@@ -50,5 +56,26 @@ class ConnectionConfig extends AbstractConfig {
             getPassword(TOKEN).value(),
             getString(SITE))
         .connect();
+  }
+
+  /// Adds the problems that a check finds in the cluster to the errors of a valid configuration.
+  static Config withClusterCheck(
+      Config result, Map<String, String> properties, Function<Gamut, List<String>> check) {
+    if (result.configValues().stream().allMatch(value -> value.errorMessages().isEmpty())) {
+      List<String> problems = new ArrayList<>();
+      try (Gamut gamut = new ConnectionConfig(connectionDefinition(), properties).connect()) {
+        problems.addAll(check.apply(gamut));
+      } catch (GamutException.UnavailableException e) {
+        problems.add(
+            e.getMessage()
+                + ". Check gamut.addresses (client ports, not HTTP ports) and gamut.credentials");
+      } catch (GamutException | IllegalArgumentException | UncheckedIOException e) {
+        problems.add(String.valueOf(e.getMessage()));
+      }
+      result.configValues().stream()
+          .filter(value -> value.name().equals(ADDRESSES))
+          .forEach(value -> problems.forEach(value::addErrorMessage));
+    }
+    return result;
   }
 }

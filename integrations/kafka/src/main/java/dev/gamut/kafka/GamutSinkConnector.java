@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.sink.SinkConnector;
@@ -27,6 +28,18 @@ public final class GamutSinkConnector extends SinkConnector {
   @Override
   public Class<? extends Task> taskClass() {
     return GamutSinkTask.class;
+  }
+
+  /// Also checks that the cluster is reachable, because tasks would wait for it indefinitely.
+  @Override
+  public Config validate(Map<String, String> given) {
+    return ConnectionConfig.withClusterCheck(
+        super.validate(given),
+        given,
+        gamut -> {
+          var unused = gamut.catalog();
+          return List.of();
+        });
   }
 
   @Override

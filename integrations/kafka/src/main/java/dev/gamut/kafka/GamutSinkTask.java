@@ -84,6 +84,8 @@ public final class GamutSinkTask extends SinkTask {
     try {
       return new Upserts(requireNonNull(gamut).table(table), TIMEOUT).apply(writes);
     } catch (Upserts.TimeoutException e) {
+      // Otherwise Kafka Connect waits until its next offset commit.
+      context.timeout(1_000);
       throw new RetriableException(e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -2,15 +2,15 @@ package dev.gamut.kafka;
 
 import dev.gamut.base.Release;
 import dev.gamut.client.Gamut;
-import dev.gamut.client.GamutException;
+import dev.gamut.client.Table;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.ChangePosition;
 import dev.gamut.model.FollowedTables;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
@@ -42,23 +42,21 @@ public final class GamutSourceConnector extends SourceConnector {
   /// Also checks that the tables can be read and have change feeds.
   @Override
   public Config validate(Map<String, String> given) {
-    Config result = super.validate(given);
-    if (result.configValues().stream().allMatch(value -> value.errorMessages().isEmpty())) {
-      SourceConfig config = new SourceConfig(given);
-      List<String> problems = new ArrayList<>();
-      try (Gamut gamut = config.connect()) {
-        config.tables().stream()
-            .map(name -> FollowedTables.fault(gamut.table(name).spec()))
-            .filter(Objects::nonNull)
-            .forEach(problems::add);
-      } catch (GamutException | IllegalArgumentException | UncheckedIOException e) {
-        problems.add(String.valueOf(e.getMessage()));
-      }
-      result.configValues().stream()
-          .filter(value -> value.name().equals("tables"))
-          .forEach(value -> problems.forEach(value::addErrorMessage));
+    return ConnectionConfig.withClusterCheck(
+        super.validate(given),
+        given,
+        gamut ->
+            new SourceConfig(given)
+                .tables().stream().flatMap(name -> problem(gamut.table(name)).stream()).toList());
+  }
+
+  private static Optional<String> problem(Table table) {
+    String fault = FollowedTables.fault(table.spec());
+    if (fault == null) {
+      // Unlike its definition, the feed requires the read privilege.
+      table.changes(ChangePosition.NOW).close();
     }
-    return result;
+    return Optional.ofNullable(fault);
   }
 
   @Override

@@ -4,7 +4,6 @@ import dev.gamut.base.Bytes;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.TableId;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,9 @@ record Offset(
   enum Start {
     /// With a snapshot.
     SNAPSHOT,
-    /// At the start of the change feed.
+    /// At the oldest retained change.
+    EARLIEST,
+    /// At the first change, after a migration.
     CHANGES,
     /// At the start of the change feed, with a snapshot to replace one that a migration
     /// interrupted.
@@ -45,13 +46,10 @@ record Offset(
     ABANDONED
   }
 
-  /// Kafka Connect looks up offsets by the serialized map, so its order must be the same in every
-  /// JVM.
+  /// Kafka Connect compares serialized maps and does not preserve their order, so there is one
+  /// field.
   static Map<String, Object> sourcePartition(String table, int partition) {
-    Map<String, Object> key = new LinkedHashMap<>();
-    key.put("table", table);
-    key.put("partition", partition);
-    return key;
+    return Map.of("partition", table + "/" + partition);
   }
 
   boolean isFinal() {

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.jspecify.annotations.Nullable;
 
 /// Publishes the snapshot of one partition, and then its changes.
@@ -40,7 +41,13 @@ final class PartitionReader {
   private Offset offset;
 
   /// @param name the name under which the table is read, also after it has been replaced
-  record Partition(String name, Table table, int number) {
+  /// @param isExactlyOnce whether records and offsets are known to be committed together
+  record Partition(
+      String name, Table table, int number, boolean isExactlyOnce, OffsetStorageReader offsets) {
+    boolean hasCommittedOffset() {
+      return offsets.offset(Offset.sourcePartition(name, number)) != null;
+    }
+
     PartitionId id() {
       return table.partitions().get(number).id();
     }
@@ -98,6 +105,11 @@ final class PartitionReader {
       ChangePosition position = taken.of(partition.id());
       if (offset.position() == null) {
         offset = offset.at(position);
+        advanceTo(Offset.Phase.SNAPSHOT);
+        // A restart without this position would miss the deletes of rows that are published now.
+        while (!partition.isExactlyOnce() && !partition.hasCommittedOffset()) {
+          Thread.sleep(TableFollower.PAUSE);
+        }
       } else if (partition.table().spec().strategy().ordersWrites()) {
         publishChanges(index(position));
         offset = offset.at(position);
@@ -138,6 +150,9 @@ final class PartitionReader {
           || lastIndex == Long.MAX_VALUE
           || !hasReached(changes.position(), lastIndex)) {
         changes.poll(POLL).ifPresent(group::add);
+        if (offset.start() == Offset.Start.EARLIEST) {
+          checkStart(changes.position(), group.isEmpty());
+        }
         if (!group.isEmpty() && changes.isPositionExact()) {
           if (index(changes.position()) > lastIndex) {
             return;
@@ -154,9 +169,25 @@ final class PartitionReader {
     }
   }
 
+  /// Replaces "the oldest retained change" with its position, so that a later gap is detected.
+  private void checkStart(ChangePosition position, boolean isIdle) throws InterruptedException {
+    if (position.kind() != ChangePosition.Kind.OF_TABLE) {
+      return;
+    }
+    if (!position.table().equals(offset.table())) {
+      throw TableFollower.changesMissed(partition.name(), "its oldest changes have just expired");
+    }
+    if (isIdle
+        && ChangePosition.START.toString().equals(offset.position())
+        && inLog(position) != null) {
+      offset = offset.at(position);
+      advanceTo(offset.phase());
+    }
+  }
+
   /// Publishes changes that were committed together. Only the last record has the new offset.
   private void publish(List<ChangeEvent> group, Offset next) throws InterruptedException {
-    List<ChangeEvent> wanted = group.stream().filter(change -> isPublished(change.key())).toList();
+    List<ChangeEvent> wanted = group.stream().filter(this::isNeeded).toList();
     List<SourceRecord> records = new ArrayList<>();
     long bytes = 0;
     for (int i = 0; i < wanted.size(); i++) {
@@ -168,12 +199,13 @@ final class PartitionReader {
     queue.add(records, bytes);
   }
 
-  /// Returns whether consumers may already have a value of a key. Otherwise a snapshot will cover
-  /// it.
-  private boolean isPublished(Key key) {
+  /// Returns false if the rest of the snapshot makes a change unnecessary.
+  private boolean isNeeded(ChangeEvent change) {
     return offset.phase() != Offset.Phase.SNAPSHOT
         || offset.start() == Offset.Start.RESNAPSHOT
-        || partition.encode(key).compareTo(offset.cursor()) <= 0;
+        || partition.encode(change.key()).compareTo(offset.cursor()) <= 0
+        // Rows after the committed cursor may have been published too.
+        || (!partition.isExactlyOnce() && change.siblings().isEmpty());
   }
 
   private boolean hasReached(ChangePosition position, long lastIndex) {

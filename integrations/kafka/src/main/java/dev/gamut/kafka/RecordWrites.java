@@ -157,7 +157,7 @@ final class RecordWrites {
       long left = expires.longValue() - System.currentTimeMillis();
       return left > 0 ? value.expiringAfter(Duration.ofMillis(left)) : Value.TOMBSTONE;
     }
-    return value;
+    return value.withTtl(Value.FOREVER);
   }
 
   /// Returns a value in the form that [Json#write] takes.

@@ -60,7 +60,7 @@ final class SourceConfig extends ConnectionConfig {
             "gamut-connect-progress",
             new ConfigDef.NonEmptyString(),
             Importance.LOW,
-            "The topic for records that mark the end of a snapshot or of a migrated partition.");
+            "The topic for records that store offsets when a partition changes its phase.");
   }
 
   private static void requireTables(String name, @Nullable Object value) {
@@ -83,6 +83,11 @@ final class SourceConfig extends ConnectionConfig {
 
   boolean startsWithSnapshot() {
     return getString(START).equals("snapshot");
+  }
+
+  /// A task cannot see whether its worker uses transactions, unless the connector requires them.
+  boolean requiresExactlyOnce() {
+    return "required".equalsIgnoreCase(originalsStrings().get("exactly.once.support"));
   }
 
   boolean hasTombstones() {

@@ -44,9 +44,15 @@ final class TableFollower {
   private record Stage(Table table, Offset.Start start, Map<Integer, Offset> saved) {
     Offset offset(int partition) {
       Offset.Phase phase =
-          start == Offset.Start.CHANGES ? Offset.Phase.CHANGES : Offset.Phase.SNAPSHOT;
+          start == Offset.Start.SNAPSHOT || start == Offset.Start.RESNAPSHOT
+              ? Offset.Phase.SNAPSHOT
+              : Offset.Phase.CHANGES;
       String position =
-          start == Offset.Start.SNAPSHOT ? null : ChangePosition.of(table.id()).toString();
+          switch (start) {
+            case SNAPSHOT -> null;
+            case EARLIEST -> ChangePosition.START.toString();
+            case CHANGES, RESNAPSHOT -> ChangePosition.of(table.id()).toString();
+          };
       Offset first =
           new Offset(table.id(), table.partitions().size(), start, phase, position, Bytes.EMPTY);
       return saved.getOrDefault(partition, first);
@@ -102,7 +108,7 @@ final class TableFollower {
               : null;
       return new Stage(
           requireNonNullElse(initial, lineage.oldest()),
-          config.startsWithSnapshot() ? Offset.Start.SNAPSHOT : Offset.Start.CHANGES,
+          config.startsWithSnapshot() ? Offset.Start.SNAPSHOT : Offset.Start.EARLIEST,
           Map.of());
     }
     saved.values().removeIf(each -> !each.table().equals(latest.table()));
@@ -124,7 +130,7 @@ final class TableFollower {
   private Table require(@Nullable Table table) {
     if (table == null) {
       throw changesMissed(
-          name, "it was dropped, restored or replaced, and its earlier changes are gone");
+          name, "it was dropped, renamed, restored or replaced, and its earlier changes are gone");
     }
     return table;
   }
@@ -180,7 +186,8 @@ final class TableFollower {
             new PartitionReader(
                 gamut,
                 snapshot,
-                new PartitionReader.Partition(name, table, partition),
+                new PartitionReader.Partition(
+                    name, table, partition, config.requiresExactlyOnce(), offsets),
                 new Events(config, name, partition),
                 queue,
                 stage.offset(partition));

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
@@ -104,6 +105,23 @@ final class SinkTest {
         Map.of(Key.of("a"), "{\"price\": 0.10}", Key.of("7", "s"), "true"),
         table.scan().stream().collect(Collectors.toMap(row -> row.key(), row -> row.text())));
     assertThrows(DataException.class, () -> put(spec.name(), "json", "none"));
+  }
+
+  @Test
+  void writesAcrossAMigrationLeaveNoSiblings() {
+    Table table = GAMUT.createTable(TableSpec.consensus("migrating").withPartitions(1));
+    IntStream.range(0, 50).forEach(i -> add("k" + i, "1"));
+    CompletableFuture<Boolean> migration =
+        CompletableFuture.supplyAsync(
+            () ->
+                table.convert(
+                    spec -> TableSpec.leaderless(spec.name()).withPartitions(1),
+                    Duration.ofMinutes(1)));
+    do {
+      put("migrating", "json", "none");
+      assertEquals(50, table.scan().stream().mapToInt(row -> row.siblings().size()).sum());
+    } while (!migration.isDone());
+    assertTrue(migration.join());
   }
 
   @Test

@@ -44,7 +44,13 @@ final class SourceTest {
   }
 
   private static Map<String, String> settings(String table) {
-    return Map.of("gamut.addresses", String.join(",", CLUSTER.addresses()), "tables", table);
+    return Map.of(
+        "gamut.addresses",
+        String.join(",", CLUSTER.addresses()),
+        "tables",
+        table,
+        "exactly.once.support",
+        "required");
   }
 
   private static Table filled(TableSpec spec, int count) {
@@ -172,6 +178,39 @@ final class SourceTest {
   }
 
   @Test
+  void aDeleteIsPublishedAlthoughTheOffsetOfItsRowWasLost() throws Exception {
+    Table table = filled(TableSpec.consensus("at-least-once"), 30);
+    Map<String, String> settings = new HashMap<>(settings(table.name()));
+    settings.remove("exactly.once.support");
+    try (SourceWorker worker = new SourceWorker(settings)) {
+      worker.commits =
+          record ->
+              Offset.of(new HashMap<>(record.sourceOffset())).phase() == Offset.Phase.SNAPSHOT
+                  && !record.topic().startsWith("gamut.");
+      worker.restart(1);
+      worker.pollUntil(() -> worker.published.size() == 30);
+      worker.stop();
+      assertTrue(table.delete("k7").isApplied());
+      worker.restart(1);
+      awaitContents(worker, table, false);
+    }
+  }
+
+  @Test
+  void aConnectorWithoutASnapshotCommitsItsStartAndFollowsMigrations() throws Exception {
+    Table table = filled(TableSpec.consensus("earliest"), 1);
+    Map<String, String> settings = new HashMap<>(settings(table.name()));
+    settings.put("start.from", "earliest");
+    try (SourceWorker worker = new SourceWorker(settings)) {
+      worker.restart(2);
+      worker.pollUntil(() -> worker.inPhase(Offset.Phase.CHANGES) == 3);
+      assertTrue(table.convert(spec -> spec.withPartitions(2), HOUR));
+      modify(table, 1);
+      awaitContents(worker, table, true);
+    }
+  }
+
+  @Test
   void aRecreatedTableFailsTheTask() throws Exception {
     filled(TableSpec.consensus("recreated"), 10);
     try (SourceWorker worker = new SourceWorker(settings("recreated"))) {
@@ -200,7 +239,7 @@ final class SourceTest {
 
   @Test
   void offsetsOfFormat1AreRead() {
-    assertEquals("{table=orders, partition=3}", Offset.sourcePartition("orders", 3).toString());
+    assertEquals("{partition=orders/3}", Offset.sourcePartition("orders", 3).toString());
     Map<String, Object> stored =
         Map.of(
             "format",

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 /// are committed together.
 final class SourceWorker implements AutoCloseable, OffsetStorageReader {
   final List<SourceRecord> published = new ArrayList<>();
+
+  /// The records whose offsets are committed.
+  Predicate<SourceRecord> commits = record -> true;
+
   private final Map<Map<String, ?>, Map<String, Object>> offsets = new ConcurrentHashMap<>();
   private final Map<String, String> properties;
   private final List<GamutSourceTask> tasks = new ArrayList<>();
@@ -60,7 +65,9 @@ final class SourceWorker implements AutoCloseable, OffsetStorageReader {
           System.nanoTime() - start < 60e9,
           () -> published.size() + " records, offsets " + offsets);
       for (SourceRecord record : tasks.get(turn % tasks.size()).poll()) {
-        offsets.put(record.sourcePartition(), new HashMap<>(record.sourceOffset()));
+        if (commits.test(record)) {
+          offsets.put(record.sourcePartition(), new HashMap<>(record.sourceOffset()));
+        }
         if (record.topic().startsWith("gamut.")) {
           published.add(record);
         }

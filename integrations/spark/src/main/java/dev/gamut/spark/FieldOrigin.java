@@ -1,5 +1,6 @@
 package dev.gamut.spark;
 
+import dev.gamut.base.Invariant;
 import dev.gamut.schema.ItemRow;
 import dev.gamut.schema.JsonValue.FieldName;
 import org.apache.spark.sql.types.Metadata;
@@ -24,8 +25,18 @@ record FieldOrigin(FieldName name, boolean isJson) {
       name = new FieldName(metadata.getString(FIELD), (int) metadata.getLong(REPEATS));
     } else if (isTopLevel && ItemRow.ADDED.contains(field.name())) {
       name = ItemRow.addedName(field.name());
+    } else {
+      // Spark ignores case, so such a column is probably meant to be part of the key.
+      Invariant.require(
+          !isTopLevel || !resemblesAdded(field.name()),
+          "write the column %s in lowercase",
+          field.name());
     }
     return new FieldOrigin(name, metadata.contains(JSON));
+  }
+
+  private static boolean resemblesAdded(String column) {
+    return ItemRow.ADDED.stream().anyMatch(column::equalsIgnoreCase);
   }
 
   Metadata metadata(String column) {
@@ -33,7 +44,9 @@ record FieldOrigin(FieldName name, boolean isJson) {
     if (isJson) {
       metadata.putBoolean(JSON, true);
     }
-    if (!name.text().equals(column) || name.repeats() > 0) {
+    if (!name.text().equals(column)
+        || name.repeats() > 0
+        || (resemblesAdded(column) && !ItemRow.isAdded(name))) {
       metadata
           .putString(COLUMN, column)
           .putString(FIELD, name.text())

@@ -36,6 +36,9 @@ public final class GamutSource implements TableProvider, DataSourceRegister {
   @Override
   public Table getTable(
       StructType schema, Transform[] partitioning, Map<String, String> properties) {
-    return new SparkTable(SourceOptions.of(properties), schema, inferredFrom);
+    SourceOptions options = SourceOptions.of(properties);
+    // By the first query, a name may refer to another snapshot.
+    boolean isNamed = inferredFrom == null && !options.snapshotName().isEmpty();
+    return new SparkTable(options, schema, isNamed ? LeasedSnapshot.of(options) : inferredFrom);
   }
 }

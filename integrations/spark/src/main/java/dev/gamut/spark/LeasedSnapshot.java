@@ -44,8 +44,11 @@ final class LeasedSnapshot {
   /// Takes a snapshot, or returns the open one with the same name.
   static synchronized LeasedSnapshot of(SourceOptions options) {
     for (LeasedSnapshot open : options.snapshotName().isEmpty() ? Set.<LeasedSnapshot>of() : OPEN) {
-      if (open.options.snapshotName().equals(options.snapshotName())
-          && open.options.connection().equals(options.connection())) {
+      if (open.options.snapshotName().equals(options.snapshotName())) {
+        Invariant.require(
+            open.options.connection().equals(options.connection()),
+            "snapshot %s was taken with other connection options; use the same ones",
+            options.snapshotName());
         Invariant.require(
             open.snapshot.tables().contains(options.table()),
             "snapshot %s has only the tables %s; list %s in snapshotTables when you first load it",

@@ -2,6 +2,7 @@ package dev.gamut.spark;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Invariant;
 import dev.gamut.base.Text;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
@@ -100,6 +101,12 @@ final class RowDecoder {
     List<Decoder> decoders = new ArrayList<>();
     for (StructField field : fields) {
       FieldOrigin origin = FieldOrigin.of(field, isTopLevel);
+      Invariant.require(
+          !ItemRow.isAdded(origin.name())
+              || field.dataType() instanceof StringType
+              || field.name().endsWith("_is_base64"),
+          "the column %s must be a string; cast it in the query",
+          field.name());
       indexes.put(origin.name(), decoders.size());
       decoders.add(decoder(field.dataType(), origin.isJson()));
     }
@@ -109,7 +116,7 @@ final class RowDecoder {
         Integer index = indexes.get(member.name());
         try {
           if (index != null) {
-            row.update(index, nullable(decoders.get(index), member.value()));
+            row.update(index, nullable(decoders.get(index), member.value(), true));
           }
         } catch (MismatchException e) {
           throw e;
@@ -130,16 +137,17 @@ final class RowDecoder {
     };
   }
 
-  private static @Nullable Object nullable(Decoder decoder, JsonValue value) {
+  private static @Nullable Object nullable(Decoder decoder, JsonValue value, boolean allowsNull) {
+    Invariant.require(allowsNull || value != Literal.NULL, "the type does not allow null");
     return value == Literal.NULL ? null : decoder.decode(value);
   }
 
   private static Decoder decoder(DataType type, boolean isJson) {
     return switch (type) {
       case StructType struct -> struct(struct, false);
-      case ArrayType array -> array(decoder(array.elementType(), isJson));
+      case ArrayType array -> array(decoder(array.elementType(), isJson), array.containsNull());
       case MapType map when map.keyType() instanceof StringType ->
-          map(decoder(map.valueType(), isJson));
+          map(decoder(map.valueType(), isJson), map.valueContainsNull());
       case StringType unused ->
           value ->
               UTF8String.fromString(
@@ -149,8 +157,8 @@ final class RowDecoder {
       case IntegerType unused -> value -> number(value).intValueExact();
       case ShortType unused -> value -> number(value).shortValueExact();
       case ByteType unused -> value -> number(value).byteValueExact();
-      case DoubleType unused -> value -> Double.parseDouble(((JsonNumber) value).text());
-      case FloatType unused -> value -> Float.parseFloat(((JsonNumber) value).text());
+      case DoubleType unused -> value -> finite(Double.parseDouble(((JsonNumber) value).text()));
+      case FloatType unused -> value -> finite(Float.parseFloat(((JsonNumber) value).text()));
       case DecimalType decimal -> value -> decimal(number(value), decimal);
       case BinaryType unused -> value -> Base64.getDecoder().decode(text(value));
       case DateType unused -> value -> Math.toIntExact(LocalDate.parse(text(value)).toEpochDay());
@@ -165,16 +173,16 @@ final class RowDecoder {
     };
   }
 
-  private static Decoder array(Decoder element) {
+  private static Decoder array(Decoder element, boolean allowsNull) {
     return value ->
         new GenericArrayData(
             ((JsonArray) value)
                 .elements().stream()
-                    .<@Nullable Object>map(each -> nullable(element, each))
+                    .<@Nullable Object>map(each -> nullable(element, each, allowsNull))
                     .toArray());
   }
 
-  private static Decoder map(Decoder values) {
+  private static Decoder map(Decoder values, boolean allowsNull) {
     return value -> {
       List<Member> members =
           ((JsonObject) value)
@@ -186,9 +194,14 @@ final class RowDecoder {
                   .toArray()),
           new GenericArrayData(
               members.stream()
-                  .<@Nullable Object>map(member -> nullable(values, member.value()))
+                  .<@Nullable Object>map(member -> nullable(values, member.value(), allowsNull))
                   .toArray()));
     };
+  }
+
+  private static Number finite(Number number) {
+    Invariant.require(Double.isFinite(number.doubleValue()), "the number is too large");
+    return number;
   }
 
   private static String text(JsonValue value) {

@@ -33,6 +33,7 @@ import org.apache.spark.sql.catalyst.util.MapData;
 import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.BinaryType;
 import org.apache.spark.sql.types.BooleanType;
+import org.apache.spark.sql.types.ByteType;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DateType;
 import org.apache.spark.sql.types.Decimal;
@@ -42,6 +43,7 @@ import org.apache.spark.sql.types.LongType;
 import org.apache.spark.sql.types.MapType;
 import org.apache.spark.sql.types.NullType;
 import org.apache.spark.sql.types.NumericType;
+import org.apache.spark.sql.types.ShortType;
 import org.apache.spark.sql.types.StringType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
@@ -54,6 +56,7 @@ import org.jspecify.annotations.Nullable;
 final class RowEncoder {
   private final StructType schema;
   private final Map<String, Integer> keyColumns = new HashMap<>();
+  private final @Nullable List<String> jsonColumns;
   private final Encoder document;
 
   private interface Encoder {
@@ -64,7 +67,12 @@ final class RowEncoder {
   /// @throws IllegalArgumentException if the schema has no key or an unsupported type
   RowEncoder(SourceOptions options, StructType schema) {
     this.schema = schema;
-    List<String> names = List.of(schema.fieldNames());
+    jsonColumns = options.jsonColumns();
+    // A document can have a field with the name of an added column.
+    List<String> names =
+        Stream.of(schema.fields())
+            .map(field -> ItemRow.isAdded(FieldOrigin.of(field, true).name()) ? field.name() : "")
+            .toList();
     String sort =
         options.sortColumn().isEmpty() && names.contains("_sort") ? "_sort" : options.sortColumn();
     for (String added : ItemRow.ADDED) {
@@ -72,7 +80,7 @@ final class RowEncoder {
     }
     keyColumns.put("_key", keyColumn(options.keyColumn(), "keyColumn"));
     keyColumns.put("_sort", sort.isEmpty() ? -1 : keyColumn(sort, "sortColumn"));
-    document = struct(schema, true);
+    document = struct(schema, "");
   }
 
   private int keyColumn(String name, String option) {
@@ -87,7 +95,9 @@ final class RowEncoder {
         type instanceof StringType
             || type instanceof BinaryType
             || type instanceof LongType
-            || type instanceof IntegerType,
+            || type instanceof IntegerType
+            || type instanceof ShortType
+            || type instanceof ByteType,
         "the key column %s has the type %s; cast it to string",
         name,
         type.simpleString());
@@ -96,7 +106,10 @@ final class RowEncoder {
 
   Upserts.Write encode(InternalRow row) {
     Key key = new Key(keyPart(row, "_key"), keyPart(row, "_sort"));
-    Invariant.require(!key.partitionKey().isEmpty(), "a row has a null or empty key");
+    Invariant.require(
+        !key.partitionKey().isEmpty(),
+        "a row has a null or empty key in the column %s",
+        schema.fields()[keyColumns.getOrDefault("_key", 0)].name());
     Invariant.require(
         !Boolean.TRUE.equals(column(row, "_value_is_base64")),
         "item %s has a binary value, but only documents can be written",
@@ -123,14 +136,22 @@ final class RowEncoder {
   }
 
   /// Omits null fields, and at the top level the columns that Gamut adds.
-  private static Encoder struct(StructType type, boolean isTopLevel) {
+  ///
+  /// @param prefix the path of the struct with a final dot; empty at the top level
+  private Encoder struct(StructType type, String prefix) {
     StructField[] fields = type.fields();
     List<FieldOrigin> origins =
-        Stream.of(fields).map(field -> FieldOrigin.of(field, isTopLevel)).toList();
+        Stream.of(fields).map(field -> FieldOrigin.of(field, prefix.isEmpty())).toList();
     List<Encoder> encoders =
-        IntStream.range(0, fields.length)
-            .mapToObj(i -> encoder(fields[i].dataType(), origins.get(i).isJson()))
-            .toList();
+        Stream.of(fields).map(field -> encoder(field.dataType(), prefix + field.name())).toList();
+    for (int i = 0; i < fields.length; i++) {
+      // Metadata alone is not enough: expressions drop it, and a union takes it from one side.
+      Invariant.require(
+          jsonColumns != null || !origins.get(i).isJson(),
+          "the column %s contains JSON text; list it in the option jsonColumns to store its values,"
+              + " or set that option to an empty string to store the text",
+          prefix + fields[i].name());
+    }
     // Of repeated names, the one that takes effect must come last.
     List<Integer> order =
         IntStream.range(0, fields.length)
@@ -152,14 +173,15 @@ final class RowEncoder {
     };
   }
 
-  private static Encoder encoder(DataType type, boolean isJson) {
+  private Encoder encoder(DataType type, String path) {
+    boolean isJson = jsonColumns != null && jsonColumns.contains(path);
     return switch (type) {
-      case StructType struct -> struct(struct, false);
+      case StructType struct -> struct(struct, path + ".");
       case ArrayType array -> {
-        Encoder element = encoder(array.elementType(), isJson);
+        Encoder element = encoder(array.elementType(), path);
         yield value -> new JsonArray(elements((ArrayData) value, array.elementType(), element));
       }
-      case MapType map -> map(map, isJson);
+      case MapType map -> map(map, path);
       case StringType unused when isJson -> value -> json(value.toString());
       case StringType unused -> value -> new JsonString(value.toString());
       case BooleanType unused -> value -> (Boolean) value ? Literal.TRUE : Literal.FALSE;
@@ -183,9 +205,9 @@ final class RowEncoder {
     };
   }
 
-  private static Encoder map(MapType type, boolean isJson) {
-    Encoder names = encoder(type.keyType(), false);
-    Encoder values = encoder(type.valueType(), isJson);
+  private Encoder map(MapType type, String path) {
+    Encoder names = encoder(type.keyType(), path + " keys");
+    Encoder values = encoder(type.valueType(), path);
     return value -> {
       MapData map = (MapData) value;
       Iterator<JsonValue> encoded = elements(map.valueArray(), type.valueType(), values).iterator();
@@ -208,9 +230,7 @@ final class RowEncoder {
   private static JsonValue json(String text) {
     String fault = Value.document(text).fault();
     Invariant.require(
-        fault == null,
-        "a column with values of several JSON types must contain JSON text: %s",
-        String.valueOf(fault));
+        fault == null, "a column in jsonColumns must contain JSON text: %s", String.valueOf(fault));
     return JsonValue.parse(text);
   }
 

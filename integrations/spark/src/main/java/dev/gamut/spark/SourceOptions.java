@@ -14,12 +14,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.spark.SparkContext;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import org.jspecify.annotations.Nullable;
 
 /// The options of a read or write.
 ///
 /// @param snapshotName empty unless DataFrames share the snapshot
 /// @param snapshotTables the tables in that snapshot
 /// @param minSplits 0 for the default parallelism of the application
+/// @param jsonColumns the paths of the string columns that are written as JSON; null if not set
 record SourceOptions(
     ConnectionSettings connection,
     String table,
@@ -28,7 +30,8 @@ record SourceOptions(
     long snapshotIdleSeconds,
     int minSplits,
     String keyColumn,
-    String sortColumn)
+    String sortColumn,
+    @Nullable List<String> jsonColumns)
     implements Serializable {
   private static final List<String> NAMES =
       List.of(
@@ -43,12 +46,16 @@ record SourceOptions(
           "snapshotIdleSeconds",
           "minSplits",
           "keyColumn",
-          "sortColumn");
+          "sortColumn",
+          "jsonColumns");
 
   /// The clients of this JVM. Their threads do not prevent it from exiting.
   private static final Map<ConnectionSettings, Gamut> CLIENTS = new ConcurrentHashMap<>();
 
   static SourceOptions of(Map<String, String> given) {
+    Invariant.require(
+        !given.containsKey("owner"),
+        "catalog tables are not supported; use CREATE TEMPORARY VIEW … USING gamut");
     for (String name : given.keySet()) {
       Invariant.require(
           NAMES.stream().anyMatch(name::equalsIgnoreCase),
@@ -75,10 +82,20 @@ record SourceOptions(
         table,
         snapshot,
         Stream.of(tables.split("[\\s,]+")).distinct().toList(),
-        options.getLong("snapshotIdleSeconds", 900),
-        options.getInt("minSplits", 0),
+        count(options, "snapshotIdleSeconds", 900),
+        count(options, "minSplits", 0),
         options.getOrDefault("keyColumn", "_key"),
-        options.getOrDefault("sortColumn", ""));
+        options.getOrDefault("sortColumn", ""),
+        options.containsKey("jsonColumns")
+            ? List.of(options.get("jsonColumns").strip().split("\\s*,\\s*"))
+            : null);
+  }
+
+  private static int count(CaseInsensitiveStringMap options, String name, int usual) {
+    String text = options.getOrDefault(name, String.valueOf(usual));
+    Invariant.require(
+        text.matches("\\d{1,9}"), "the option %s must be a whole number, not %s", name, text);
+    return Integer.parseInt(text);
   }
 
   Gamut client() {

@@ -83,6 +83,9 @@ public record ApiError(
   /// @param aborted with a reason that names the item, see
   ///   [dev.gamut.client.core.Call.Transact#why]
   private static ApiError aborted(Outcome.Aborted aborted) {
+    if (aborted.equals(Outcome.Aborted.REUSED)) {
+      return of(Refusal.OPERATION_ID_REUSED, "this attempt was not applied: " + aborted.why());
+    }
     return aborted.isCollision()
         ? of(
             Refusal.TRANSACTION_CONFLICT,

@@ -47,9 +47,6 @@ final class PendingTransaction {
   private static final Outcome.Aborted TOO_MANY_UNFINISHED =
       new Outcome.Aborted(-1, "its client has too many unfinished writes");
 
-  private static final Outcome.Aborted REUSED =
-      new Outcome.Aborted(-1, "its operation id was used for another write");
-
   private static final Result.Refused CLOSED =
       Result.Refused.of(
           Result.Reason.STALE_EPOCH, "the replica was closed before it decided the transaction");
@@ -106,9 +103,11 @@ final class PendingTransaction {
     }
     parts = located.steps();
     fingerprints = located.fingerprints();
-    if (home.state.retries().isReused(operation(), new Operation.OfTransaction(abortFor(REUSED)))) {
+    if (home.state
+        .retries()
+        .isReused(operation(), new Operation.OfTransaction(abortFor(Outcome.Aborted.REUSED)))) {
       // Participants would store an outcome under the id. The log confirms the refusal.
-      abort(REUSED);
+      abort(Outcome.Aborted.REUSED);
       return;
     }
     List<KeyUse> own = LockQueue.keys(parts.getOrDefault(home.partition(), List.of()));
@@ -232,7 +231,11 @@ final class PendingTransaction {
       case Result.Written(Outcome.Unknown(Outcome.Cause cause)) when cause.isFinal() ->
           answered(partition, unprepared(cause));
       case Result.Refused refused when isFinal(refused) ->
-          answered(partition, new Outcome.Aborted(-1, refused.message()));
+          answered(
+              partition,
+              isReused(refused)
+                  ? Outcome.Aborted.REUSED
+                  : new Outcome.Aborted(-1, refused.message()));
       case Result.Refused refused when refused.equals(Refusals.REPLACED) -> {
         note(partition, refused);
         answered(partition, missing(partition));
