@@ -42,28 +42,34 @@ class Kafka:
         (testbed.directory / "plugins").mkdir()
         shutil.copy(connector, testbed.directory / "plugins")
         self.configure()
-        formatting = [
-            "kafka.tools.StorageTool",
-            "format",
-            "-t",
-            "A" * 21 + "g",
-            "-c",
-            self.file("broker"),
-        ]
-        expect(testbed.start("broker", [*self.java, *formatting]).wait(), 0, "formatting")
+        for name in ("controller", "broker"):
+            tool = ["kafka.tools.StorageTool", "format", "-t", "A" * 21 + "g", "-c"]
+            expect(
+                testbed.start(name, [*self.java, *tool, self.file(name)]).wait(), 0, "formatting"
+            )
+        testbed.start("controller", [*self.java, "kafka.Kafka", self.file("controller")])
 
     def file(self, name):
         return self.testbed.directory / f"{name}.properties"
 
     def configure(self):
         directory, controller = self.testbed.directory, f"127.0.0.1:{self.port + 1}"
-        self.file("broker").write_text(f"""
-            process.roles=broker,controller
-            node.id=1
-            controller.quorum.voters=1@{controller}
+        shared = f"""
+            controller.quorum.voters=2@{controller}
             controller.listener.names=CONTROLLER
-            listeners=PLAINTEXT://{self.servers},CONTROLLER://{controller}
-            log.dirs={directory}/kafka
+            broker.session.timeout.ms=4000
+            broker.heartbeat.interval.ms=1000"""
+        self.file("controller").write_text(f"""{shared}
+            process.roles=controller
+            node.id=2
+            listeners=CONTROLLER://{controller}
+            log.dirs={directory}/controller
+            """)
+        self.file("broker").write_text(f"""{shared}
+            process.roles=broker
+            node.id=1
+            listeners=PLAINTEXT://{self.servers}
+            log.dirs={directory}/broker
             offsets.topic.replication.factor=1
             offsets.topic.num.partitions=1
             transaction.state.log.replication.factor=1
@@ -71,8 +77,6 @@ class Kafka:
             transaction.state.log.min.isr=1
             transaction.abort.timed.out.transaction.cleanup.interval.ms=1000
             group.initial.rebalance.delay.ms=0
-            broker.session.timeout.ms=4000
-            broker.heartbeat.interval.ms=1000
             """)
         topics = "".join(
             f"{each}.storage.topic=connect-{each}\n{each}.storage.replication.factor=1\n"
@@ -199,7 +203,8 @@ def history(records):
 def inject_faults(testbed, kafka, catch_up):
     step("kill the broker")
     kill(kafka.broker)
-    time.sleep(3)
+    # A sole broker that restarts before it is fenced can leave a transaction hanging.
+    time.sleep(6)
     kafka.start_broker()
     catch_up()
     step("kill the worker")
