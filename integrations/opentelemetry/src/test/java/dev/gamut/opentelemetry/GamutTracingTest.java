@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// The spans that a program finds in its traces, of calls to a running node.
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@SuppressWarnings("try") // Java 21 cannot leave a resource unnamed.
 final class GamutTracingTest {
   private static final InMemorySpanExporter SPANS = InMemorySpanExporter.create();
   private static final OpenTelemetrySdk TELEMETRY =
