@@ -127,6 +127,19 @@ final class HttpTransactionsTest {
   }
 
   @Test
+  void anIdThatOnlyAParticipantKnowsIsNotReportedAsAFailedCondition() throws Exception {
+    String id = field(send("POST", root + "/clients", ""), "client") + ".1";
+    String participant = "{`stock`, \"key\": \"tv\", \"text\": \"1\"}";
+    assertEquals(200, post(participant, "gamut-operation-id", id).statusCode());
+    String coordinator = "{`orders`, \"key\": \"o1\", \"text\": \"x\"},";
+    assertError(
+        422,
+        "operation_id_reused",
+        post(coordinator + participant.replace('1', '2'), "gamut-operation-id", id));
+    assertTrue(orders.get("o1").text().isEmpty());
+  }
+
+  @Test
   void whatIsNoTransactionIsRefusedWithItsItem(
       @NewTable(strategy = StrategyKind.LEADERLESS) Table carts) throws Exception {
     String good = "{`orders`, \"key\": \"no\", \"text\": \"x\"},";
