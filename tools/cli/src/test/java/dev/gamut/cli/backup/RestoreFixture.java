@@ -38,7 +38,7 @@ final class RestoreFixture implements AutoCloseable {
 
   Run attempt(String... arguments) {
     List<String> all = new ArrayList<>(List.of(arguments));
-    all.addAll(List.of("--server", cluster.addresses().getFirst()));
+    all.addAll(List.of("--server", String.join(",", cluster.addresses())));
     return Run.gamut(all.toArray(String[]::new));
   }
 
