@@ -109,6 +109,16 @@ final class GamutAutoConfigurationTest {
   }
 
   @Test
+  void theHealthIndicatorCanBeDisabled() {
+    ApplicationContextRunner off =
+        runner.withPropertyValues(
+            "gamut.embedded.enabled=true", "management.health.defaults.enabled=false");
+    off.run(context -> assertFalse(context.containsBean("gamutHealthIndicator")));
+    off.withPropertyValues("management.health.gamut.enabled=true")
+        .run(context -> assertTrue(context.containsBean("gamutHealthIndicator")));
+  }
+
+  @Test
   void aTokenIsNeverSentWithoutTls() {
     runner
         .withPropertyValues("gamut.token=secret")

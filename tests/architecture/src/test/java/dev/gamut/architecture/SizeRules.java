@@ -75,8 +75,6 @@ final class SizeRules {
                 source ->
                     source.lines().stream()
                         .filter(line -> line.codePointCount(0, line.length()) > LINE_LENGTH_MAX)
-                        // An import cannot be wrapped.
-                        .filter(line -> !line.startsWith("import "))
                         .filter(line -> !line.startsWith("import "))
                         .map(line -> source.path() + ": " + line))
             .toList();
