@@ -122,6 +122,7 @@ class Checks:
         for _ in range(2):
             self.write(frame, "copy", jsonColumns="mixed,huge")
         expect_failure("jsonColumns", lambda: self.write(frame, "copy"))
+        expect_failure("not a string", lambda: self.write(frame, "copy", jsonColumns="mixd"))
         expect({i.key: i.value for i in copy.scan()}, DOCUMENTS, "documents written twice")
         expect(self.reader().load("copy").count(), 3, "rows of a leaderless table")
         expect_failure(

@@ -22,9 +22,11 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.InternalRow;
@@ -57,6 +59,7 @@ final class RowEncoder {
   private final StructType schema;
   private final Map<String, Integer> keyColumns = new HashMap<>();
   private final @Nullable List<String> jsonColumns;
+  private final Set<String> stringPaths = new HashSet<>();
   private final Encoder document;
 
   private interface Encoder {
@@ -81,6 +84,12 @@ final class RowEncoder {
     keyColumns.put("_key", keyColumn(options.keyColumn(), "keyColumn"));
     keyColumns.put("_sort", sort.isEmpty() ? -1 : keyColumn(sort, "sortColumn"));
     document = struct(schema, "");
+    for (String path : jsonColumns == null ? List.<String>of() : jsonColumns) {
+      Invariant.require(
+          path.isEmpty() || stringPaths.contains(path),
+          "the option jsonColumns lists %s, which is not a string column",
+          path);
+    }
   }
 
   private int keyColumn(String name, String option) {
@@ -175,6 +184,9 @@ final class RowEncoder {
 
   private Encoder encoder(DataType type, String path) {
     boolean isJson = jsonColumns != null && jsonColumns.contains(path);
+    if (type instanceof StringType) {
+      stringPaths.add(path);
+    }
     return switch (type) {
       case StructType struct -> struct(struct, path + ".");
       case ArrayType array -> {
