@@ -31,6 +31,7 @@
     <module>database/rocksdb</module>
     <module>database/node</module>
     <module>database/jobs</module>
+    <module>database/redis</module>
     <module>database/backup</module>
     <module>database/server</module>
     <module>integrations/openfeature</module>

@@ -70,6 +70,11 @@
       </dependency>
       <dependency>
         <groupId>dev.gamut</groupId>
+        <artifactId>gamut-redis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gamut</groupId>
         <artifactId>gamut-backup</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -86,8 +86,9 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.luaj</groupId>
-      <artifactId>luaj-jse</artifactId>
+      <groupId>dev.gamut</groupId>
+      <artifactId>gamut-redis</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>com.linecorp.armeria</groupId>

@@ -24,6 +24,7 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.world.ClientWorld;
 import dev.gamut.world.Credentials;
 import dev.gamut.world.Steps;
+import dev.gamut.world.ThreadSteps;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

@@ -474,8 +474,26 @@ public enum Defect {
   SERVE_BY_PREVIOUS_NAME,
   /// Restores: a client retries a transaction although one of its tables was renamed.
   COMMIT_BY_PREVIOUS_NAME,
-  /// Redis interface: a command overtakes earlier ones for the same key.
+  /// Redis interface: a command overtakes earlier ones of its connection.
   REORDER_REDIS_PIPELINE,
+  /// Redis executor: a group is answered without being committed.
+  REPLY_BEFORE_REDIS_COMMIT,
+  /// Redis executor: a job that is resent after a failover runs again.
+  REPEAT_REDIS_COMMAND,
+  /// Redis executor: the elements of a collection that a key refers to are deleted.
+  SWEEP_LIVE_COLLECTION,
+  /// Redis executor: a push does not wake a blocked pop.
+  SKIP_REDIS_WAKE_UP,
+  /// Redis executor: the element of a pop is lost with its client's node.
+  LOSE_UNDELIVERED_POP,
+  /// Redis executor: a half-applied large commit is not finished.
+  ABANDON_REDIS_COMMIT,
+  /// Redis executor: a replaced executor can still commit.
+  SKIP_REDIS_FENCE,
+  /// Redis executor: reads are answered from the cache without confirmation.
+  SKIP_REDIS_READ_CHECK,
+  /// Redis executor: the cache survives log entries of other writers.
+  TRUST_REDIS_CACHE,
   /// Leaderless tables: whoever takes a replica's place says of its writes that they never came.
   DENY_WRITES_OF_PREDECESSOR,
   /// Discovery: empty seeds create a cluster although a member of an existing one dials them.

@@ -26,5 +26,14 @@ public enum Intent {
 
   /// A write with an `Idempotency-Key` that does not state the age of its first attempt. The
   /// application chose its condition.
-  IDEMPOTENCY_KEY
+  IDEMPOTENCY_KEY,
+  /// A [TransactionRequest.Batch] of Redis commands that also work on several partitions.
+  BATCH,
+  /// A [TransactionRequest.Batch] of Redis commands that need a single partition.
+  ONE_PARTITION;
+
+  /// Returns whether a transaction with this intent is sent as a [TransactionRequest.Batch].
+  public boolean isBatch() {
+    return this == BATCH || this == ONE_PARTITION;
+  }
 }

@@ -94,7 +94,7 @@ public sealed interface Operation
 
   private static OperationKind kindOf(TransactionRequest request) {
     return switch (request) {
-      case TransactionRequest.Commit unused -> OperationKind.TRANSACT;
+      case TransactionRequest.Submitted unused -> OperationKind.TRANSACT;
       case TransactionRequest.Prepare unused -> OperationKind.TRANSACT;
       case TransactionRequest.Decide unused -> OperationKind.TRANSACT;
       case TransactionRequest.Abort unused -> OperationKind.END_TRANSACTION;

@@ -8,6 +8,7 @@ import dev.gamut.model.Level;
 import dev.gamut.model.LevelOffer;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
+import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TransactionTables;
 import dev.gamut.wire.RequestShape.Guard;
@@ -54,7 +55,8 @@ public final class RequestRules {
     RequestShape shape = use.shape();
     return switch (use.intent()) {
       case EXPLICIT -> shape.kind().isScan() ? scan(shape, table) : admit(shape, table);
-      case ALL_ACKNOWLEDGED, INTERNAL -> null;
+      case ALL_ACKNOWLEDGED, INTERNAL, BATCH -> null;
+      case ONE_PARTITION -> onePartition(table);
       case REPLACE -> shape.kind() == Kind.PUT && hasCounters(table) ? counter(shape) : null;
       case MERGE -> readModifyWrite(table, true);
       case HASH_CURSOR -> hashCursor(table);
@@ -81,6 +83,7 @@ public final class RequestRules {
       case READ_CHANGES ->
           Rejection.ofFault("reads of the change feed", FollowedTables.fault(table));
       case TRANSACTION -> Rejection.ofFault("transactions", TransactionTables.fault(table));
+      case BATCH -> onePartition(table);
       case PUT, DELETE, ADD, EXPIRING_NUMBER_UPDATE, NUMBER_UPDATE, FIELD_UPDATE ->
           isOrdered ? null : unorderedWrite(shape, table);
     };
@@ -163,6 +166,21 @@ public final class RequestRules {
                 "table %s is %s, but Redis commands require totally ordered writes: run"
                     + " gamut table alter %1$s --strategy consensus",
                 table.name(), table.strategy().label()));
+  }
+
+  /// Tests the Redis commands that need one ordered executor for their database.
+  public static @Nullable Rejection onePartition(TableSpec table) {
+    boolean hasLog =
+        table.strategy() == StrategyKind.CONSENSUS
+            || table.strategy() == StrategyKind.SINGLE_LEADER;
+    return hasLog && table.partitionCount() == 1
+        ? null
+        : Rejection.of(
+            "Redis lists, streams, large collections and scripts with undeclared keys",
+            Text.format(
+                "table %s must be a consensus or single-leader table with one partition: run"
+                    + " gamut table alter %1$s%s --partitions 1",
+                table.name(), hasLog ? "" : " --strategy consensus"));
   }
 
   /// Tests the Redis command `SCAN`, whose cursor is a hash.

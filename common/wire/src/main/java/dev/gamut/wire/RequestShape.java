@@ -38,7 +38,9 @@ public record RequestShape(
     /// Any other change of an item that is a number.
     NUMBER_UPDATE,
     /// Changes fields of a document.
-    FIELD_UPDATE;
+    FIELD_UPDATE,
+    /// A transaction that is one log entry of a table with one partition.
+    BATCH;
 
     public boolean isUpdate() {
       return this == ADD
@@ -118,6 +120,7 @@ public record RequestShape(
       case Operation.Query unused -> Kind.QUERY;
       case Operation.ReadChanges unused -> Kind.READ_CHANGES;
       case Operation.OfTransaction(TransactionRequest.Commit unused) -> Kind.TRANSACTION;
+      case Operation.OfTransaction(TransactionRequest.Batch unused) -> Kind.BATCH;
       default -> Kind.OTHER;
     };
   }

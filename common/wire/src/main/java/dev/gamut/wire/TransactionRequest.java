@@ -20,8 +20,14 @@ import org.jspecify.annotations.Nullable;
 /// to whose leader the client sends [Commit]. All others are *participants*. The operation id of
 /// the commit names the transaction everywhere.
 ///
-/// All but [Commit] are entries of a partition's log, and come from leaders only.
+/// All but the [Submitted] requests are entries of a partition's log, and come from leaders only.
 public sealed interface TransactionRequest {
+  /// The maximum number of keys in a [Batch].
+  int BATCH_STEP_COUNT_MAX = 32_768;
+
+  /// Nodes whose last operation has at least this number support a [Batch].
+  int BATCH_OPERATION_NUMBER = 64;
+
   /// One key of a transaction: what was read of it, and what is to be written.
   ///
   /// @param number its place in the request, from 0, by which an outcome names it
@@ -112,8 +118,21 @@ public sealed interface TransactionRequest {
     }
   }
 
+  /// A whole transaction, as its caller sends it.
+  sealed interface Submitted extends TransactionRequest {
+    List<Step> steps();
+  }
+
+  /// A transaction of a node on a table with one partition. It becomes a single log entry, so it
+  /// may have more keys than a [Commit], and its table may be one that acknowledges asynchronously.
+  record Batch(List<Step> steps) implements Submitted {
+    public Batch {
+      steps = List.copyOf(steps);
+    }
+  }
+
   /// Does all steps at one moment, or none. The only request of clients.
-  record Commit(List<Step> steps) implements TransactionRequest {
+  record Commit(List<Step> steps) implements Submitted {
     /// Enough for the encoding of a typical step, without its key and value.
     private static final int STEP_OVERHEAD = 48;
 
@@ -247,7 +266,7 @@ public sealed interface TransactionRequest {
 
   default int size() {
     return switch (this) {
-      case Commit(List<Step> steps) -> size(steps);
+      case Submitted submitted -> size(submitted.steps());
       case Prepare(var unused, var unused2, List<Step> steps, var unused3) -> size(steps);
       case Decide(List<Step> steps, var unused, var unused2, var unused3) -> size(steps);
       case Abort unused -> 0;
@@ -272,6 +291,7 @@ public sealed interface TransactionRequest {
     }
     switch (this) {
       case Commit(List<Step> steps) -> writeSteps(steps, out.u8(1));
+      case Batch(List<Step> steps) -> writeSteps(steps, out.u8(10));
       case Prepare(PartitionId home, int request, List<Step> steps, var unused) ->
           writeSteps(steps, out.u8(2).varint(home.value()).i32(request));
       case Decide(List<Step> steps, List<PartitionId> others, int request, var unused) -> {
@@ -315,11 +335,20 @@ public sealed interface TransactionRequest {
   private static TransactionRequest read(int kind, List<Integer> fingerprints, ByteReader in)
       throws MalformedException {
     return switch (kind) {
-      case 1 -> new Commit(readSteps(in));
-      case 2 -> new Prepare(readPartition(in), in.i32(), readSteps(in), fingerprints);
+      case 1 -> new Commit(readSteps(in, Limits.TRANSACTION_KEY_COUNT_MAX));
+      case 10 -> new Batch(readSteps(in, BATCH_STEP_COUNT_MAX));
+      case 2 ->
+          new Prepare(
+              readPartition(in),
+              in.i32(),
+              readSteps(in, Limits.TRANSACTION_KEY_COUNT_MAX),
+              fingerprints);
       case 3 ->
           new Decide(
-              readSteps(in), in.list(1, TransactionRequest::readPartition), in.i32(), fingerprints);
+              readSteps(in, BATCH_STEP_COUNT_MAX),
+              in.list(1, TransactionRequest::readPartition),
+              in.i32(),
+              fingerprints);
       case 4 -> {
         int request = in.i32();
         if (!(Outcome.read(in) instanceof Outcome.Aborted why)) {
@@ -335,9 +364,9 @@ public sealed interface TransactionRequest {
     };
   }
 
-  private static List<Step> readSteps(ByteReader in) throws MalformedException {
+  private static List<Step> readSteps(ByteReader in, int countMax) throws MalformedException {
     int count = in.count(5);
-    if (count > Limits.TRANSACTION_KEY_COUNT_MAX) {
+    if (count > countMax) {
       throw new MalformedException("a transaction of " + count + " keys");
     }
     return in.repeated(count, Step::read);

@@ -67,6 +67,7 @@ public final class Node {
   private final FailureDetector detector;
   private final MemberLiveness liveness;
   private final Housekeeping housekeeping;
+  private final GatewayChannel gateways;
   private final long startedNanos;
 
   public Node(NodeSettings settings, NodeWorld world) {
@@ -98,6 +99,7 @@ public final class Node {
     this.router = new Router(context, registry, forwarder, this::metrics);
     this.clocks = new ClockMonitor(self, world.clock(), shards, catalog);
     this.housekeeping = new Housekeeping(settings, journal, shards, this::runMaintenance);
+    this.gateways = new GatewayChannel(world.network(), shards, mode);
   }
 
   /// The owner of the shards, which passes on what they tell.
@@ -228,7 +230,12 @@ public final class Node {
 
   /// The receiver of other nodes' frames; on the first loop.
   public Network.Receiver peers() {
-    return new PeerMessageDispatcher(shards, detector, clocks, proposals, registry);
+    return new PeerMessageDispatcher(shards, detector, clocks, proposals, registry, gateways);
+  }
+
+  /// Returns the channel between the Redis services of the nodes; from any thread.
+  public GatewayChannel gateways() {
+    return gateways;
   }
 
   /// The handler for the connections of clients that one loop owns.

@@ -25,13 +25,16 @@ final class PeerMessageDispatcher implements Network.Receiver {
   private final OlderCopyMonitor copies;
   private final CatalogRecovery memory;
   private final MemberCheck members;
+  private final GatewayChannel gateways;
 
   PeerMessageDispatcher(
       Shards shards,
       FailureDetector detector,
       ClockMonitor clocks,
       CatalogProposals proposals,
-      ReplicaRegistry registry) {
+      ReplicaRegistry registry,
+      GatewayChannel gateways) {
+    this.gateways = gateways;
     this.shards = shards;
     this.detector = detector;
     this.clocks = clocks;
@@ -79,6 +82,10 @@ final class PeerMessageDispatcher implements Network.Receiver {
           shards.first().run(() -> members.receive(from, body));
           continue;
         }
+        if (partition.equals(GatewayChannel.CHANNEL)) {
+          gateways.receiver().receive(from, body);
+          continue;
+        }
         if (!copies.isHeard(from)) {
           continue;
         }
@@ -108,6 +115,7 @@ final class PeerMessageDispatcher implements Network.Receiver {
     detector.ended(peer);
     clocks.ended(peer);
     copies.ended(peer);
+    gateways.receiver().ended(peer);
     shards.forEach(
         shard ->
             List.copyOf(shard.replicas().values()).forEach(replica -> replica.peerEnded(peer)));

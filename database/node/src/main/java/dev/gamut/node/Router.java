@@ -399,6 +399,14 @@ final class Router {
         }
       }
     }
+    if (request instanceof TransactionRequest.Batch(List<TransactionRequest.Step> steps)) {
+      for (TransactionRequest.Step step : steps) {
+        Result.Refused fault = step.table().equals(id) ? WriteCheck.ofItem(step, table) : notHere();
+        if (fault != null) {
+          return fault;
+        }
+      }
+    }
     return shard.releases().check(operation);
   }
 

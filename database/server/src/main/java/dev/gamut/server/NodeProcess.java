@@ -7,7 +7,6 @@ import dev.gamut.protocol.raft.message.RaftConfig;
 import dev.gamut.real.loop.FatalHandler;
 import dev.gamut.real.network.SiteLinks;
 import dev.gamut.server.config.NodeConfig;
-import dev.gamut.server.config.RedisConfig;
 import dev.gamut.server.gateway.BackupScheduler;
 import dev.gamut.server.gateway.IndexKeeper;
 import dev.gamut.server.http.HttpGateway;
@@ -96,9 +95,9 @@ final class NodeProcess {
       ServerNode started = startNode();
       node = started;
       started.searchSeeds(seeds);
-      RedisConfig ofRedis = config.redis();
+
       // Before the port that says whether the node serves.
-      redis = ofRedis == null ? null : RedisGateway.open(started, ofRedis);
+      redis = RedisGateway.open(started, config.redis());
       http = HttpGateway.open(started);
       indexes = IndexKeeper.start(started);
       backups = BackupScheduler.start(started);

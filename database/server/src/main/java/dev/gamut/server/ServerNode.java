@@ -7,6 +7,7 @@ import dev.gamut.channel.ChannelStatus;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.TableCopy;
+import dev.gamut.node.GatewayChannel;
 import dev.gamut.node.Node;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.environment.NodeWorld;
@@ -14,6 +15,7 @@ import dev.gamut.node.request.Access;
 import dev.gamut.node.strategy.ReplicaStarter;
 import dev.gamut.real.RealConfiguration;
 import dev.gamut.real.RealWorld;
+import dev.gamut.real.loop.FatalHandler;
 import dev.gamut.real.loop.NettyLoop;
 import dev.gamut.real.network.InternalDialer;
 import dev.gamut.real.network.PeerNetwork;
@@ -64,6 +66,7 @@ public final class ServerNode implements AutoCloseable {
   private final MembershipCheck members;
   private final AddressBook addresses;
   private final JournalConfig journal;
+  private final FatalHandler fatal;
   private final SiteLinks links;
   private final RequestMemoryLimiter gatewayMemory;
   private volatile Access access;
@@ -97,6 +100,7 @@ public final class ServerNode implements AutoCloseable {
             world.dialer(cluster(config), SOFTWARE));
     this.journal = setup.storage().journal();
     this.links = setup.links();
+    this.fatal = setup.fatal();
     this.gatewayMemory =
         new RequestMemoryLimiter(MemoryPlan.of(config).doorBytes(), config.redis() != null);
     this.access = new Access(settings.isOpen(), settings.firstCatalog(), List.of());
@@ -296,9 +300,14 @@ public final class ServerNode implements AutoCloseable {
         world.loops().getFirst(), () -> System.currentTimeMillis() - node.clockAheadMillis());
   }
 
-  /// See [Node#allKnow].
-  public CompletableFuture<Boolean> allKnow(int operation) {
-    return askSoon(world.loops().getFirst(), () -> node.allKnow(operation));
+  /// See [Node#gateways].
+  public GatewayChannel gateways() {
+    return node.gateways();
+  }
+
+  /// Ends the node if an event loop has hit a bug.
+  public FatalHandler fatalHandler() {
+    return fatal;
   }
 
   /// As this node knows it now; from any thread.

@@ -67,13 +67,14 @@ final class ImportRules {
         floor("node.apply", "base model wire"),
         floor("node", rpc + " protocol storage"),
         floor("jobs", "base model world wire client"),
+        floor("redis", "base model world wire client"),
         floor("backup", "base model wire client jobs"),
-        floor("server", rpc + " real client api storage rocksdb node jobs backup"),
+        floor("server", rpc + " real client api storage rocksdb node jobs backup redis"),
         floor("openfeature", "base model client"),
         floor("opentelemetry", "base model client"),
         floor("testkit", "base model world wire real client storage node server"),
         floor("checker", "base"),
-        floor("simulation", rpc + " client storage node jobs backup checker"),
+        floor("simulation", rpc + " client storage node jobs backup redis checker"),
         floor("bench", "base checker real"),
         floor("ycsb", "base model client"));
   }

@@ -186,7 +186,7 @@ public final class Backpressure {
   private static boolean writesItems(Operation operation) {
     return switch (operation) {
       case Operation.Write _, Operation.OfCopy(CopyRequest.Adopt _) -> true;
-      case Operation.OfTransaction(TransactionRequest.Commit commit) -> writesAny(commit.steps());
+      case Operation.OfTransaction(TransactionRequest.Submitted all) -> writesAny(all.steps());
       case Operation.OfTransaction(TransactionRequest.Prepare prepare) ->
           writesAny(prepare.steps());
       default -> false;

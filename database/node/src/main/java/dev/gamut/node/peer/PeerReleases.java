@@ -123,6 +123,16 @@ public final class PeerReleases {
             .allMatch(of -> of != null && of.operation >= operation);
   }
 
+  /// Returns whether a member is known not to support an operation, and has not been away for long.
+  public boolean anyLacks(int operation) {
+    return others.stream()
+        .anyMatch(
+            other -> {
+              Release release = releases.get(other);
+              return release != null && release.operation < operation && !away.contains(other);
+            });
+  }
+
   /// A node has been silent for long. Changes do not wait for its upgrade any more: it may be gone
   /// for good. Should it come back with an earlier release, it ends at them until it is upgraded.
   public void isAway(NodeId node) {

@@ -120,9 +120,13 @@ public final class Access {
   /// @param principal that an interface has proved; empty for whoever may do everything
   /// @param table its name, or [User#ALL_TABLES]
   public boolean mayRead(String principal, String table) {
+    return may(principal, Right.READ, GlobalIndex.ownerOf(table));
+  }
+
+  /// Returns whether a principal that an interface has authenticated has a privilege on a table.
+  public boolean may(String principal, Right right, String table) {
     User user = users.get(principal);
-    return isTrusted(principal)
-        || (user != null && user.may(Right.READ, GlobalIndex.ownerOf(table)));
+    return isTrusted(principal) || (user != null && user.may(right, table));
   }
 
   /// Returns a node's status without the keys of tables that a caller may not read.

@@ -254,14 +254,14 @@ public final class RequestChain {
   private static Result.@Nullable Refused checkTransaction(
       Request request, TransactionRequest asked) {
     String fault = WriteCheck.fault(asked);
-    if (fault != null || !(asked instanceof TransactionRequest.Commit(List<Step> steps))) {
+    if (fault != null || !(asked instanceof TransactionRequest.Submitted transaction)) {
       return bad(fault);
     }
     if (request.envelope().operation().client() == 0) {
       // Its partitions know it by that, even if it only reads.
       return NAMELESS;
     }
-    for (Step step : steps) {
+    for (Step step : transaction.steps()) {
       Operation.Write write = step.write();
       Result.Refused refused =
           write == null ? checkKey(step.encodedKey().length()) : checkItem(request, write);

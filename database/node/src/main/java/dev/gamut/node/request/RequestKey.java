@@ -4,7 +4,6 @@ import dev.gamut.base.Bytes;
 import dev.gamut.model.TableId;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest;
-import java.util.List;
 
 /// The key that a request is about, for people who look for what is slow or busy.
 final class RequestKey {
@@ -17,9 +16,8 @@ final class RequestKey {
       case Operation.Get get -> get.encodedKey();
       case Operation.Write write -> write.encodedKey();
       case Operation.Scan scan -> scan.from();
-      case Operation.OfTransaction(
-              TransactionRequest.Commit(List<TransactionRequest.Step> steps)) ->
-          steps.stream()
+      case Operation.OfTransaction(TransactionRequest.Submitted transaction) ->
+          transaction.steps().stream()
               .filter(step -> step.write() != null && step.table().equals(table))
               .map(TransactionRequest.Step::encodedKey)
               .findFirst()

@@ -67,7 +67,8 @@ public final class RestoreCheck {
       case Operation.Write _ -> checkWrite(table, generation);
       case Operation.Get _, Operation.PagedRead _, Operation.ReadChanges _ ->
           checkName(table, generation);
-      case Operation.OfTransaction(TransactionRequest.Commit(var steps)) -> {
+      case Operation.OfTransaction(TransactionRequest.Submitted transaction) -> {
+        var steps = transaction.steps();
         Result.Refused refused = null;
         for (int i = 0; i < steps.size() && refused == null; i++) {
           refused = checkWrite(tables.apply(steps.get(i).table()), generation);

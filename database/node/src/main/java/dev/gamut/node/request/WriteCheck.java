@@ -27,10 +27,14 @@ public final class WriteCheck {
 
   /// What can be said without the catalog.
   static @Nullable String fault(TransactionRequest request) {
-    if (!(request instanceof TransactionRequest.Commit(List<Step> steps))) {
+    if (!(request instanceof TransactionRequest.Submitted transaction)) {
       return null;
     }
-    String tooMany = Limit.TRANSACTION_COUNT.fault(steps.size());
+    List<Step> steps = transaction.steps();
+    String tooMany =
+        request instanceof TransactionRequest.Batch
+            ? null
+            : Limit.TRANSACTION_COUNT.fault(steps.size());
     if (steps.isEmpty() || tooMany != null) {
       return steps.isEmpty() ? "the transaction has no keys" : tooMany;
     }
@@ -69,9 +73,14 @@ public final class WriteCheck {
   /// The fault of one step in its table.
   public static Result.@Nullable Refused ofTable(Step step, TableSpec table) {
     String fault = TransactionTables.fault(table);
-    if (fault == null) {
-      fault = keyFault(step.encodedKey(), table);
-    }
+    return fault == null
+        ? ofItem(step, table)
+        : Result.Refused.of(Result.Reason.BAD_REQUEST, fault);
+  }
+
+  /// Checks the key and value of one step against the limits of its table.
+  public static Result.@Nullable Refused ofItem(Step step, TableSpec table) {
+    String fault = keyFault(step.encodedKey(), table);
     Operation.Write write = step.write();
     if (fault == null && write != null) {
       fault = sizeFault(write, table);

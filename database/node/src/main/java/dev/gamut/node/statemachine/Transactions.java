@@ -216,7 +216,7 @@ public final class Transactions {
         }
         done.result(new Result.Missing());
       }
-      case TransactionRequest.Commit _, TransactionRequest.AwaitTurn _ ->
+      case TransactionRequest.Submitted _, TransactionRequest.AwaitTurn _ ->
           throw Invariant.unreachable("no entry of a log: " + request);
     }
   }

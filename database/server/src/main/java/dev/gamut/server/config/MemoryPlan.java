@@ -172,6 +172,11 @@ public record MemoryPlan(int loops, long totalBytes) {
     return Math.min(RECENT_BYTES_MAX, heapBytes() / 8 / loops);
   }
 
+  /// Of the heap: the items that the Redis executors cache.
+  public long redisCacheBytes() {
+    return heapBytes() / 16;
+  }
+
   /// Replicas for which the heap has room beside the rest.
   public int replicasMax() {
     return (int) Math.min(Integer.MAX_VALUE, heapBytes() / 5 / REPLICA_BYTES);
@@ -186,6 +191,10 @@ public record MemoryPlan(int loops, long totalBytes) {
 
   /// What is bounded within the heap.
   long heapSumBytes() {
-    return doorBytes() + requestBytes() + loops * recentBytes() + replicasMax() * REPLICA_BYTES;
+    return doorBytes()
+        + requestBytes()
+        + redisCacheBytes()
+        + loops * recentBytes()
+        + replicasMax() * REPLICA_BYTES;
   }
 }

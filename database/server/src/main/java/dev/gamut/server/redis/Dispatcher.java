@@ -1,166 +1,222 @@
 package dev.gamut.server.redis;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.server.redis.command.Arguments;
-import dev.gamut.server.redis.command.KeyName;
-import dev.gamut.server.redis.command.NotOffered;
-import dev.gamut.server.redis.command.RedisCommand;
-import dev.gamut.server.redis.command.RedisError;
-import dev.gamut.server.redis.command.Resp;
-import java.util.LinkedHashSet;
+import dev.gamut.base.Text;
+import dev.gamut.redis.command.CommandTable;
+import dev.gamut.redis.command.Job;
+import dev.gamut.redis.command.NotOffered;
+import dev.gamut.redis.command.RedisCommand;
+import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.Resp;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// Hands each command of one connection to whoever carries it out.
+/// Passes each command of one connection to its implementation.
 final class Dispatcher {
-  private static final Map<String, Integer> ARITIES =
-      Map.of(
-          "multi", 1, "exec", 1, "discard", 1, "watch", -2, "unwatch", 1, "reset", 1, "quit", -1);
-
+  private static final Map<String, Integer> TRANSACTION_ARITIES =
+      Map.of("multi", 1, "exec", 1, "discard", 1, "watch", -2, "reset", 1, "quit", -1);
   private static final Set<String> FOR_ANYBODY = Set.of("auth", "hello", "quit", "reset");
+  private static final Set<String> EXCLUSIVE =
+      Set.of("watch", "auth", "hello", "info", "script", "select", "reset");
   private static final Resp QUEUED = new Resp.Status("QUEUED");
+
+  final JobRouter router;
+  final PubSubCommands pubSub;
 
   private final RedisNode node;
   private final RedisSession session;
   private final ServerCommands server;
   private MultiBlock multi = new MultiBlock();
 
-  Dispatcher(RedisNode node, RedisSession session) {
+  Dispatcher(RedisNode node, RedisSession session, RedisConnection connection) {
     this.node = node;
     this.session = session;
     this.server = new ServerCommands(node, session);
+    this.router = new JobRouter(node, session);
+    this.pubSub = new PubSubCommands(node.shared, session, connection);
   }
 
-  /// Whether a command begins once all before it have ended, and later ones wait for it.
-  static boolean runsAlone(String name) {
-    return TableCommands.ARITIES.containsKey(name)
-        || name.equals("watch")
-        || name.equals("auth")
-        || name.equals("hello")
-        || name.equals("info")
-        || name.equals("script");
+  /// Returns whether a command starts only after all earlier ones have ended, and later ones wait.
+  boolean runsAlone(String name) {
+    return multi.isOpen()
+        ? name.equals("reset") || (name.equals("exec") && multi.spansTables(session.table()))
+        : EXCLUSIVE.contains(name)
+            || TableCommands.ARITIES.containsKey(name)
+            || PubSubCommands.ARITIES.containsKey(name);
   }
 
-  /// Bytes of commands that wait for `EXEC`.
+  /// Returns whether a command may wait for another client. No later one starts until it has ended.
+  boolean mayBlock(String name) {
+    return !multi.isOpen()
+        && node.shared.commands.named(name) instanceof RedisCommand command
+        && command.mayBlock();
+  }
+
+  /// Returns the bytes of the open transaction and of the subscriptions.
   long held() {
-    return multi.size();
+    return multi.size() + pubSub.size();
   }
 
-  /// @param done hears the answer once, now or later
+  /// @param done receives the reply once, now or later
   void run(String name, RespReader.Received received, Consumer<Resp> done) {
     try {
-      String refusal = received.refusal();
-      if (refusal != null) {
-        throw RedisError.of(refusal);
-      }
-      if (!session.isSignedIn() && !FOR_ANYBODY.contains(name)) {
-        throw new RedisError(
-            session.hasShownToken()
-                ? "NOAUTH the token of this connection was replaced, or its user deleted"
-                : "NOAUTH Authentication required.");
-      }
+      admit(name, received);
       RedisCommand command = node.shared.commands.named(name);
-      if (command != null) {
+      if (command != null && (multi.isOpen() || !TableCommands.ARITIES.containsKey(name))) {
         RedisCommand.requireArity(name, command.arity(), received.words());
-        runOnKeys(command, received, done);
+        runCommand(new Job.Command(command, received.words()), received, done);
       } else {
         runOther(name, received, done);
       }
-    } catch (RedisError refused) {
+    } catch (RedisError rejected) {
       multi.spoil();
-      done.accept(refused.answer());
+      done.accept(rejected.answer());
     }
   }
 
-  private void runOnKeys(RedisCommand command, RespReader.Received received, Consumer<Resp> done) {
-    List<Bytes> words = received.words();
-    node.shared.commands.prepare(command, words);
+  private void admit(String name, RespReader.Received received) {
+    String refusal = received.refusal();
+    if (refusal != null) {
+      throw RedisError.of(refusal);
+    }
+    if (!session.isSignedIn() && !FOR_ANYBODY.contains(name)) {
+      throw new RedisError(
+          session.hasShownToken()
+              ? "NOAUTH the token of this connection was replaced, or its user deleted"
+              : "NOAUTH Authentication required.");
+    }
+    if (isSubscribedInResp2()
+        && !name.endsWith("subscribe")
+        && !List.of("ping", "quit", "reset").contains(name)) {
+      throw RedisError.of(
+          "Can't execute '"
+              + Text.visible(name)
+              + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
+    }
+  }
+
+  private boolean isSubscribedInResp2() {
+    return pubSub.isSubscribed() && !session.isResp3;
+  }
+
+  private void runCommand(Job.Command job, RespReader.Received received, Consumer<Resp> done) {
+    node.shared.commands.scripts().prepare(job);
     if (multi.isOpen()) {
-      multi.queue(command, received);
+      multi.queue(job, received);
       done.accept(QUEUED);
       return;
     }
-    Set<KeyName> names = new LinkedHashSet<>();
-    command.keys().of(words).forEach(key -> names.add(new KeyName(session.table(), key)));
-    add(
-        new KeyJob(
-            session.principal(),
-            session.table(),
-            names,
-            command.isDivisible() ? KeyJob.Kind.DIVISIBLE : KeyJob.Kind.ATOMIC,
-            !command.replaces(),
-            keys -> command.answer(keys, words),
-            done));
+    switch (job.command().name()) {
+      case "ping" -> done.accept(ping(new Arguments(job.words())));
+      case "echo" -> done.accept(Resp.of(job.words().get(1)));
+      case "time" -> done.accept(CommandTable.time(System.currentTimeMillis()));
+      case "script" -> manageScripts(job.words(), done);
+      case "unwatch" -> {
+        multi = new MultiBlock();
+        done.accept(Resp.OK);
+      }
+      default -> router.submit(session.table(), job, received.size(), done);
+    }
   }
 
-  private void add(KeyJob job) {
-    RedisError.require(
-        job.names().stream().noneMatch(name -> name.bytes().isEmpty()),
-        "a key cannot be empty in Gamut");
-    if (!job.names().isEmpty()) {
-      node.tables.requireOrdered(job.table());
+  private Resp ping(Arguments in) {
+    Resp reply = CommandTable.ping(in);
+    return isSubscribedInResp2()
+        ? Resp.array(Resp.text("pong"), reply instanceof Resp.Bulk ? reply : Resp.text(""))
+        : reply;
+  }
+
+  private void manageScripts(List<Bytes> words, Consumer<Resp> done) {
+    Resp reply = node.shared.commands.scripts().manage(new Arguments(words));
+    String subcommand = Arguments.word(words.get(1));
+    if (subcommand.equals("exists")) {
+      done.accept(reply);
+    } else {
+      Bytes text = subcommand.equals("load") ? words.get(2) : null;
+      node.shared.onService(
+          () ->
+              node.shared.service.shareScript(
+                  text, () -> session.onOwnLoop(() -> done.accept(reply))));
     }
-    node.shared.queues.add(job, node.tables);
+  }
+
+  private static @Nullable Integer arity(String name) {
+    return name.equals("sentinel")
+        ? Integer.valueOf(-2)
+        : Stream.of(
+                TRANSACTION_ARITIES,
+                TableCommands.ARITIES,
+                ServerCommands.ARITIES,
+                PubSubCommands.ARITIES)
+            .filter(each -> each.containsKey(name))
+            .findFirst()
+            .map(each -> each.get(name))
+            .orElse(null);
   }
 
   private void runOther(String name, RespReader.Received received, Consumer<Resp> done) {
-    List<Bytes> words = received.words();
-    Integer arity =
-        ARITIES.getOrDefault(
-            name, TableCommands.ARITIES.getOrDefault(name, ServerCommands.ARITIES.get(name)));
+    Arguments in = new Arguments(received.words());
+    Integer arity = arity(name);
     if (arity == null) {
-      throw NotOffered.refusal(name, words);
+      throw NotOffered.refusal(name, in.words());
     }
-    RedisCommand.requireArity(name, arity, words);
-    if (ARITIES.containsKey(name)) {
+    RedisCommand.requireArity(name, arity, in.words());
+    if (TRANSACTION_ARITIES.containsKey(name)) {
       runOfTransaction(name, received, done);
     } else if (multi.isOpen()) {
       throw RedisError.of(
           "'" + name + "' is not allowed in a transaction in Gamut: send it before MULTI");
     } else if (TableCommands.ARITIES.containsKey(name)) {
-      new TableCommands(node.tables, session, done).run(new Arguments(words));
+      new TableCommands(node.tables, session, done).run(in);
+    } else if (PubSubCommands.ARITIES.containsKey(name)) {
+      pubSub.run(in, done);
+    } else if (name.equals("sentinel")) {
+      SentinelCommands.run(node, session, in, done);
     } else {
-      server.run(new Arguments(words), done);
+      server.run(in, done);
     }
   }
 
   private void runOfTransaction(String name, RespReader.Received received, Consumer<Resp> done) {
-    MultiBlock now = multi;
+    MultiBlock current = multi;
     switch (name) {
       case "watch" -> {
-        if (now.isOpen()) {
+        if (current.isOpen()) {
           done.accept(new Resp.Fault("ERR WATCH inside MULTI is not allowed"));
         } else {
-          add(now.watch(session, new Arguments(received.words()).rest(), done));
+          current.watch(router, session.table(), received, done);
         }
       }
-      case "exec" -> {
-        RedisError.require(now.isOpen(), "EXEC without MULTI");
-        multi = new MultiBlock();
-        add(now.exec(session, done));
+      case "multi" -> {
+        boolean wasOpen = current.isOpen();
+        current.open();
+        done.accept(wasOpen ? new Resp.Fault("ERR MULTI calls can not be nested") : Resp.OK);
       }
-      default -> done.accept(change(name, received));
+      case "exec" -> {
+        RedisError.require(current.isOpen(), "EXEC without MULTI");
+        multi = new MultiBlock();
+        current.exec(router, session.table(), done);
+      }
+      case "reset" -> {
+        multi = new MultiBlock();
+        session.reset();
+        pubSub.clear(() -> done.accept(new Resp.Status("RESET")));
+      }
+      default -> {
+        RedisError.require(current.isOpen() || name.equals("quit"), "DISCARD without MULTI");
+        multi = new MultiBlock();
+        done.accept(Resp.OK);
+      }
     }
   }
 
-  private Resp change(String name, RespReader.Received received) {
-    if (name.equals("multi")) {
-      boolean wasOpen = multi.isOpen();
-      multi.open();
-      return wasOpen ? new Resp.Fault("ERR MULTI calls can not be nested") : Resp.OK;
-    }
-    if (name.equals("unwatch") && multi.isOpen()) {
-      multi.queue(null, received);
-      return QUEUED;
-    }
-    RedisError.require(multi.isOpen() || !name.equals("discard"), "DISCARD without MULTI");
-    multi = new MultiBlock();
-    if (name.equals("reset")) {
-      session.reset();
-      return new Resp.Status("RESET");
-    }
-    return Resp.OK;
+  /// Returns the bytes that a command retains until its reply: for `EXEC`, the whole transaction.
+  long sizeOf(String name, RespReader.Received received) {
+    return received.size() + (name.equals("exec") ? multi.size() : 0);
   }
 }

@@ -3,8 +3,8 @@ package dev.gamut.server.redis;
 import dev.gamut.base.Release;
 import dev.gamut.base.Text;
 import dev.gamut.model.Table;
-import dev.gamut.server.redis.command.Arguments;
-import dev.gamut.server.redis.command.Resp;
+import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.protocol.Resp;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -80,7 +80,12 @@ final class InfoCommand {
   }
 
   private List<Map.Entry<String, String>> sections() {
-    String clients = "connected_clients:" + node.shared.connectionCount() + "\nblocked_clients:0\n";
+    String clients =
+        "connected_clients:"
+            + node.shared.connectionCount()
+            + "\nblocked_clients:"
+            + node.shared.blockedCount.get()
+            + "\n";
     return List.of(
         Map.entry("Server", server()),
         Map.entry("Clients", clients),

@@ -1,5 +1,6 @@
 package dev.gamut.server.redis;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
@@ -11,6 +12,7 @@ import dev.gamut.model.Level;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Table;
 import dev.gamut.model.Token;
+import dev.gamut.redis.data.InternalKeys;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,12 +81,13 @@ final class KeyEstimates {
               return;
             }
             add(read.rows());
-            if (read.resume() == null) {
+            Bytes resume = InternalKeys.resume(table, new ScanRange.All(), read);
+            if (resume == null) {
               done.accept(new Estimate(keys, expires));
             } else if (keys >= SAMPLE_COUNT || ++pages == PAGE_COUNT_MAX) {
               extrapolate();
             } else {
-              read(page.after(read.resume()));
+              read(page.after(resume));
             }
           });
     }

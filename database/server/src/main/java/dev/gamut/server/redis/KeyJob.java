@@ -1,44 +1,38 @@
 package dev.gamut.server.redis;
 
-import dev.gamut.server.redis.command.KeyName;
-import dev.gamut.server.redis.command.Keyspace;
-import dev.gamut.server.redis.command.Resp;
+import dev.gamut.redis.command.Job;
+import dev.gamut.redis.protocol.Resp;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
-/// A command, or those between `MULTI` and `EXEC`, with the keys that it works on.
+/// A job for a table without an executor, with the keys that it works on.
 ///
-/// @param table of the connection's database
 /// @param names each once
-/// @param reads whether its keys are read before it is tried; otherwise only if it asks for them
-/// @param body may run several times, and on any event loop
-/// @param done hears the answer once
-record KeyJob(
-    String principal,
-    String table,
-    Set<KeyName> names,
-    Kind kind,
-    boolean reads,
-    Function<Keyspace, Resp> body,
-    Consumer<Resp> done) {
-  enum Kind {
-    ATOMIC,
-    /// See [RedisCommand#isDivisible].
-    DIVISIBLE,
-    /// Notes the versions of its keys. A write has none until it is done, so this one does not run
-    /// together with those before it.
-    WATCH
+/// @param done receives the reply once
+record KeyJob(String principal, String table, Set<KeyName> names, Job job, Consumer<Resp> done) {
+  static KeyJob of(String principal, String table, Job job, Consumer<Resp> done) {
+    Set<KeyName> names = new LinkedHashSet<>();
+    job.keys().forEach(key -> names.add(new KeyName(table, key)));
+    return new KeyJob(principal, table, names, job, done);
   }
 
+  /// Returns whether its keys are read before it runs; otherwise only if it asks for them.
+  boolean reads() {
+    return job instanceof Job.Command only ? !only.command().replaces() : job instanceof Job.Watch;
+  }
+
+  /// See [RedisCommand#isDivisible].
   boolean isDivisible() {
-    return kind != Kind.ATOMIC;
+    return job instanceof Job.Command only
+        ? only.command().isDivisible()
+        : job instanceof Job.Watch;
   }
 
   /// Returns a copy that another thread can run, and that passes its result to `loop`.
   KeyJob completingOn(Executor loop) {
-    Consumer<Resp> forward = result -> loop.execute(() -> done.accept(result));
-    return new KeyJob(principal, table, names, kind, reads, body, forward);
+    return new KeyJob(
+        principal, table, names, job, result -> loop.execute(() -> done.accept(result)));
   }
 }

@@ -1,8 +1,8 @@
 package dev.gamut.server.redis;
 
 import dev.gamut.base.Defect;
-import dev.gamut.server.redis.command.KeyName;
-import dev.gamut.server.redis.command.Resp;
+import dev.gamut.redis.command.Job;
+import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Runs the commands of all connections of a node concurrently, but those for one key in the order
-/// of their arrival.
+/// For tables without an executor: runs the commands of all connections of a node concurrently, but
+/// those for one key in the order of their arrival.
 ///
 /// A command runs when it is the first in the queue of each of its keys. Those that have gathered
 /// behind each other for one key run together, with one read and one write: so a key that many want
@@ -90,7 +90,7 @@ final class KeyQueues {
           job.names().size() == 1
               && job.principal().equals(first.principal())
               && job.table().equals(first.table());
-      boolean waits = job.kind() == KeyJob.Kind.WATCH && !batch.isEmpty();
+      boolean waits = job.job() instanceof Job.Watch && !batch.isEmpty();
       if (!isAlike || waits || batch.size() == BATCH_COUNT_MAX) {
         break;
       }

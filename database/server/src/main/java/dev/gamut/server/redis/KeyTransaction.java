@@ -10,12 +10,13 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
+import dev.gamut.redis.command.Execution;
+import dev.gamut.redis.data.ItemSource;
+import dev.gamut.redis.data.KeySlot;
+import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.protocol.AttemptAborted;
+import dev.gamut.redis.protocol.Resp;
 import dev.gamut.server.gateway.ValueSizes;
-import dev.gamut.server.redis.command.AttemptAborted;
-import dev.gamut.server.redis.command.KeyName;
-import dev.gamut.server.redis.command.KeySlot;
-import dev.gamut.server.redis.command.Keyspace;
-import dev.gamut.server.redis.command.Resp;
 import dev.gamut.wire.Intent;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries out commands that have the same keys, optimistically: reads the keys, runs the commands,
-/// and writes what they changed on the condition that what they read is still there. If it is not,
-/// they run again. Commands that only replace values read nothing.
+/// Executes jobs with the same keys on a table without an executor, optimistically: reads the keys,
+/// runs the commands, and writes what they changed on the condition that what they read is still
+/// there. If it is not, they run again. Commands that only replace values read nothing.
 final class KeyTransaction {
   private static final Logger LOG = LoggerFactory.getLogger(KeyTransaction.class);
 
@@ -80,15 +81,18 @@ final class KeyTransaction {
   }
 
   private void run(@Nullable Map<KeyName, Item.Sibling> read) {
-    Keyspace keys = new Keyspace(first.table(), tables.clock(first.table()), read);
+    Keyspace keys = tables.keyspace(first.table(), new ReadItems(first.table(), read));
     Runnable next;
     try {
       answers = new ArrayList<>(jobs.size());
       for (KeyJob job : jobs) {
-        answers.add(job.body().apply(keys));
+        keys.beginJob();
+        answers.add(
+            job.job()
+                .run(new Execution(keys, tables.commands(), Execution.Environment.NONE, null)));
       }
       next = commit(keys);
-    } catch (KeySlot.NotRead _) {
+    } catch (ItemSource.NotRead _) {
       next = () -> read(List.copyOf(first.names()), this::run);
     } catch (AttemptAborted aborted) {
       next = () -> refuse(aborted.answer());
@@ -178,13 +182,15 @@ final class KeyTransaction {
       return slots.size() <= 1 ? this::answer : () -> confirm(slots);
     }
     WriteTerms terms = WriteTerms.within(leftNanos());
-    Function<KeySlot, Call.ItemWrite> plain = slot -> slot.write(new Condition.Always(), terms);
+    Function<KeySlot, Call.ItemWrite> plain = slot -> slot.toCall(new Condition.Always(), terms);
     List<Call> calls;
     if (slots.size() == 1) {
       KeySlot only = slots.getFirst();
-      calls = List.of(only.write(only.condition(), terms));
+      calls = List.of(only.toCall(only.condition(), terms));
     } else if (first.isDivisible()
         && (slots.size() > Limits.TRANSACTION_KEY_COUNT_MAX
+            || written.stream().mapToLong(slot -> slot.toWrite().size()).sum()
+                > Limits.TRANSACTION_SIZE_MAX
             || !tables.hasTransactions(first.table()))) {
       calls = written.stream().<Call>map(plain).toList();
     } else {
@@ -196,8 +202,12 @@ final class KeyTransaction {
     return () -> tables.askAll(first.principal(), calls, this::written);
   }
 
-  private static Call.Part part(KeySlot slot, Function<KeySlot, Call.ItemWrite> write) {
-    KeyName name = slot.name();
+  private KeyName name(KeySlot slot) {
+    return new KeyName(first.table(), slot.key());
+  }
+
+  private Call.Part part(KeySlot slot, Function<KeySlot, Call.ItemWrite> write) {
+    KeyName name = name(slot);
     return new Call.Part(
         name.table(), name.key(), slot.condition(), slot.needsWrite() ? write.apply(slot) : null);
   }
@@ -205,9 +215,9 @@ final class KeyTransaction {
   /// If a second read finds the same versions, all keys had them at one moment between the two.
   private void confirm(List<KeySlot> slots) {
     read(
-        slots.stream().map(KeySlot::name).toList(),
+        slots.stream().map(this::name).toList(),
         again -> {
-          boolean isSame = slots.stream().allMatch(slot -> slot.isAsRead(again.get(slot.name())));
+          boolean isSame = slots.stream().allMatch(slot -> slot.isAsRead(again.get(name(slot))));
           if (isSame
               || (first.isDivisible() && System.nanoTime() - begunNanos > SNAPSHOT_NANOS_MAX)) {
             answer();
@@ -231,7 +241,13 @@ final class KeyTransaction {
     } else if (isConflict(failed)) {
       again();
     } else if (isRefused(failed)) {
-      refuse(Tables.fault(failed));
+      Resp fault = Tables.fault(failed);
+      boolean isForTransaction =
+          first.names().size() > 1 && !Tables.isFailed(failed, Failure.Reason.FORBIDDEN);
+      refuse(
+          isForTransaction && fault instanceof Resp.Fault(String text)
+              ? new Resp.Fault(text + "; for such batches, " + tables.restriction(first.table()))
+              : fault);
     } else {
       fail(Tables.fault(failed));
     }

@@ -1,30 +1,26 @@
 package dev.gamut.server.redis;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Version;
-import dev.gamut.model.Limits;
-import dev.gamut.server.redis.command.KeyName;
-import dev.gamut.server.redis.command.KeySlot;
-import dev.gamut.server.redis.command.Keyspace;
-import dev.gamut.server.redis.command.RedisCommand;
-import dev.gamut.server.redis.command.RedisError;
-import dev.gamut.server.redis.command.Resp;
+import dev.gamut.redis.command.Job;
+import dev.gamut.redis.command.RedisCommand;
+import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// The transaction of a connection: the keys that it watches, and its commands since `MULTI`.
 final class MultiBlock {
-  private static final long SIZE_MAX = RespReader.COMMAND_SIZE_MAX;
+  private static final long SIZE_MAX = 2L * RespReader.COMMAND_SIZE_MAX;
 
-  private final Map<KeyName, Version> watched = new LinkedHashMap<>();
-  private final List<Queued> queued = new ArrayList<>();
+  /// By table, and then by key.
+  private final Map<String, Map<Bytes, Job.Watched>> watched = new LinkedHashMap<>();
+
+  private final List<Job.Command> queued = new ArrayList<>();
   private boolean isOpen;
   private boolean isSpoiled;
 
@@ -33,14 +29,11 @@ final class MultiBlock {
 
   private long size;
 
-  /// @param command null for one that has nothing to do, and answers OK
-  private record Queued(@Nullable RedisCommand command, List<Bytes> words) {}
-
   boolean isOpen() {
     return isOpen;
   }
 
-  /// What it takes in memory.
+  /// Returns what it takes in memory.
   long size() {
     return size;
   }
@@ -49,79 +42,80 @@ final class MultiBlock {
     isOpen = true;
   }
 
-  /// A command was refused: `EXEC` does nothing.
+  /// A command was rejected, so `EXEC` does nothing.
   void spoil() {
     isSpoiled |= isOpen;
   }
 
-  void queue(@Nullable RedisCommand command, RespReader.Received received) {
+  private void grow(RespReader.Received received) {
     RedisError.require(
         size + received.size() <= SIZE_MAX,
-        "the commands of a transaction are limited to 8 MiB in Gamut");
+        "the commands of a transaction are limited to 16 MiB in Gamut");
     size += received.size();
-    queued.add(new Queued(command, received.words()));
   }
 
-  KeyJob watch(RedisSession session, List<Bytes> keys, Consumer<Resp> done) {
-    Set<KeyName> names = new LinkedHashSet<>();
-    keys.forEach(key -> names.add(new KeyName(session.table(), key)));
-    names.removeAll(watched.keySet());
-    if (watched.size() + names.size() > Limits.TRANSACTION_KEY_COUNT_MAX) {
-      isBlind = true;
-      throw RedisError.of("a transaction is limited to 500 keys in Gamut");
-    }
-    Map<KeyName, Version> found = new LinkedHashMap<>();
-    Function<Keyspace, Resp> read =
-        keyspace -> {
-          names.forEach(name -> found.put(name, keyspace.slot(name).version()));
-          return Resp.OK;
-        };
-    Consumer<Resp> note =
-        answer -> {
-          isBlind |= !answer.equals(Resp.OK);
-          watched.putAll(found);
-          size += names.stream().mapToLong(name -> name.bytes().length()).sum();
-          done.accept(answer);
-        };
-    return new KeyJob(
-        session.principal(), session.table(), names, KeyJob.Kind.WATCH, true, read, note);
+  void queue(Job.Command command, RespReader.Received received) {
+    grow(received);
+    queued.add(command);
   }
 
-  /// All of it as one job.
-  KeyJob exec(RedisSession session, Consumer<Resp> done) {
+  void watch(JobRouter router, String table, RespReader.Received received, Consumer<Resp> done) {
+    boolean wasBlind = isBlind;
+    isBlind = true;
+    List<Bytes> keys = new Arguments(received.words()).rest();
+    keys.forEach(RedisCommand::requireValid);
+    grow(received);
+    router.submit(
+        table,
+        new Job.Watch(keys),
+        received.size(),
+        reply -> {
+          if (reply instanceof Resp.Bulk(Bytes versions)) {
+            isBlind = wasBlind;
+            Job.Watch.result(versions.copy())
+                .forEach(
+                    each ->
+                        watched
+                            .computeIfAbsent(table, _ -> new LinkedHashMap<>())
+                            .putIfAbsent(each.key(), each));
+          }
+          done.accept(reply instanceof Resp.Bulk ? Resp.OK : reply);
+        });
+  }
+
+  /// Returns whether keys of another table are watched, which takes a job of its own to check.
+  boolean spansTables(String table) {
+    return watched.size() > (watched.containsKey(table) ? 1 : 0);
+  }
+
+  void exec(JobRouter router, String table, Consumer<Resp> done) {
     if (isSpoiled) {
       throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
     }
-    Set<KeyName> names = new LinkedHashSet<>(watched.keySet());
-    for (Queued each : queued) {
-      if (each.command() != null) {
-        each.command()
-            .keys()
-            .of(each.words())
-            .forEach(key -> names.add(new KeyName(session.table(), key)));
-      }
+    if (isBlind) {
+      done.accept(Resp.NIL_ARRAY);
+      return;
     }
-    return new KeyJob(
-        session.principal(), session.table(), names, KeyJob.Kind.ATOMIC, false, this::run, done);
-  }
-
-  private Resp run(Keyspace keys) {
-    for (Map.Entry<KeyName, Version> each : watched.entrySet()) {
-      KeySlot slot = keys.slot(each.getKey());
-      // A command that runs together with this one, and before it, may have changed the key.
-      if (slot.isChanged() || !slot.version().equals(each.getValue())) {
-        return Resp.NIL_ARRAY;
-      }
+    String next =
+        watched.keySet().stream().filter(each -> !each.equals(table)).findFirst().orElse(table);
+    List<Job.Watched> keys =
+        List.copyOf(
+            Objects.requireNonNullElse(watched.remove(next), Map.<Bytes, Job.Watched>of())
+                .values());
+    if (next.equals(table)) {
+      router.submit(table, new Job.Transaction(keys, queued), size, done);
+    } else {
+      router.submit(
+          next,
+          new Job.Transaction(keys, List.of()),
+          size,
+          reply -> {
+            if (reply instanceof Resp.Aggregate) {
+              exec(router, table, done);
+            } else {
+              done.accept(reply);
+            }
+          });
     }
-    return isBlind
-        ? Resp.NIL_ARRAY
-        : Resp.array(
-            queued.stream()
-                .map(
-                    each ->
-                        each.command() == null
-                            ? Resp.OK
-                            : each.command().answer(keys, each.words()))
-                .toList());
   }
 }

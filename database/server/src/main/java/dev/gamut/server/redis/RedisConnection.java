@@ -1,10 +1,10 @@
 package dev.gamut.server.redis;
 
-import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
-import dev.gamut.server.redis.command.Arguments;
-import dev.gamut.server.redis.command.Resp;
+import dev.gamut.redis.cluster.Ticket;
+import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.protocol.Resp;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -16,9 +16,6 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -30,15 +27,19 @@ import org.slf4j.LoggerFactory;
 final class RedisConnection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(RedisConnection.class);
 
-  private static final int RUNNING_COUNT_MAX = 128;
+  private static final int RUNNING_COUNT_MAX = 1_024;
+
+  /// Of those, without an executor: each may read a large value at the same time.
+  private static final int QUEUED_COUNT_MAX = 128;
 
   /// Some clients send a whole pipeline before they read: so much of its answers is kept for them.
   private static final long HELD_MAX = 16 << 20;
 
-  private static final long STALLED_SECONDS_MAX = 10;
+  private static final long STALLED_MILLIS_MAX = 10_000;
+  private static final long WATCH_MILLIS = 200;
   private static final long ANONYMOUS_HELD_MAX = 128 << 10;
   private static final int INPUT_SIZE_KEPT = 64 << 10;
-  private static final int OUTPUT_SIZE_MAX = 64 << 10;
+  private static final int PUSHED_SIZE_KEPT = 64 << 10;
 
   /// What a browser sends that a web page has pointed at this port. Its body could be commands.
   private static final Set<String> OF_HTTP = Set.of("post", "host:");
@@ -48,7 +49,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
   private final RedisSession session;
   private final Dispatcher dispatcher;
   private final RespReader reader = new RespReader();
-  private final ArrayDeque<Answer> answers = new ArrayDeque<>();
+  private final ReplyQueue replies;
 
   /// On the heap: the node's replicas need the memory outside of it.
   private ByteBuf input = Unpooled.EMPTY_BUFFER;
@@ -70,34 +71,28 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
   /// An encrypted channel stays open for a while after that.
   private boolean isClosed;
 
-  /// Of answers so far.
-  private long sentBytes;
-
   private boolean isWatched;
 
-  /// The last string that was an answer by itself.
-  private Bytes lastString = Bytes.EMPTY;
+  /// How long the client has read nothing while many replies wait.
+  private long stalledMillis;
 
-  /// Bytes of the commands under way, and of answers that are not sent.
-  private long pending;
+  /// Bytes of the commands under way.
+  private long runningBytes;
 
   /// What the node counts for this connection. Other threads read it to choose one to evict.
   private volatile long held;
-
-  private static final class Answer {
-    /// What is left to send; null until it is there.
-    @Nullable Deque<Bytes> parts;
-
-    /// What it counts for in [#pending].
-    long size;
-  }
 
   RedisConnection(RedisNode node, Channel channel) {
     this.node = node;
     this.channel = channel;
     this.session = new RedisSession(node, channel, node.shared.nextConnectionId());
-    this.dispatcher = new Dispatcher(node, session);
+    this.dispatcher = new Dispatcher(node, session, this);
+    this.replies = new ReplyQueue(channel);
     node.shared.opened(this);
+  }
+
+  RedisSession session() {
+    return session;
   }
 
   long held() {
@@ -126,10 +121,13 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
     close();
   }
 
-  private void close() {
+  /// Closes the connection at once.
+  void close() {
     isClosed = true;
     isEnding = true;
-    answers.clear();
+    replies.clear();
+    dispatcher.router.cancel();
+    dispatcher.pubSub.clear(() -> {});
     input = Unpooled.EMPTY_BUFFER;
     node.shared.closed(this);
     node.shared.hold(-held);
@@ -197,26 +195,61 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     isScheduled = true;
-    send();
+    replies.send();
     boolean isHungry = beginAll();
-    send();
+    replies.send();
     isScheduled = false;
     if (!input.isReadable()) {
       // Idle connections must not use up the budget that all gateways share.
       input = Unpooled.EMPTY_BUFFER;
     }
     channel.config().setAutoRead(isHungry || input.readableBytes() < INPUT_SIZE_KEPT);
-    if (answers.isEmpty() && (isEnding || (isInputOver && isHungry))) {
+    if (replies.isEmpty() && (isEnding || (isInputOver && isHungry))) {
       channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
-    } else if (answers.isEmpty() && isDraining && isHungry) {
+    } else if (replies.isEmpty() && isDraining && isHungry) {
       linger();
-    } else if (!isHungry && !isEnding && running == 0 && answers.isEmpty()) {
+    } else if (!isHungry && !isEnding && running == 0 && replies.isEmpty()) {
       proceedSoon();
     }
-    if (pending >= HELD_MAX && !channel.isWritable() && !isWatched) {
-      watch(sentBytes);
+    if ((pending() >= HELD_MAX || replies.hasHolds()) && !channel.isWritable() && !isWatched) {
+      watch(replies.sentBytes());
+    }
+    if (dispatcher.router.mayBeBlocked() && (isInputOver || isDraining)) {
+      dispatcher.router.cancel();
     }
     count();
+  }
+
+  private long pending() {
+    return runningBytes + replies.size();
+  }
+
+  /// Reads no more commands, and closes the connection after the outstanding replies.
+  void end() {
+    isEnding = true;
+    dispatcher.router.cancel();
+    proceedSoon();
+  }
+
+  /// Sends a pub/sub message, or disconnects a subscriber that has fallen too far behind.
+  void push(Resp message) {
+    if (isEnding) {
+      return;
+    }
+    replies.fill(
+        dispatcher.router.mayBeBlocked() ? replies.addBeforeLast() : replies.add(),
+        message,
+        session.isResp3,
+        null);
+    if (replies.size() >= PUSHED_SIZE_KEPT) {
+      replies.send();
+    }
+    count();
+    if (replies.size() > HELD_MAX) {
+      evict();
+    } else {
+      proceedSoon();
+    }
   }
 
   /// Replies to the commands that were received so far, and then ends the connection. No later
@@ -254,17 +287,21 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
     Runnable look =
         () -> {
           isWatched = false;
-          if (sentBytes == sentBefore && !isClosed) {
+          stalledMillis = replies.sentBytes() == sentBefore ? stalledMillis + WATCH_MILLIS : 0;
+          if (stalledMillis > 0 && pending() < HELD_MAX) {
+            stalledMillis = 0;
+            replies.releaseFlow();
+          } else if (stalledMillis >= STALLED_MILLIS_MAX) {
             evict();
           }
           proceed();
         };
-    var _ = channel.eventLoop().schedule(look, STALLED_SECONDS_MAX, TimeUnit.SECONDS);
+    var _ = channel.eventLoop().schedule(look, WATCH_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void count() {
     long before = held;
-    held = !isClosed ? pending + input.capacity() + reader.size() + dispatcher.held() : 0;
+    held = !isClosed ? pending() + input.capacity() + reader.size() + dispatcher.held() : 0;
     node.shared.hold(held - before);
     if (!isAlone
         && reader.size() + input.readableBytes() > ANONYMOUS_HELD_MAX
@@ -275,12 +312,17 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
 
   /// Returns whether more bytes are needed to go on.
   private boolean beginAll() {
-    while (!isEnding && !isAlone && running < RUNNING_COUNT_MAX && pending < HELD_MAX) {
+    while (!isEnding
+        && !isAlone
+        && !dispatcher.router.mayBeBlocked()
+        && running < RUNNING_COUNT_MAX
+        && dispatcher.router.queuedCount() < QUEUED_COUNT_MAX
+        && pending() < HELD_MAX) {
       try {
         next = next == null ? reader.read(input) : next;
       } catch (MalformedException e) {
-        answers.add(
-            answered(new Answer(), new Resp.Fault("ERR Protocol error: " + e.getMessage()), false));
+        replies.fill(
+            replies.add(), new Resp.Fault("ERR Protocol error: " + e.getMessage()), false, null);
         isEnding = true;
         return false;
       }
@@ -289,7 +331,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
         return true;
       }
       String name = received.words().isEmpty() ? "" : Arguments.word(received.words().getFirst());
-      if (Dispatcher.runsAlone(name) && running > 0) {
+      if (running > 0 && (dispatcher.runsAlone(name) || dispatcher.router.mustWait())) {
         return false;
       }
       next = null;
@@ -303,71 +345,55 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
       close();
       return;
     }
-    Answer answer = new Answer();
-    answers.add(answer);
-    running++;
-    pending += received.size();
-    isAlone = Dispatcher.runsAlone(name);
-    isEnding = name.equals("quit");
+    ReplyQueue.Slot slot = replies.add();
+    long size = dispatcher.sizeOf(name, received);
+    boolean runsAlone = dispatcher.runsAlone(name);
     boolean wasResp3 = session.isResp3;
+    running++;
+    runningBytes += size;
+    isAlone = runsAlone;
+    isEnding = name.equals("quit");
+    boolean mayBlock = dispatcher.mayBlock(name);
     dispatcher.run(
         name,
         received,
-        result -> {
+        reply -> {
           running--;
-          isAlone = false;
-          pending -= received.size();
-          if (!isClosed) {
-            var _ = answered(answer, result, name.equals("hello") ? session.isResp3 : wasResp3);
-            count();
-            proceedSoon();
-          }
+          runningBytes -= size;
+          isAlone &= !runsAlone;
+          finish(slot, reply, name.equals("hello") ? session.isResp3 : wasResp3, mayBlock);
         });
   }
 
-  /// A large string is not copied: many reads of one key share it.
-  @SuppressWarnings("ReferenceEquality")
-  private Answer answered(Answer answer, Resp result, boolean isResp3) {
-    answer.size = RespReader.WORD_OVERHEAD;
-    if (result instanceof Resp.Bulk(Bytes string) && string.length() > OUTPUT_SIZE_MAX) {
-      answer.parts = new ArrayDeque<>(RespWriter.around(string));
-      answer.size += string.array() == lastString.array() ? 0 : string.length();
-      lastString = string;
-    } else {
-      Bytes encoded = RespWriter.encode(result, isResp3);
-      answer.parts = new ArrayDeque<>(List.of(encoded));
-      answer.size += encoded.length();
-    }
-    pending += answer.size;
-    return answer;
-  }
-
-  /// Netty copies what it is given to memory outside of the heap, so it gets a little at a time.
-  private void send() {
-    while (channel.isWritable() && first() != null) {
-      ByteBuf out = channel.alloc().ioBuffer();
-      for (Deque<Bytes> parts = first();
-          parts != null && out.readableBytes() < OUTPUT_SIZE_MAX;
-          parts = first()) {
-        Bytes bytes = parts.removeFirst();
-        int length = Math.min(bytes.length(), OUTPUT_SIZE_MAX);
-        out.writeBytes(bytes.array(), bytes.offset(), length);
-        if (length < bytes.length()) {
-          parts.addFirst(bytes.slice(length, bytes.length()));
-        } else if (parts.isEmpty()) {
-          pending -= answers.removeFirst().size;
-        }
+  private void finish(ReplyQueue.Slot slot, Resp reply, boolean isResp3, boolean mayHaveBlocked) {
+    JobRouter.HeldReply hold = dispatcher.router.takeHeld();
+    // A wait that was cut short has no reply, and elements are not handed to a client that has
+    // left.
+    boolean isCutShort =
+        mayHaveBlocked
+            && !(reply instanceof Resp.Fault)
+            && (!session.isSignedIn()
+                || (reply instanceof Resp.Nil
+                    ? isDraining || isEnding
+                    : isInputOver && hold != null && hold.hold() == Ticket.Hold.DELIVERY));
+    if (isClosed || isCutShort) {
+      if (hold != null) {
+        hold.release().accept(false);
       }
-      sentBytes += out.readableBytes();
-      var _ = channel.writeAndFlush(out, channel.voidPromise());
+      if (!isClosed) {
+        replies.removeLast();
+        end();
+      }
+      return;
     }
-    if (answers.isEmpty()) {
-      lastString = Bytes.EMPTY;
+    if (hold != null && hold.hold() == Ticket.Hold.FAILURE) {
+      // The rest of a pipeline must not run without this command.
+      isEnding |= running > 0 || next != null || input.isReadable() || reader.size() > 0;
+      hold.release().accept(true);
+      hold = null;
     }
-  }
-
-  /// What is to be sent next; null while that is not there.
-  private @Nullable Deque<Bytes> first() {
-    return answers.isEmpty() ? null : answers.getFirst().parts;
+    replies.fill(slot, reply, isResp3, hold);
+    count();
+    proceedSoon();
   }
 }

@@ -4,9 +4,9 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
 import dev.gamut.real.loop.Transport;
 import dev.gamut.real.tls.TlsEndpoint;
+import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.server.ServerNode;
 import dev.gamut.server.config.RedisConfig;
-import dev.gamut.server.redis.command.RedisError;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -43,12 +43,12 @@ import org.slf4j.LoggerFactory;
 ///
 ///     RedisConnection   reads commands, and sends the replies in the same order
 ///     Dispatcher        finds the implementation of a command, and handles MULTI and WATCH
-///     KeyQueues         orders the commands for each key, and batches them
-///     KeyTransaction    reads the keys, runs the commands, and writes the result conditionally
+///     JobRouter         passes a job to the [dev.gamut.redis.cluster.RedisService], whose executor
+///                       runs all jobs of a single-partition table in order
+///     KeyQueues         for any other table, orders the jobs for each key on this node
+///     KeyTransaction    reads their keys, runs them, and writes the result conditionally
 ///
-/// On one node, the commands for a key run in the order of their arrival. Between nodes,
-/// concurrency control is optimistic: if a value changes after it was read, the commands run again.
-///
+/// A node without a Redis port still runs the service, because it can lead a database's partition.
 /// See `docs/internals/decisions/0053-redis-commands.md`.
 public final class RedisGateway implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RedisGateway.class);
@@ -63,22 +63,31 @@ public final class RedisGateway implements AutoCloseable {
   private final int connectionsMax;
   private volatile boolean isDraining;
 
-  private RedisGateway(ServerNode node, RedisConfig config) {
+  private RedisGateway(ServerNode node, @Nullable RedisConfig config) {
     this.loops =
         new MultiThreadIoEventLoopGroup(
-            node.config().loops(),
+            config == null ? 1 : node.config().loops(),
             new DefaultThreadFactory("redis", true),
             Transport.preferred().ioHandlerFactory());
     this.channels = new DefaultChannelGroup(loops.next(), true);
-    this.shared = new RedisShared(node.gatewayMemory());
-    loops.forEach(loop -> nodes.put(loop, new RedisNode(node, config, shared, (EventLoop) loop)));
+    this.shared = new RedisShared(node, config, loops.next());
+    if (config != null) {
+      loops.forEach(loop -> nodes.put(loop, new RedisNode(node, config, shared, (EventLoop) loop)));
+    }
     this.tls = node.tls();
     this.connectionsMax = node.fileDescriptors().redis();
   }
 
   /// Blocks until the port is open.
-  public static RedisGateway open(ServerNode node, RedisConfig config) throws IOException {
+  ///
+  /// @param config null to open no port
+  public static RedisGateway open(ServerNode node, @Nullable RedisConfig config)
+      throws IOException {
     RedisGateway gateway = new RedisGateway(node, config);
+    gateway.shared.host.start(gateway.shared.service);
+    if (config == null) {
+      return gateway;
+    }
     ChannelFuture bound =
         new ServerBootstrap()
             .group(gateway.loops)
@@ -197,6 +206,8 @@ public final class RedisGateway implements AutoCloseable {
     }
     channels.close().awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
     nodes.values().forEach(node -> node.tables.close());
+    shared.onService(shared.service::close);
+    shared.host.close();
     loops
         .shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
         .awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);

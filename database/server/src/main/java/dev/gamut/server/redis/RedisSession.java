@@ -4,11 +4,12 @@ import static dev.gamut.server.log.EventLog.AUDIT_LOG;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
+import dev.gamut.base.Text;
 import dev.gamut.model.Right;
 import dev.gamut.model.User;
 import dev.gamut.node.request.Access;
+import dev.gamut.redis.protocol.Resp;
 import dev.gamut.server.gateway.GatewayClient;
-import dev.gamut.server.redis.command.Resp;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
@@ -33,7 +34,7 @@ final class RedisSession {
 
   /// Of the token that was shown; null for none. Its user is looked up for each command, so that a
   /// token that is replaced ends at once.
-  private @Nullable Bytes digest;
+  private volatile @Nullable Bytes digest;
 
   int database;
   boolean isResp3;
@@ -43,6 +44,28 @@ final class RedisSession {
     this.node = node;
     this.channel = channel;
     this.id = id;
+  }
+
+  /// Runs a task on the connection's event loop: at once if that is the current one.
+  void onOwnLoop(Runnable task) {
+    if (channel.eventLoop().inEventLoop()) {
+      task.run();
+    } else if (!channel.eventLoop().isShuttingDown()) {
+      channel.eventLoop().execute(task);
+    }
+  }
+
+  /// Returns a line of `CLIENT LIST`. Another thread may see outdated values.
+  String describe() {
+    InetSocketAddress from = (InetSocketAddress) channel.remoteAddress();
+    Bytes said = name;
+    return Text.format(
+        "id=%d addr=%s name=%s db=%d resp=%d\n",
+        id,
+        from == null ? "" : from.getHostString() + ":" + from.getPort(),
+        said == null ? "" : said.toUtf8(),
+        database,
+        isResp3 ? 3 : 2);
   }
 
   List<String> databases() {

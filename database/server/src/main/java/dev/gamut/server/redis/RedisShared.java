@@ -1,13 +1,23 @@
 package dev.gamut.server.redis;
 
 import dev.gamut.base.RepeatFilter;
+import dev.gamut.redis.Tuning;
+import dev.gamut.redis.cluster.RedisService;
+import dev.gamut.redis.command.CommandTable;
+import dev.gamut.server.ServerNode;
+import dev.gamut.server.config.MemoryPlan;
+import dev.gamut.server.config.RedisConfig;
 import dev.gamut.server.gateway.RequestMemoryLimiter;
-import dev.gamut.server.redis.command.CommandTable;
+import io.netty.channel.EventLoop;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// The state that all threads of a node's Redis gateway share: the script cache, the command
 /// queues, the connections and the limits. Thread-safe.
@@ -16,6 +26,11 @@ final class RedisShared {
 
   final CommandTable commands = new CommandTable();
   final KeyQueues queues = new KeyQueues();
+  final ServerRedisHost host;
+  final RedisService service;
+
+  /// The connections whose command waits for another client.
+  final AtomicInteger blockedCount = new AtomicInteger();
 
   private final RequestMemoryLimiter memory;
   private final RepeatFilter refusals = new RepeatFilter();
@@ -24,8 +39,31 @@ final class RedisShared {
   private final AtomicLong readBytes = new AtomicLong();
   private final long startedNanos = System.nanoTime();
 
-  RedisShared(RequestMemoryLimiter memory) {
-    this.memory = memory;
+  /// @param config null if the node has no Redis port
+  /// @param loop on which the service runs
+  RedisShared(ServerNode node, @Nullable RedisConfig config, EventLoop loop) {
+    this.memory = node.gatewayMemory();
+    this.host = new ServerRedisHost(node, loop);
+    this.service =
+        new RedisService(
+            host,
+            commands,
+            Tuning.withCache(MemoryPlan.of(node.config()).redisCacheBytes()),
+            config == null ? 0 : config.port(),
+            config == null ? List.of() : config.databases());
+  }
+
+  /// Runs a task on the service's loop: at once if that is the current one.
+  void onService(Runnable task) {
+    if (host.loop().isCurrent()) {
+      task.run();
+    } else {
+      host.post(task);
+    }
+  }
+
+  Collection<RedisConnection> connections() {
+    return connections;
   }
 
   /// Returns whether a rejection should be logged, because it was not logged recently.

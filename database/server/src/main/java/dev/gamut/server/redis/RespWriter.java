@@ -2,15 +2,15 @@ package dev.gamut.server.redis;
 
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
-import dev.gamut.server.redis.command.Numbers;
-import dev.gamut.server.redis.command.RedisError;
-import dev.gamut.server.redis.command.Resp;
+import dev.gamut.redis.protocol.Numbers;
+import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.Resp;
+import dev.gamut.redis.protocol.RespCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// Writes answers in RESP2 or RESP3.
 final class RespWriter {
-  private static final int SIZE_MAX = 16 << 20;
 
   private final ByteWriter out = new ByteWriter(64);
   private final boolean isResp3;
@@ -35,31 +35,40 @@ final class RespWriter {
   }
 
   private void write(Resp answer) {
-    RedisError.require(
-        out.size() <= SIZE_MAX,
-        "the command was executed, but its reply exceeds 16 MiB: request less data");
+    if (out.size() > RespCodec.REPLY_SIZE_MAX) {
+      throw new RedisError(RespCodec.TOO_LARGE.text());
+    }
     switch (answer) {
       case Resp.Status(String text) -> line('+', oneLine(text));
       case Resp.Fault(String text) -> line('-', oneLine(text));
       case Resp.Int(long value) -> line(':', Long.toString(value));
       case Resp.Real(double value) when isResp3 -> line(',', Numbers.text(value));
       case Resp.Real(double value) -> write(Resp.text(Numbers.text(value)));
+      case Resp.Bool(boolean value) when isResp3 -> line('#', value ? "t" : "f");
+      case Resp.Bool(boolean value) -> write(Resp.of(value));
       case Resp.Bulk(Bytes bytes) -> {
         line('$', Integer.toString(bytes.length()));
         out.raw(bytes).u8('\r').u8('\n');
       }
       case Resp.Nil _ when isResp3 -> line('_', "");
       case Resp.Nil(boolean isArray) -> line(isArray ? '*' : '$', "-1");
-      case Resp.Aggregate(Resp.Shape shape, List<Resp> parts) ->
-          write(isResp3 ? shape : Resp.Shape.ARRAY, parts);
+      case Resp.Aggregate(Resp.Shape shape, List<Resp> parts) -> write(inProtocol(shape), parts);
     }
+  }
+
+  private Resp.Shape inProtocol(Resp.Shape shape) {
+    return isResp3 || shape == Resp.Shape.REPLIES
+        ? shape
+        : shape == Resp.Shape.KEYED ? Resp.Shape.PAIRS : Resp.Shape.ARRAY;
   }
 
   private void write(Resp.Shape shape, List<Resp> parts) {
     switch (shape) {
       case ARRAY -> line('*', Integer.toString(parts.size()));
       case SET -> line('~', Integer.toString(parts.size()));
-      case MAP -> line('%', Integer.toString(parts.size() / 2));
+      case PUSH -> line('>', Integer.toString(parts.size()));
+      case REPLIES -> {}
+      case MAP, KEYED -> line('%', Integer.toString(parts.size() / 2));
       case PAIRS -> line('*', Integer.toString(parts.size() / 2));
     }
     for (int i = 0; i < parts.size(); i++) {

@@ -4,21 +4,23 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Table;
-import dev.gamut.server.redis.command.Arguments;
-import dev.gamut.server.redis.command.Glob;
-import dev.gamut.server.redis.command.NotOffered;
-import dev.gamut.server.redis.command.RedisCommand;
-import dev.gamut.server.redis.command.RedisError;
-import dev.gamut.server.redis.command.Resp;
+import dev.gamut.redis.command.NotOffered;
+import dev.gamut.redis.command.RedisCommand;
+import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.protocol.Glob;
+import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +56,8 @@ final class ServerCommands {
 
   /// Settings of how Redis lays values out in memory: any value is true of Gamut.
   private static final Pattern OF_ENCODING =
-      Pattern.compile("\\w+-max-(listpack|ziplist|intset)-\\w+");
+      Pattern.compile(
+          "\\w+-max-(listpack|ziplist|intset)-\\w+|list-compress-depth|stream-node-max-\\w+");
 
   private static final Map<String, String> SETTINGS =
       Map.of(
@@ -176,11 +179,15 @@ final class ServerCommands {
         yield Resp.OK;
       }
       case "setinfo", "no-evict", "no-touch" -> Resp.OK;
-      case "info" ->
+      case "info" -> Resp.text(session.describe());
+      case "list" ->
           Resp.text(
-              Text.format(
-                  "id=%d name=%s db=%d\n",
-                  session.id, session.name == null ? "" : session.name.toUtf8(), session.database));
+              node.shared.connections().stream()
+                  .map(RedisConnection::session)
+                  .filter(each -> each.principal().equals(session.principal()))
+                  .sorted(Comparator.comparingLong(each -> each.id))
+                  .map(RedisSession::describe)
+                  .collect(Collectors.joining()));
       default -> throw NotOffered.subcommand("client", subcommand);
     };
   }
@@ -268,7 +275,9 @@ final class ServerCommands {
   /// `WAIT`: how many replicas beside the leader have each write that was answered, at least.
   private Resp otherReplicas() {
     Table table = node.tables.table(session.table());
-    boolean isOnMajority = node.tables.hasTransactions(session.table());
+    boolean isOnMajority =
+        node.tables.hasTransactions(session.table())
+            || node.shared.service.restriction(session.table()) == null;
     return Resp.of(table != null && isOnMajority ? table.spec().replicaCount() / 2 : 0);
   }
 }

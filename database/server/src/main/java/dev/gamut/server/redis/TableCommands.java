@@ -17,12 +17,13 @@ import dev.gamut.model.Level;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Table;
 import dev.gamut.model.Token;
-import dev.gamut.server.redis.command.Arguments;
-import dev.gamut.server.redis.command.CommandTable;
-import dev.gamut.server.redis.command.Glob;
-import dev.gamut.server.redis.command.RedisError;
-import dev.gamut.server.redis.command.Resp;
-import dev.gamut.server.redis.command.ScanOptions;
+import dev.gamut.redis.command.ScanOptions;
+import dev.gamut.redis.data.InternalKeys;
+import dev.gamut.redis.data.ItemFormat;
+import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.protocol.Glob;
+import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.Resp;
 import dev.gamut.wire.Intent;
 import dev.gamut.wire.RequestRules;
 import java.util.ArrayList;
@@ -39,9 +40,6 @@ final class TableCommands {
 
   private static final int PAGE_COUNT = 1_000;
   private static final long KEYS_SIZE_MAX = 16 << 20;
-
-  /// A cursor is the first bits of a key's hash: as many as a number of JavaScript holds.
-  private static final int CURSOR_SHIFT = Long.SIZE - 53;
 
   private final Tables tables;
   private final RedisSession session;
@@ -82,9 +80,13 @@ final class TableCommands {
         session.principal(),
         new SliceScan(new Call.Scan(table, range, page, terms), Slice.ALL, !needsValues),
         reply -> {
-          if (reply instanceof Reply.Page(List<Reply.Row> rows, Bytes resume)) {
+          if (reply instanceof Reply.Page read) {
+            Bytes resume =
+                tables.table(table) instanceof Table known
+                    ? InternalKeys.resume(known, range, read)
+                    : read.resume();
             visitor.visit(
-                rows.stream().filter(row -> row.key().sortKey().isEmpty()).toList(),
+                read.rows().stream().filter(row -> row.key().sortKey().isEmpty()).toList(),
                 resume == null
                     ? atEnd
                     : () -> pages(table, range, page.after(resume), visitor, atEnd));
@@ -119,7 +121,7 @@ final class TableCommands {
   }
 
   private static long cursor(Reply.Row row) {
-    return Token.of(row.key().partitionKey()) >>> CURSOR_SHIFT;
+    return Token.of(row.key().partitionKey()) >>> ScanOptions.CURSOR_SHIFT;
   }
 
   private void scan(ScanOptions options) {
@@ -146,7 +148,7 @@ final class TableCommands {
     pages(
         session.table(),
         new ScanRange.All(),
-        from(options.cursor() << CURSOR_SHIFT, count + 1),
+        from(options.cursor() << ScanOptions.CURSOR_SHIFT, count + 1),
         visitor,
         () -> done.accept(ScanOptions.page(0, found)));
   }
@@ -154,7 +156,7 @@ final class TableCommands {
   private static boolean isWanted(Reply.Row row, ScanOptions options) {
     return options.match().matches(row.key().partitionKey())
         && (options.type().isEmpty()
-            || options.type().equals(CommandTable.typeOf(row.item().latest().single().value())));
+            || options.type().equals(ItemFormat.typeOf(row.item().latest().single().value())));
   }
 
   private void keys(Glob pattern) {

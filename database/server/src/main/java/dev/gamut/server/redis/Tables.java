@@ -7,14 +7,17 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TransactionTables;
+import dev.gamut.redis.cluster.RedisService;
+import dev.gamut.redis.command.CommandTable;
+import dev.gamut.redis.data.Database;
+import dev.gamut.redis.data.ItemSource;
+import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.Resp;
 import dev.gamut.server.ServerNode;
 import dev.gamut.server.gateway.ApiError;
 import dev.gamut.server.gateway.GatewayClient;
-import dev.gamut.server.redis.command.KeyClock;
-import dev.gamut.server.redis.command.RedisError;
-import dev.gamut.server.redis.command.Resp;
 import dev.gamut.wire.ClientApi;
-import dev.gamut.wire.Operation;
 import dev.gamut.wire.RequestRules;
 import io.netty.channel.EventLoop;
 import java.util.List;
@@ -40,34 +43,12 @@ final class Tables implements AutoCloseable {
   /// Opened for the first command: most nodes never get one.
   private @Nullable GatewayClient client;
 
-  /// See [ServerNode#stampLeadMillis].
-  private long stampLeadMillis;
-
-  /// Whether all nodes accept puts with an expiration time.
-  private boolean hasExpirationTimes;
-
   private boolean isClosed;
 
   Tables(ServerNode node, RedisShared shared, EventLoop loop) {
     this.shared = shared;
     this.node = node;
     this.loop = loop;
-    followClock();
-  }
-
-  private void followClock() {
-    // Asked again and again: a node that is catching up may not know all members yet.
-    var _ =
-        node.allKnow(Operation.Put.EXPIRING_NUMBER)
-            .thenAcceptAsync(all -> hasExpirationTimes = all, loop);
-    var _ =
-        node.stampLeadMillis()
-            .thenAcceptAsync(
-                lead -> {
-                  stampLeadMillis = lead;
-                  var _ = loop.schedule(this::followClock, 1, TimeUnit.SECONDS);
-                },
-                loop);
   }
 
   /// May be called from any thread.
@@ -75,13 +56,27 @@ final class Tables implements AutoCloseable {
     return loop;
   }
 
-  KeyClock clock(String name) {
+  /// Returns the keyspace for one attempt on a table without an executor.
+  Keyspace keyspace(String name, ItemSource source) {
     Table table = table(name);
-    return new KeyClock(
-        System.currentTimeMillis(),
-        stampLeadMillis,
-        table == null ? 0 : table.spec().ttlMillis(),
-        hasExpirationTimes);
+    TableSpec spec = table == null ? RedisService.defaultTable(name, node.catalog()) : table.spec();
+    Database database = new Database(spec, restriction(name), false, Database.Layout.DEFAULT);
+    return new Keyspace(
+        database,
+        shared.host.clock(spec),
+        source,
+        ThreadLocalRandom.current()::nextLong,
+        shared.host);
+  }
+
+  /// Returns why a table has no executor, with the remedy.
+  String restriction(String name) {
+    return Objects.requireNonNullElse(
+        shared.service.restriction(name), "the table has just changed: retry");
+  }
+
+  CommandTable commands() {
+    return shared.commands;
   }
 
   /// See [RedisShared#holdRead].
@@ -158,21 +153,11 @@ final class Tables implements AutoCloseable {
   ///
   /// @param done hears why it is not there; null when it is
   void create(String principal, String name, Consumer<@Nullable Resp> done) {
-    TableSpec spec = TableSpec.consensus(name).forMembers(node.catalog().members());
+    TableSpec spec = RedisService.defaultTable(name, node.catalog());
     ask(
         principal,
         new Call.CreateTable(spec, GatewayClient.CHANGE_TIMEOUT_NANOS_DEFAULT),
-        reply -> {
-          if (reply instanceof Reply.Changed || isFailed(reply, Failure.Reason.TABLE_EXISTS)) {
-            done.accept(null);
-          } else if (isFailed(reply, Failure.Reason.FORBIDDEN)) {
-            done.accept(
-                new Resp.Fault(
-                    "NOPERM table " + name + " does not exist yet: gamut table create " + name));
-          } else {
-            done.accept(new Resp.Fault("TRYAGAIN table " + name + " cannot be created now"));
-          }
-        });
+        reply -> done.accept(RedisService.creationError(name, reply)));
   }
 
   /// Runs something after a random pause that grows with the attempts, so that nodes take turns.

@@ -72,7 +72,7 @@ final class TransactionPreconditions {
       case TransactionRequest.Forget(List<TransactionId> ids) ->
           ids.forEach(id -> checkFinished(new Branch(step.partition(), id)));
       case TransactionRequest.Close _,
-          TransactionRequest.Commit _,
+          TransactionRequest.Submitted _,
           TransactionRequest.AwaitTurn _ -> {}
     }
   }

@@ -9,7 +9,7 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.fuzz.FuzzTarget;
 import dev.gamut.fuzz.Inputs;
 import dev.gamut.model.ModelSamples;
-import dev.gamut.server.redis.command.Resp;
+import dev.gamut.redis.protocol.Resp;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;

@@ -15,6 +15,7 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limit;
 import dev.gamut.model.Value;
+import dev.gamut.wire.TransactionRequest;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -72,7 +73,10 @@ final class CallLimits {
   }
 
   private static Reply.@Nullable Failed check(Call.Transact transact, ClientConfig config) {
-    Reply.Failed tooMany = check(Limit.TRANSACTION_COUNT, transact.parts().size());
+    boolean isBatch =
+        transact.terms().intent().isBatch()
+            && transact.parts().size() <= TransactionRequest.BATCH_STEP_COUNT_MAX;
+    Reply.Failed tooMany = isBatch ? null : check(Limit.TRANSACTION_COUNT, transact.parts().size());
     if (tooMany != null) {
       return tooMany;
     }

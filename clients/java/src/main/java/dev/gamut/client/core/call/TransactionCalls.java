@@ -49,11 +49,12 @@ final class TransactionCalls {
   /// @param name what the caller calls it; null when this client names it
   void begin(Asked asked, Call.Transact transact, @Nullable OperationId name) {
     CatalogView view = requireNonNull(dispatcher.catalog().view());
+    boolean isBatch = transact.terms().intent().isBatch();
     List<Step> steps = new ArrayList<>();
     List<PartitionDescriptor> partitions = new ArrayList<>();
     for (Call.Part part : transact.parts()) {
       TableView table = requireNonNull(view.table(part.table()), "looked for before");
-      String fault = TransactionTables.fault(table.table().spec());
+      String fault = isBatch ? null : TransactionTables.fault(table.table().spec());
       if (fault != null) {
         asked.answer(Reply.Failed.of(Failure.Reason.BAD_REQUEST, "not sent: " + fault));
         return;
@@ -77,13 +78,17 @@ final class TransactionCalls {
               write == null ? null : ItemCalls.operation(write, table)));
     }
     // One that its caller names may have been sent before, when other tables had more replicas.
-    int home = name == null ? home(transact, view) : transact.parts().indexOf(transact.home());
+    int home =
+        name == null && !isBatch ? home(transact, view) : transact.parts().indexOf(transact.home());
     TableView table = requireNonNull(view.table(transact.parts().get(home).table()));
     PendingOperation.Spec spec =
         table
             .spec(
                 steps.get(home).encodedKey(),
-                new Operation.OfTransaction(new TransactionRequest.Commit(steps)),
+                new Operation.OfTransaction(
+                    isBatch
+                        ? new TransactionRequest.Batch(steps)
+                        : new TransactionRequest.Commit(steps)),
                 transact.terms().inRequest(),
                 asked.deadlineNanos())
             .named(name, null)

@@ -16,8 +16,8 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.wire.Operation;
-import dev.gamut.wire.TransactionRequest.Commit;
 import dev.gamut.wire.TransactionRequest.Step;
+import dev.gamut.wire.TransactionRequest.Submitted;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -137,8 +137,8 @@ public final class CatalogView {
     if (table == null || !table.table().id().equals(where.id())) {
       return null;
     }
-    if (pending.operation instanceof Operation.OfTransaction(Commit(List<Step> steps))
-        && !areCurrent(steps, pending)) {
+    if (pending.operation instanceof Operation.OfTransaction(Submitted transaction)
+        && !areCurrent(transaction.steps(), pending)) {
       return null;
     }
     boolean isIndexGone =

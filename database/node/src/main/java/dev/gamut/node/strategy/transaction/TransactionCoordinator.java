@@ -117,6 +117,7 @@ public final class TransactionCoordinator {
     OperationId operation = call.request().envelope().operation();
     switch (request) {
       case TransactionRequest.Commit commit -> commit(call, commit);
+      case TransactionRequest.Batch(List<Step> steps) -> decide(call, steps);
       case TransactionRequest.Abort(int of, _, _)
           when deciding.containsKey(TransactionId.of(operation, of)) -> {
         DefensiveBranch.ABORT_DURING_DECISION.taken();
@@ -233,10 +234,14 @@ public final class TransactionCoordinator {
     queue.leave(id);
   }
 
+  private void decide(NodeCall call, List<Step> steps) {
+    log.begin(new TransactionEntry(call, new TransactionRequest.Decide(steps), call::answer));
+  }
+
   private void commit(NodeCall call, TransactionRequest.Commit request) {
     List<Step> steps = request.steps();
     if (steps.stream().allMatch(this::isHere)) {
-      log.begin(new TransactionEntry(call, new TransactionRequest.Decide(steps), call::answer));
+      decide(call, steps);
       return;
     }
     TransactionId id = identify(call.request().envelope().operation(), request);

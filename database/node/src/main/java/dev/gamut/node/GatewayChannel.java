@@ -1,0 +1,79 @@
+package dev.gamut.node;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.node.peer.PeerReleases;
+import dev.gamut.node.request.Mode;
+import dev.gamut.node.shard.Shard;
+import dev.gamut.node.shard.Shards;
+import dev.gamut.node.strategy.replica.Replica;
+import dev.gamut.wire.MessageBatch;
+import dev.gamut.wire.TransactionRequest;
+import dev.gamut.world.Network;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Connects the Redis services of the nodes through the peer network, and tells them what they need
+/// to know of this node. Messages may be lost, duplicated or reordered. Earlier releases ignore
+/// them. Thread-safe; callbacks run on the node's loops and must not block.
+public final class GatewayChannel {
+  static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 9);
+
+  private final Network network;
+  private final Shards shards;
+  private final NodeMode mode;
+
+  /// Confined to the first loop.
+  private Network.Receiver receiver = (_, _) -> {};
+
+  /// @param allSupport whether every member has reported that it supports batch transactions
+  /// @param anyLacks whether a member is known to run a release without them
+  public record Status(Mode mode, boolean allSupport, boolean anyLacks) {}
+
+  GatewayChannel(Network network, Shards shards, NodeMode mode) {
+    this.network = network;
+    this.shards = shards;
+    this.mode = mode;
+  }
+
+  /// Replaces the receiver of messages from other nodes.
+  public void listen(Network.Receiver next) {
+    shards.first().run(() -> receiver = next);
+  }
+
+  Network.Receiver receiver() {
+    return receiver;
+  }
+
+  /// Sends a message to another node without blocking.
+  public void send(NodeId to, Bytes message) {
+    MessageBatch frame = new MessageBatch();
+    frame.add(out -> out.varint(CHANNEL.value()).varint(0).raw(message));
+    frame.lend(bytes -> network.send(to, bytes));
+  }
+
+  /// Reports the leader of a partition, or null if this node has no replica or knows no leader.
+  public void findLeader(PartitionId partition, Consumer<@Nullable NodeId> answer) {
+    Shard shard = shards.of(partition);
+    shard.run(
+        () -> {
+          Replica replica = shard.replicas().get(partition);
+          answer.accept(replica == null ? null : replica.status().leader());
+        });
+  }
+
+  /// Reports the node's mode and what it knows of the releases of the others.
+  public void status(Consumer<Status> answer) {
+    int operation = TransactionRequest.BATCH_OPERATION_NUMBER;
+    shards
+        .first()
+        .run(
+            () -> {
+              PeerReleases releases = shards.first().releases();
+              answer.accept(
+                  new Status(
+                      mode.current(), releases.allKnow(operation), releases.anyLacks(operation)));
+            });
+  }
+}

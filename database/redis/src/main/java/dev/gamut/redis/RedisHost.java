@@ -1,0 +1,76 @@
+package dev.gamut.redis;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.base.RandomSource;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Right;
+import dev.gamut.model.TableSpec;
+import dev.gamut.redis.data.KeyClock;
+import dev.gamut.redis.data.Meter;
+import dev.gamut.world.Loop;
+import dev.gamut.world.Steps;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// What the Redis service needs from its node and the world. A server and the simulator each
+/// provide one. Methods are called on [#loop] unless stated otherwise, and callbacks run there.
+public interface RedisHost {
+  /// The principal with all privileges.
+  String NODE = "";
+
+  /// Whether the cluster's nodes support ordered executors.
+  enum Support {
+    /// Some have not reported their release yet.
+    UNKNOWN,
+    /// Some run release 0.4.0 or earlier.
+    PARTIAL,
+    COMPLETE
+  }
+
+  NodeId self();
+
+  Loop loop();
+
+  Steps steps();
+
+  RandomSource entropy();
+
+  /// May be called from any thread.
+  Meter meter();
+
+  /// Returns the catalog as this node knows it; from any thread.
+  Catalog catalog();
+
+  /// May be called from any thread.
+  Support support();
+
+  /// Returns whether the node accepts only reads and deletes; from any thread.
+  boolean isDiskFull();
+
+  /// Returns the clock for one attempt on a table; from any thread.
+  KeyClock clock(TableSpec table);
+
+  /// Returns whether a principal has a privilege; from any thread.
+  boolean may(String principal, Right right, String table);
+
+  /// Executes a call through the node's own client.
+  void call(String principal, Call call, Consumer<Reply> done);
+
+  /// Sends a frame to another node's service. It may be lost, duplicated or reordered.
+  void send(NodeId to, Bytes frame);
+
+  /// Reports a partition's leader as the local replica knows it, or null.
+  void findLeader(PartitionId partition, Consumer<@Nullable NodeId> done);
+
+  /// Logs a failure that an operator should see; from any thread.
+  void report(String table, String problem, @Nullable Throwable cause);
+
+  /// Returns monotonic time; from any thread.
+  default long nanos() {
+    return meter().nanos();
+  }
+}

@@ -1,0 +1,16 @@
+package dev.gamut.redis;
+
+import dev.gamut.model.Limits;
+import dev.gamut.redis.data.Database;
+
+/// The sizes that the Redis service works with. The simulator makes them tiny, so that rare cases
+/// become frequent.
+///
+/// @param cacheBytes for the items of all executors of a node
+/// @param entryBytes the most that one log entry writes; larger commits are staged
+public record Tuning(Database.Layout layout, long cacheBytes, int entryBytes) {
+  /// Returns the sizes for a server.
+  public static Tuning withCache(long cacheBytes) {
+    return new Tuning(Database.Layout.DEFAULT, cacheBytes, Limits.TRANSACTION_SIZE_MAX);
+  }
+}

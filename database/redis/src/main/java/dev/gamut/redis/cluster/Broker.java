@@ -1,0 +1,142 @@
+package dev.gamut.redis.cluster;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.model.Right;
+import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.command.Publication;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Delivers pub/sub messages, which are not logged. Every node announces its subscriptions to all
+/// others, and an executor's node sends each message, after its commit, to those that want it.
+///
+/// A Redis client learns of missed messages only by losing its connection. So a node disconnects
+/// its subscribers when it loses an executor's node, or regains a node that has published
+/// meanwhile.
+public final class Broker {
+  /// A node that is this far behind is cut off, so that messages do not pile up for it.
+  private static final long BACKLOG_BYTES_MAX = 32 << 20;
+
+  final Subscriptions subscriptions;
+
+  private final RedisHost host;
+  private final Peers peers;
+  private final TopicMap<Map<Subscriber, String>> local = new TopicMap<>();
+  private @Nullable Long publishedNanos;
+
+  /// A connection with subscriptions. Its methods are called on the service's loop.
+  public interface Subscriber {
+    /// Receives a message for one of its topics.
+    void deliver(Topic topic, Publication message);
+
+    /// It may have missed messages.
+    void interrupted();
+  }
+
+  Broker(RedisHost host, Peers peers) {
+    this.host = host;
+    this.peers = peers;
+    this.subscriptions = new Subscriptions(host);
+  }
+
+  /// Adds subscriptions. Once `done` runs, they receive what any node publishes.
+  public void subscribe(
+      Subscriber subscriber, String principal, List<Topic> topics, Runnable done) {
+    for (Topic topic : topics) {
+      if (local
+              .of(topic.kind())
+              .computeIfAbsent(topic, _ -> new LinkedHashMap<>(2))
+              .putIfAbsent(subscriber, principal)
+          == null) {
+        announce(new Message.Subscribed(topic, principal, true));
+      }
+    }
+    peers.syncAll(done);
+  }
+
+  /// Removes subscriptions. Once `done` runs, no node counts them.
+  public void unsubscribe(Subscriber subscriber, List<Topic> topics, Runnable done) {
+    for (Topic topic : topics) {
+      local
+          .of(topic.kind())
+          .computeIfPresent(
+              topic,
+              (_, subscribers) -> {
+                String principal = subscribers.remove(subscriber);
+                if (principal != null) {
+                  announce(new Message.Subscribed(topic, principal, false));
+                }
+                return subscribers.isEmpty() ? null : subscribers;
+              });
+    }
+    peers.syncAll(done);
+  }
+
+  private void announce(Message.Subscribed change) {
+    subscriptions.change(host.self(), change);
+    peers.broadcast(change);
+  }
+
+  void publish(Publication message) {
+    publishedNanos = host.nanos();
+    for (NodeId node : subscriptions.nodes(message)) {
+      peers.send(node, new Message.Publish(message));
+      peers.limitBacklog(node, BACKLOG_BYTES_MAX);
+    }
+  }
+
+  /// Passes a message to this node's subscribers. One without a table comes from the node itself.
+  void deliver(Publication message) {
+    List<Runnable> deliveries = new ArrayList<>();
+    local.forEachMatch(
+        message,
+        (topic, subscribers) ->
+            subscribers.forEach(
+                (subscriber, principal) -> {
+                  if (message.table().isEmpty()
+                      || host.may(principal, Right.READ, message.table())) {
+                    deliveries.add(() -> subscriber.deliver(topic, message));
+                  }
+                }));
+    // A subscriber may unsubscribe while it receives a message.
+    deliveries.forEach(Runnable::run);
+  }
+
+  long quietNanos() {
+    return publishedNanos == null ? Long.MAX_VALUE : host.nanos() - publishedNanos;
+  }
+
+  void established(NodeId peer, long downNanos) {
+    Set<Subscriber> exposed = new LinkedHashSet<>();
+    local.forEach(
+        (topic, subscribers) ->
+            subscribers.forEach(
+                (subscriber, principal) -> {
+                  peers.send(peer, new Message.Subscribed(topic, principal, true));
+                  exposed.add(subscriber);
+                }));
+    long sinceNanos = host.nanos() - downNanos;
+    peers.sync(
+        peer,
+        quietNanos -> {
+          if (quietNanos <= host.nanos() - sinceNanos) {
+            exposed.forEach(Subscriber::interrupted);
+          }
+        });
+  }
+
+  /// @param mayHavePublished whether the peer was executing a database
+  void broken(NodeId peer, boolean mayHavePublished) {
+    subscriptions.removeAll(peer);
+    if (mayHavePublished) {
+      Set<Subscriber> all = new LinkedHashSet<>();
+      local.forEach((_, subscribers) -> all.addAll(subscribers.keySet()));
+      all.forEach(Subscriber::interrupted);
+    }
+  }
+}

@@ -1,0 +1,297 @@
+package dev.gamut.redis.cluster;
+
+import dev.gamut.base.Defect;
+import dev.gamut.base.NodeId;
+import dev.gamut.model.Table;
+import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.command.WouldBlock;
+import dev.gamut.redis.executor.Engine;
+import dev.gamut.redis.executor.Output;
+import dev.gamut.redis.executor.SessionId;
+import dev.gamut.redis.executor.Task;
+import dev.gamut.redis.protocol.Resp;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The ordered executor of one database, as it runs on the event loop of its partition's leader. It
+/// queues the jobs of all gateways, hands them to the [Engine] one group at a time, and sends the
+/// replies. Jobs that arrive during a commit form the next group.
+final class Executor {
+  private static final int GROUP_COUNT_MAX = 4_096;
+  private static final long MAINTENANCE_NANOS = 200_000_000;
+
+  /// While there are jobs, background work waits this long between its steps.
+  private static final long BACKLOG_NANOS = 20_000_000;
+
+  private static final Resp SKIPPED =
+      new Resp.Fault("TRYAGAIN not executed, because an earlier command of the pipeline failed");
+  private static final Resp SKIPPED_IN_DOUBT =
+      new Resp.Fault("UNKNOWN the command may have been executed before a failover");
+
+  final Table table;
+
+  private final RedisHost host;
+  private final Peers peers;
+  private final Executors owner;
+  private final Engine engine;
+  private final Map<NodeId, Attachment> attachments = new TreeMap<>();
+  private final ArrayDeque<Queued> queue = new ArrayDeque<>();
+  private List<Engine.Control> controls = new ArrayList<>();
+  private boolean isStarted;
+  private boolean isRunning = true;
+  private boolean isScheduled;
+  private boolean hasBacklog;
+  private long maintainedNanos;
+  private int groupCount = GROUP_COUNT_MAX;
+
+  /// Why it stops after the current group; null while it continues.
+  private @Nullable String stopReason;
+
+  private @Nullable NodeId successor;
+
+  private record Queued(Attachment from, Task task) {}
+
+  Executor(RedisHost host, Peers peers, Executors owner, Table table, Engine engine) {
+    this.host = host;
+    this.peers = peers;
+    this.owner = owner;
+    this.table = table;
+    this.engine = engine;
+    this.maintainedNanos = host.nanos();
+  }
+
+  void start() {
+    MemoryReserve.Claim claim = owner.reserve.newClaim();
+    host.steps()
+        .start(
+            () -> engine.start(claim::await),
+            result -> {
+              claim.release();
+              isStarted = result.resignation() == null;
+              if (isStarted) {
+                attachments.values().forEach(each -> send(each, new Message.Opened(each.number)));
+              }
+              finish(result, List.of(), Map.of());
+            });
+  }
+
+  void attach(NodeId node, Message.Open open) {
+    detach(node);
+    Attachment attachment =
+        new Attachment(new SessionId(node, open.incarnation()), open.attachment());
+    attachments.put(node, attachment);
+    controls.add(new Engine.Control.Attach(attachment.session, new HashSet<>(open.outstanding())));
+    if (isStarted && stopReason == null) {
+      send(attachment, new Message.Opened(attachment.number));
+    }
+  }
+
+  void detach(NodeId node) {
+    Attachment attachment = attachments.remove(node);
+    if (attachment != null) {
+      queue.removeIf(each -> each.from().equals(attachment));
+      controls.add(new Engine.Control.Detach(attachment.session));
+    }
+  }
+
+  /// Returns whether the message belongs to this executor.
+  boolean receive(NodeId node, Message.ToExecutor message) {
+    Attachment from = attachments.get(node);
+    if (from == null || from.number != message.attachment()) {
+      return false;
+    }
+    switch (message) {
+      case Message.Run run -> enqueue(from, run);
+      case Message.Cancel(_, long number) -> {
+        if (from.blocking.get(number) instanceof Task task) {
+          from.cancelled.add(number);
+          controls.add(new Engine.Control.Cancel(task));
+        }
+      }
+      case Message.Done(_, List<Long> numbers) -> {
+        controls.add(new Engine.Control.Acknowledge(from.session, numbers));
+        from.acknowledge(numbers)
+            .reversed()
+            .forEach(task -> queue.addFirst(new Queued(from, task)));
+      }
+      case Message.Close _, Message.Open _ -> detach(node);
+    }
+    runSoon();
+    return true;
+  }
+
+  private void enqueue(Attachment from, Message.Run run) {
+    Task task =
+        new Task(
+            from.session,
+            run.number(),
+            run.connection(),
+            run.principal(),
+            run.job(),
+            run.isResent());
+    if (from.hasFailed(task)) {
+      skip(from, task);
+      return;
+    }
+    if (task.mayBlock()) {
+      from.blocking.put(task.number, task);
+      if (run.isCancelled()) {
+        from.cancelled.add(task.number);
+      }
+    }
+    if (Defect.REORDER_REDIS_PIPELINE.isPlanted()) {
+      queue.addFirst(new Queued(from, task));
+    } else {
+      queue.add(new Queued(from, task));
+    }
+  }
+
+  private void skip(Attachment from, Task task) {
+    send(from, new Output.Replied(task, task.isResent ? SKIPPED_IN_DOUBT : SKIPPED, true));
+  }
+
+  /// Stops after the current group.
+  void stop(String reason, @Nullable NodeId leader) {
+    stopReason = reason;
+    successor = leader;
+    runSoon();
+  }
+
+  void runSoon() {
+    if (!isScheduled && !isRunning) {
+      isScheduled = true;
+      host.loop()
+          .atTurnEnd(
+              () -> {
+                isScheduled = false;
+                run();
+              });
+    }
+  }
+
+  private void run() {
+    Table current = host.catalog().table(table.name());
+    if (stopReason != null || current == null || !current.id().equals(table.id())) {
+      end(Objects.requireNonNullElse(stopReason, "the table was dropped or replaced"), false);
+      return;
+    }
+    long waited = host.nanos() - maintainedNanos;
+    boolean maintains =
+        waited >= MAINTENANCE_NANOS || (hasBacklog && (queue.isEmpty() || waited >= BACKLOG_NANOS));
+    List<Queued> taken = maintains ? List.of() : take();
+    if (!maintains
+        && taken.isEmpty()
+        && controls.stream().noneMatch(each -> each instanceof Engine.Control.Cancel)) {
+      return;
+    }
+    MemoryReserve.Claim claim = owner.reserve.newClaim();
+    Engine.Group group =
+        new Engine.Group(
+            current,
+            controls,
+            taken.stream().map(Queued::task).toList(),
+            maintains,
+            owner.cacheBytes(),
+            claim::await);
+    Map<NodeId, Attachment> recipients = new HashMap<>(attachments);
+    controls = new ArrayList<>();
+    isRunning = true;
+    host.steps()
+        .start(
+            () -> engine.execute(group),
+            result -> {
+              claim.release();
+              maintainedNanos = maintains ? host.nanos() : maintainedNanos;
+              finish(result, taken, recipients);
+            });
+  }
+
+  private List<Queued> take() {
+    List<Queued> taken = new ArrayList<>();
+    while (taken.size() < groupCount && !queue.isEmpty()) {
+      Queued next = queue.remove();
+      if (!next.from().defer(next.task())) {
+        next.task().isCancelled =
+            !next.from().cancelled.isEmpty() && next.from().cancelled.contains(next.task().number);
+        taken.add(next);
+      }
+    }
+    return taken;
+  }
+
+  /// @param recipients the attachments when the group started; a later one gets its replies by
+  ///   resending
+  private void finish(
+      Engine.Result result, List<Queued> taken, Map<NodeId, Attachment> recipients) {
+    isRunning = false;
+    hasBacklog = result.hasBacklog();
+    taken.subList(result.count(), taken.size()).reversed().stream()
+        .filter(each -> isAttached(each.from()))
+        .forEach(queue::addFirst);
+    // A trial run fetches items for all tasks, which is wasted on those that do not fit the group.
+    groupCount =
+        Math.clamp(
+            2L * (result.count() < taken.size() ? result.count() : groupCount), 1, GROUP_COUNT_MAX);
+    result.published().forEach(owner.broker::publish);
+    boolean hasFailures = false;
+    for (Output output : result.outputs()) {
+      Attachment to = recipients.get(output.task().session.node());
+      if (to != null && isAttached(to)) {
+        send(to, output);
+        hasFailures |= output instanceof Output.Replied replied && replied.isFailure();
+      }
+    }
+    if (result.resignation() != null) {
+      end(result.resignation(), result.isInDoubt());
+      return;
+    }
+    if (hasFailures) {
+      skipFailed();
+    }
+    runSoon();
+  }
+
+  private void skipFailed() {
+    List<Queued> skipped =
+        queue.stream().filter(each -> each.from().hasFailed(each.task())).toList();
+    queue.removeIf(each -> each.from().hasFailed(each.task()));
+    skipped.forEach(each -> skip(each.from(), each.task()));
+  }
+
+  private boolean isAttached(Attachment attachment) {
+    return attachment.equals(attachments.get(attachment.session.node()));
+  }
+
+  private void send(Attachment to, Output output) {
+    switch (output) {
+      case Output.Replied(Task task, Resp reply, boolean isFailure) -> {
+        to.replied(task, reply, isFailure);
+        send(to, new Message.Replied(to.number, task.number, reply, isFailure));
+      }
+      case Output.Blocked(Task task, WouldBlock.Wait details) ->
+          send(
+              to,
+              new Message.Blocked(
+                  to.number, task.number, details.timeoutMillis(), details.words()));
+    }
+  }
+
+  private void send(Attachment to, Message message) {
+    peers.send(to.session.node(), message);
+  }
+
+  private void end(String reason, boolean isInDoubt) {
+    isRunning = true;
+    attachments
+        .values()
+        .forEach(each -> send(each, new Message.Moved(each.number, successor, reason, isInDoubt)));
+    owner.ended(this);
+  }
+}

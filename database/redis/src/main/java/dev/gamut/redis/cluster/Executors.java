@@ -1,0 +1,153 @@
+package dev.gamut.redis.cluster;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.model.Table;
+import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.Tuning;
+import dev.gamut.redis.command.CommandTable;
+import dev.gamut.redis.command.Publication;
+import dev.gamut.redis.executor.Engine;
+import dev.gamut.redis.executor.SessionId;
+import dev.gamut.redis.executor.Shared;
+import dev.gamut.wire.RequestRules;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// The executors of a node. One starts when a gateway asks for a database whose partition this node
+/// leads, and stops when the node no longer does.
+final class Executors implements Shared {
+  private static final int DELIVERED_COUNT_MAX = 16_384;
+
+  final Broker broker;
+  final MemoryReserve reserve;
+
+  private final RedisHost host;
+  private final Peers peers;
+  private final CommandTable commands;
+  private final Tuning tuning;
+  private final Map<String, Executor> running = new TreeMap<>();
+
+  /// The requests that wait for the answer of the local replica, by gateway.
+  private final Map<NodeId, Set<Long>> opening = new TreeMap<>();
+
+  /// The pops that gateways have recently delivered. An executor that takes over has not seen their
+  /// acknowledgments, and would otherwise restore their elements. Guarded by itself.
+  private final SequencedSet<Message.Delivered> delivered = new LinkedHashSet<>();
+
+  Executors(RedisHost host, Peers peers, CommandTable commands, Broker broker, Tuning tuning) {
+    this.host = host;
+    this.peers = peers;
+    this.commands = commands;
+    this.broker = broker;
+    this.tuning = tuning;
+    this.reserve = new MemoryReserve(host.steps());
+  }
+
+  void receive(NodeId node, Message.ToExecutor message) {
+    if (message instanceof Message.Open open) {
+      open(node, open);
+      return;
+    }
+    for (Executor executor : running.values()) {
+      if (executor.receive(node, message)) {
+        return;
+      }
+    }
+    if (message instanceof Message.Close && opening.get(node) instanceof Set<Long> pending) {
+      pending.remove(message.attachment());
+    }
+  }
+
+  private void open(NodeId node, Message.Open open) {
+    Table table = host.catalog().table(open.table());
+    if (table == null || !table.isCut() || RequestRules.onePartition(table.spec()) != null) {
+      peers.send(node, new Message.Moved(open.attachment(), null, "the table has changed", false));
+      return;
+    }
+    Set<Long> pending = opening.computeIfAbsent(node, _ -> new HashSet<>());
+    pending.add(open.attachment());
+    host.findLeader(
+        table.partitions().getFirst().id(),
+        leader -> {
+          if (!pending.remove(open.attachment())) {
+            return;
+          }
+          if (!host.self().equals(leader)) {
+            peers.send(
+                node,
+                new Message.Moved(open.attachment(), leader, "the partition has no leader", false));
+            return;
+          }
+          Executor executor = running.get(table.name());
+          if (executor == null) {
+            executor =
+                new Executor(host, peers, this, table, new Engine(host, this, tuning, table));
+            running.put(table.name(), executor);
+            executor.attach(node, open);
+            executor.start();
+          } else {
+            executor.attach(node, open);
+          }
+        });
+  }
+
+  void broken(NodeId node) {
+    if (opening.get(node) instanceof Set<Long> pending) {
+      pending.clear();
+    }
+    running.values().forEach(executor -> executor.detach(node));
+  }
+
+  void tick() {
+    for (Executor executor : List.copyOf(running.values())) {
+      host.findLeader(
+          executor.table.partitions().getFirst().id(),
+          leader -> {
+            if (host.self().equals(leader)) {
+              executor.runSoon();
+            } else {
+              executor.stop("the partition has no leader", leader);
+            }
+          });
+    }
+  }
+
+  void ended(Executor executor) {
+    running.remove(executor.table.name(), executor);
+  }
+
+  long cacheBytes() {
+    return tuning.cacheBytes() / Math.max(1, running.size());
+  }
+
+  void delivered(Message.Delivered pop) {
+    synchronized (delivered) {
+      delivered.add(pop);
+      if (delivered.size() > DELIVERED_COUNT_MAX) {
+        delivered.removeFirst();
+      }
+    }
+  }
+
+  @Override
+  public boolean wasDelivered(SessionId session, long number) {
+    synchronized (delivered) {
+      return delivered.contains(new Message.Delivered(session.incarnation(), number));
+    }
+  }
+
+  @Override
+  public CommandTable commands() {
+    return commands;
+  }
+
+  @Override
+  public long receivers(Publication message) {
+    return broker.subscriptions.receivers(message);
+  }
+}

@@ -1,0 +1,374 @@
+package dev.gamut.redis.cluster;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.model.Limits;
+import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.command.BlockingCommands;
+import dev.gamut.redis.command.Job;
+import dev.gamut.redis.lua.LuaScript;
+import dev.gamut.redis.protocol.Resp;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.Set;
+
+/// Sends the jobs of this node's connections for one database to its executor, in order, and sends
+/// those without a reply again after a failover. An executor recognizes them by their numbers.
+final class Forwarder implements Route.Listener {
+  private static final long WINDOW_BYTES = 8 << 20;
+  private static final int SCRIPT_COUNT_MAX = 1_000;
+  private static final long TIMEOUT_NANOS = 5_000_000_000L;
+
+  /// Well below the time for which an executor keeps the replies of an absent gateway.
+  private static final long DOUBT_NANOS = 10_000_000_000L;
+
+  /// Acknowledgments travel with the next jobs, or after this time.
+  private static final long ACKNOWLEDGE_NANOS = 20_000_000;
+
+  final Route route;
+
+  private final RedisService service;
+  private final RedisHost host;
+  private final String table;
+  private final MissingTable missing;
+
+  /// All unfinished jobs by number, in order.
+  private final Map<Long, Ticket> tickets = new LinkedHashMap<>();
+
+  private final SequencedSet<Ticket> unsent = new LinkedHashSet<>();
+  private long sentBytes;
+
+  /// The connections with a failed job that is not released yet, and how many those are.
+  private final Map<Long, Integer> failed = new HashMap<>();
+
+  private final Set<Ticket> failures = new HashSet<>();
+
+  /// The scripts that the executor's node has received from this one.
+  private final Set<String> sentScripts = new HashSet<>();
+
+  private List<Long> done = new ArrayList<>();
+  private boolean isAcknowledgmentScheduled;
+
+  Forwarder(RedisService service, String table) {
+    this.service = service;
+    this.host = service.host;
+    this.table = table;
+    this.route = new Route(host, service.peers, service.identity, table, this);
+    this.missing = new MissingTable(host, service.commands, table, this);
+  }
+
+  void submit(Ticket ticket) {
+    ticket.number = service.identity.nextNumber();
+    ticket.submittedNanos = host.nanos();
+    ticket.waitingNanos = ticket.submittedNanos;
+    tickets.put(ticket.number, ticket);
+    unsent.add(ticket);
+    if (hasFailed(ticket)) {
+      fail(ticket, "an earlier command of the pipeline failed");
+    } else {
+      proceed();
+    }
+  }
+
+  private boolean hasFailed(Ticket ticket) {
+    return !failed.isEmpty() && failed.containsKey(ticket.connection);
+  }
+
+  List<Ticket> unsent() {
+    return List.copyOf(unsent);
+  }
+
+  boolean isUnsent(Ticket ticket) {
+    return unsent.contains(ticket);
+  }
+
+  void restartTimeouts() {
+    unsent.stream()
+        .filter(each -> !each.isInDoubt)
+        .forEach(each -> each.waitingNanos = host.nanos());
+  }
+
+  /// Sends what may be sent, or else works toward an executor.
+  void proceed() {
+    if (route.executor() != null) {
+      while (!unsent.isEmpty() && sentBytes < WINDOW_BYTES) {
+        send(unsent.removeFirst());
+      }
+    } else if (service.restriction(table) != null) {
+      reroute();
+    } else if (host.catalog().table(table) == null) {
+      if (!unsent.isEmpty()) {
+        missing.resolve();
+      }
+    } else if (host.support() == RedisHost.Support.COMPLETE) {
+      route.look();
+    }
+  }
+
+  private void reroute() {
+    for (Ticket ticket : unsent()) {
+      if (ticket.isInDoubt) {
+        fail(ticket, "the table was converted");
+      } else if (unsent.remove(ticket)) {
+        finish(ticket);
+        ticket.listener.rerouted();
+      }
+    }
+  }
+
+  private void send(Ticket ticket) {
+    acknowledge();
+    for (Job.Command command :
+        route.executor() instanceof NodeId node && node.equals(host.self())
+            ? List.<Job.Command>of()
+            : ticket.job.commands()) {
+      LuaScript script = service.commands.scripts().calledBy(command);
+      if (script != null && sentScripts.add(script.name())) {
+        route.send(new Message.LoadScript(script.text()));
+      }
+    }
+    ticket.isSent = true;
+    sentBytes += ticket.weight;
+    route.send(
+        new Message.Run(
+            route.attachment(),
+            ticket.number,
+            ticket.connection,
+            ticket.principal,
+            ticket.isInDoubt,
+            ticket.isCancelled,
+            ticket.job,
+            ticket.weight));
+  }
+
+  void forgetScripts() {
+    sentScripts.clear();
+  }
+
+  void tick() {
+    if (route.executor() == null) {
+      expire();
+    } else {
+      route.look();
+    }
+    if (sentScripts.size() > SCRIPT_COUNT_MAX) {
+      sentScripts.clear();
+    }
+    proceed();
+  }
+
+  private void expire() {
+    long now = host.nanos();
+    for (Ticket ticket : unsent()) {
+      long limit = ticket.isInDoubt ? DOUBT_NANOS : TIMEOUT_NANOS;
+      if (now - ticket.waitingNanos > limit && (ticket.isInDoubt || !missing.isBusy())) {
+        fail(ticket, route.trouble);
+      }
+    }
+  }
+
+  /// Gives up a job that no executor has, and the later jobs of its connection.
+  void fail(Ticket ticket, String reason) {
+    if (ticket.isAbandoned || !unsent.contains(ticket)) {
+      return;
+    }
+    Resp error =
+        new Resp.Fault(
+            (ticket.isInDoubt && ticket.mayWrite()
+                    ? "UNKNOWN the command may have been executed: "
+                    : "TRYAGAIN not executed: ")
+                + reason);
+    if (ticket.isInDoubt && ticket.mayPop()) {
+      // It is still resent, to restore an element that it may have taken.
+      ticket.isAbandoned = true;
+      ticket.isCancelled = true;
+      ticket.stopTimer();
+      ticket.listener.replied(error, Ticket.Hold.NONE);
+    } else {
+      unsent.remove(ticket);
+      hold(ticket, error, Ticket.Hold.FAILURE);
+    }
+  }
+
+  /// Answers a job that needs no executor.
+  void answer(Ticket ticket, Resp reply) {
+    unsent.remove(ticket);
+    boolean isFailure = reply instanceof Resp.Fault(String text) && text.startsWith("TRYAGAIN");
+    hold(ticket, reply, isFailure ? Ticket.Hold.FAILURE : Ticket.Hold.NONE);
+  }
+
+  private void hold(Ticket ticket, Resp reply, Ticket.Hold hold) {
+    ticket.stopTimer();
+    if (hold == Ticket.Hold.NONE) {
+      finish(ticket);
+    } else {
+      ticket.held = reply;
+    }
+    boolean isFirstFailure =
+        hold == Ticket.Hold.FAILURE
+            && failures.add(ticket)
+            && failed.merge(ticket.connection, 1, Integer::sum) == 1;
+    if (isFirstFailure) {
+      unsent().stream()
+          .filter(this::hasFailed)
+          .forEach(each -> fail(each, "an earlier command of the pipeline failed"));
+    }
+    if (ticket.isAbandoned) {
+      release(ticket, false);
+    } else {
+      ticket.listener.replied(reply, hold);
+    }
+  }
+
+  void receive(Message.ToGateway message) {
+    switch (message) {
+      case Message.Opened _ -> route.opened();
+      case Message.Moved moved -> route.moved(moved);
+      case Message.Replied replied -> {
+        if (tickets.get(replied.number()) instanceof Ticket ticket && ticket.isSent) {
+          replied(ticket, replied);
+        }
+      }
+      case Message.Blocked blocked -> {
+        if (tickets.get(blocked.number()) instanceof Ticket ticket && ticket.isSent) {
+          blocked(ticket, blocked);
+        }
+      }
+    }
+    if (!unsent.isEmpty()) {
+      proceed();
+    }
+  }
+
+  private void replied(Ticket ticket, Message.Replied message) {
+    Resp reply = message.reply();
+    sentBytes -= ticket.isBlocked ? 0 : ticket.weight;
+    ticket.isSent = false;
+    if (reply instanceof Resp.Fault(String text) && text.startsWith("NOSCRIPT")) {
+      sentScripts.clear();
+    }
+    Ticket.Hold hold =
+        message.isFailure()
+            ? Ticket.Hold.FAILURE
+            : BlockingCommands.Taken.by(ticket.job, reply) != BlockingCommands.Taken.NOTHING
+                ? Ticket.Hold.DELIVERY
+                : reply.weight() >= Attachment.COUNTED_BYTES_MIN
+                    ? Ticket.Hold.FLOW
+                    : Ticket.Hold.NONE;
+    hold(ticket, reply, hold);
+  }
+
+  private void blocked(Ticket ticket, Message.Blocked message) {
+    sentBytes -= ticket.isBlocked ? 0 : ticket.weight;
+    ticket.isBlocked = true;
+    ticket.isInDoubt = false;
+    ticket.job = service.commands.job(message.words());
+    if (ticket.timer == null
+        && message.timeoutMillis() > 0
+        && message.timeoutMillis() < Limits.TTL_MILLIS_MAX) {
+      ticket.timer =
+          host.loop()
+              .schedule(
+                  ticket.submittedNanos + message.timeoutMillis() * 1_000_000,
+                  () -> cancel(ticket));
+    }
+    ticket.listener.blocked();
+  }
+
+  void cancel(Ticket ticket) {
+    if (ticket.isSent && !ticket.isCancelled) {
+      route.send(new Message.Cancel(route.attachment(), ticket.number));
+    }
+    ticket.isCancelled = true;
+  }
+
+  void release(Ticket ticket, boolean wasDelivered) {
+    Resp reply = ticket.held;
+    if (reply == null) {
+      return;
+    }
+    ticket.held = null;
+    if (failures.remove(ticket)) {
+      failed.merge(ticket.connection, -1, (old, less) -> old + less == 0 ? null : old + less);
+    }
+    BlockingCommands.Taken taken = BlockingCommands.Taken.by(ticket.job, reply);
+    if (taken == BlockingCommands.Taken.NOTHING || wasDelivered) {
+      if (taken != BlockingCommands.Taken.NOTHING) {
+        service.announceDelivery(ticket.number);
+      }
+      finish(ticket);
+      acknowledge();
+    } else {
+      finish(ticket);
+      new Requeue(
+              this,
+              table,
+              service.identity.nextNumber(),
+              taken.undo(reply, service.commands),
+              reply.weight())
+          .submit();
+    }
+  }
+
+  private void finish(Ticket ticket) {
+    ticket.stopTimer();
+    tickets.remove(ticket.number);
+    if (route.attachment() != 0) {
+      done.add(ticket.number);
+      if (!isAcknowledgmentScheduled) {
+        isAcknowledgmentScheduled = true;
+        host.loop()
+            .schedule(
+                host.nanos() + ACKNOWLEDGE_NANOS,
+                () -> {
+                  isAcknowledgmentScheduled = false;
+                  acknowledge();
+                });
+      }
+    }
+  }
+
+  private void acknowledge() {
+    if (!done.isEmpty() && route.executor() != null) {
+      route.send(new Message.Done(route.attachment(), done));
+      done = new ArrayList<>();
+    }
+  }
+
+  @Override
+  public List<Long> outstanding() {
+    done.clear();
+    return List.copyOf(tickets.keySet());
+  }
+
+  @Override
+  public void opened() {
+    expire();
+    acknowledge();
+    service.executorChanged(table);
+  }
+
+  @Override
+  public void closed(boolean isInDoubt, long sinceNanos) {
+    unsent.clear();
+    for (Ticket ticket : tickets.values()) {
+      if (ticket.isSent && !ticket.isInDoubt) {
+        ticket.waitingNanos = isInDoubt || ticket.isBlocked ? sinceNanos : ticket.waitingNanos;
+      }
+      ticket.isInDoubt |= ticket.isSent && isInDoubt;
+      ticket.isSent = false;
+      ticket.isBlocked = false;
+      if (ticket.held == null) {
+        unsent.add(ticket);
+      }
+    }
+    sentBytes = 0;
+    sentScripts.clear();
+    unsent().stream().filter(this::hasFailed).forEach(each -> fail(each, route.trouble));
+  }
+}

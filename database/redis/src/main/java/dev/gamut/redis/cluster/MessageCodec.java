@@ -1,0 +1,117 @@
+package dev.gamut.redis.cluster;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.redis.command.CommandTable;
+import dev.gamut.redis.command.Job;
+import dev.gamut.redis.command.Publication;
+import dev.gamut.redis.protocol.RespCodec;
+import org.jspecify.annotations.Nullable;
+
+/// Encodes a [Message] as a type byte followed by its fields. See
+/// `docs/internals/formats/redis.md`.
+final class MessageCodec {
+  private MessageCodec() {}
+
+  static void write(Message message, ByteWriter out) {
+    switch (message) {
+      case Message.Open it ->
+          out.u8(1)
+              .varint(it.attachment())
+              .text(it.table())
+              .i64(it.incarnation())
+              .list(it.outstanding(), out::varint);
+      case Message.Run it ->
+          it.job()
+              .write(
+                  out.u8(2)
+                      .varint(it.attachment())
+                      .varint(it.number())
+                      .varint(it.connection())
+                      .text(it.principal())
+                      .bool(it.isResent())
+                      .bool(it.isCancelled()));
+      case Message.Cancel it -> out.u8(3).varint(it.attachment()).varint(it.number());
+      case Message.Done it -> out.u8(4).varint(it.attachment()).list(it.numbers(), out::varint);
+      case Message.Close it -> out.u8(5).varint(it.attachment());
+      case Message.Opened it -> out.u8(6).varint(it.attachment());
+      case Message.Moved it ->
+          out.u8(7)
+              .varint(it.attachment())
+              .optional(it.leader(), node -> out.varint(node.value()))
+              .text(it.reason())
+              .bool(it.isInDoubt());
+      case Message.Replied it -> {
+        RespCodec.write(it.reply(), out.u8(8).varint(it.attachment()).varint(it.number()));
+        out.bool(it.isFailure());
+      }
+      case Message.Blocked it ->
+          out.u8(9)
+              .varint(it.attachment())
+              .varint(it.number())
+              .varint(it.timeoutMillis())
+              .list(it.words(), out::bytes);
+      case Message.Hello(int port) -> out.u8(10).varint(port);
+      case Message.Subscribed it ->
+          out.u8(11)
+              .u8(it.topic().kind().ordinal())
+              .bytes(it.topic().name())
+              .text(it.principal())
+              .bool(it.isAdded());
+      case Message.Publish(Publication it) ->
+          out.u8(12).text(it.table()).bytes(it.channel()).bytes(it.payload()).bool(it.isSharded());
+      case Message.LoadScript(Bytes text) -> out.u8(13).bytes(text);
+      case Message.FlushScripts() -> out.u8(14);
+      case Message.Delivered it -> out.u8(15).i64(it.incarnation()).varint(it.number());
+      case Message.Sync() -> out.u8(16);
+      case Message.Synced(long quietNanos) -> out.u8(17).varint(quietNanos);
+    }
+  }
+
+  /// Returns null for a message of a later release, which is ignored, as are trailing fields.
+  static @Nullable Message read(ByteReader in, CommandTable commands) throws MalformedException {
+    return switch (in.u8()) {
+      case 1 -> new Message.Open(in.varint(), in.text(), in.i64(), in.list(1, ByteReader::varint));
+      case 2 ->
+          new Message.Run(
+              in.varint(),
+              in.varint(),
+              in.varint(),
+              in.text(),
+              in.bool(),
+              in.bool(),
+              Job.read(in, commands),
+              0);
+      case 3 -> new Message.Cancel(in.varint(), in.varint());
+      case 4 -> new Message.Done(in.varint(), in.list(1, ByteReader::varint));
+      case 5 -> new Message.Close(in.varint());
+      case 6 -> new Message.Opened(in.varint());
+      case 7 ->
+          new Message.Moved(
+              in.varint(),
+              in.bool() ? in.valid("node", it -> new NodeId(it.natural())) : null,
+              in.text(),
+              in.bool());
+      case 8 -> new Message.Replied(in.varint(), in.varint(), RespCodec.read(in), in.bool());
+      case 9 ->
+          new Message.Blocked(
+              in.varint(), in.varint(), in.varint(), in.list(1, it -> it.bytes().copy()));
+      case 10 -> new Message.Hello(in.natural());
+      case 11 ->
+          new Message.Subscribed(
+              new Topic(in.constant("kind of topic", Topic.Kind.values()), in.bytes().copy()),
+              in.text(),
+              in.bool());
+      case 12 -> new Message.Publish(new Publication(in.text(), in.bytes(), in.bytes(), in.bool()));
+      case 13 -> new Message.LoadScript(in.bytes().copy());
+      case 14 -> new Message.FlushScripts();
+      case 15 -> new Message.Delivered(in.i64(), in.varint());
+      case 16 -> new Message.Sync();
+      case 17 -> new Message.Synced(in.varint());
+      default -> null;
+    };
+  }
+}

@@ -1,0 +1,163 @@
+package dev.gamut.redis.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Table;
+import dev.gamut.redis.RedisHost;
+import dev.gamut.wire.RequestRules;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the executor of one database, and keeps this gateway attached to it.
+final class Route {
+  private static final long RETRY_NANOS = 10_000_000;
+
+  /// How long a former leader may take to finish its group and say that it has stopped.
+  private static final long HANDOVER_NANOS = 500_000_000;
+
+  private static final long OPEN_NANOS_MAX = 7_000_000_000L;
+
+  private final RedisHost host;
+  private final Peers peers;
+  private final GatewayIdentity identity;
+  private final String table;
+  private final Listener listener;
+
+  private @Nullable NodeId target;
+  private @Nullable NodeId hint;
+  private long attachment;
+  private boolean isOpen;
+  private boolean isLooking;
+  private boolean isRetryScheduled;
+  private int attempts;
+
+  /// When the target was chosen, or last known to lead.
+  private long confirmedNanos;
+
+  /// Why there is no executor, for error messages.
+  String trouble = "the partition has no leader";
+
+  interface Listener {
+    /// Returns the numbers of the jobs that the gateway has not finished.
+    List<Long> outstanding();
+
+    void opened();
+
+    /// @param isInDoubt whether the executor may have committed jobs without a reply
+    /// @param sinceNanos from when it may have given the gateway up
+    void closed(boolean isInDoubt, long sinceNanos);
+  }
+
+  Route(RedisHost host, Peers peers, GatewayIdentity identity, String table, Listener listener) {
+    this.host = host;
+    this.peers = peers;
+    this.identity = identity;
+    this.table = table;
+    this.listener = listener;
+  }
+
+  /// Returns the executor's node, or null if the gateway is not attached.
+  @Nullable NodeId executor() {
+    return isOpen ? target : null;
+  }
+
+  /// Returns the number of the current attachment; 0 if there is none.
+  long attachment() {
+    return target == null ? 0 : attachment;
+  }
+
+  void send(Message message) {
+    peers.send(requireNonNull(target), message);
+  }
+
+  /// Compares the target with what the local replica knows of the leader.
+  void look() {
+    Table current = host.catalog().table(table);
+    if (!isLooking
+        && current != null
+        && current.isCut()
+        && RequestRules.onePartition(current.spec()) == null) {
+      isLooking = true;
+      PartitionDescriptor partition = current.partitions().getFirst();
+      host.findLeader(
+          partition.id(),
+          leader -> {
+            isLooking = false;
+            steer(leader, partition.replicas());
+          });
+    }
+  }
+
+  private void steer(@Nullable NodeId leader, List<NodeId> replicas) {
+    long now = host.nanos();
+    if (target == null) {
+      NodeId next =
+          leader != null ? leader : hint != null ? hint : replicas.get(attempts % replicas.size());
+      hint = null;
+      attempts++;
+      if (peers.isUp(next)) {
+        target = next;
+        attachment = identity.nextNumber();
+        confirmedNanos = now;
+        send(new Message.Open(attachment, table, identity.incarnation, listener.outstanding()));
+      } else {
+        trouble = "node " + next + " is unreachable";
+        retrySoon();
+      }
+      return;
+    }
+    boolean isContradicted = leader != null && !leader.equals(target);
+    confirmedNanos = isOpen && !isContradicted ? now : confirmedNanos;
+    // The local executor does not store its replies, so only it can say what became of its jobs.
+    if (!target.equals(host.self())
+        && now - confirmedNanos > (isContradicted ? HANDOVER_NANOS : OPEN_NANOS_MAX)) {
+      send(new Message.Close(attachment));
+      close(true, confirmedNanos);
+    }
+  }
+
+  /// Retries quickly at first, because most failovers take less than a second.
+  private void retrySoon() {
+    if (!isRetryScheduled && attempts < 200) {
+      isRetryScheduled = true;
+      host.loop()
+          .schedule(
+              host.nanos() + RETRY_NANOS,
+              () -> {
+                isRetryScheduled = false;
+                look();
+              });
+    }
+  }
+
+  void opened() {
+    isOpen = true;
+    attempts = 0;
+    listener.opened();
+  }
+
+  void moved(Message.Moved moved) {
+    hint = moved.leader();
+    trouble = moved.reason();
+    close(moved.isInDoubt(), host.nanos());
+  }
+
+  /// Returns whether the node was the target.
+  boolean broken(NodeId node, long heardNanos) {
+    boolean isTarget = node.equals(target);
+    if (isTarget) {
+      trouble = "node " + node + " is unreachable";
+      close(true, heardNanos);
+    }
+    return isTarget;
+  }
+
+  private void close(boolean isInDoubt, long sinceNanos) {
+    target = null;
+    isOpen = false;
+    listener.closed(isInDoubt, sinceNanos);
+    retrySoon();
+  }
+}

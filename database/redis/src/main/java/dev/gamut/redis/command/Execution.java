@@ -1,0 +1,117 @@
+package dev.gamut.redis.command;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.Resp;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// The context of one job in an attempt: the keyspace, and what commands need beside it.
+public final class Execution {
+  private final Keyspace keys;
+  private final CommandTable commands;
+  private final Environment environment;
+
+  /// The error for commands that write; null if the user may write.
+  private final @Nullable RedisError writeDenial;
+
+  private final List<Publication> published = new ArrayList<>(0);
+  private @Nullable Bytes readyKey;
+
+  /// What the executor knows beside the stored items.
+  public interface Environment {
+    /// For a database without an executor.
+    Environment NONE = new Environment() {};
+
+    /// Returns how many subscribers would receive a message.
+    default long receivers(Publication message) {
+      return 0;
+    }
+
+    /// Returns a mark for [#mayHaveBeenDeleted].
+    default long deletionMark() {
+      return 0;
+    }
+
+    /// Returns whether a key may have been deleted since a mark was taken.
+    default boolean mayHaveBeenDeleted(Bytes key, long mark) {
+      return false;
+    }
+  }
+
+  /// @param writeDenial the error for commands that write; null if the user may write
+  public Execution(
+      Keyspace keys,
+      CommandTable commands,
+      Environment environment,
+      @Nullable RedisError writeDenial) {
+    this.keys = keys;
+    this.commands = commands;
+    this.environment = environment;
+    this.writeDenial = writeDenial;
+  }
+
+  Keyspace keys() {
+    return keys;
+  }
+
+  CommandTable commands() {
+    return commands;
+  }
+
+  Environment environment() {
+    return environment;
+  }
+
+  /// Returns the messages to deliver after the commit.
+  public List<Publication> published() {
+    return published;
+  }
+
+  /// Makes a blocked command that runs again take its element from this key.
+  public void wakeBy(Bytes key) {
+    readyKey = key;
+  }
+
+  /// Returns which of its keys a blocking command tries.
+  List<Bytes> candidates(List<Bytes> all) {
+    return readyKey == null ? all : List.of(readyKey);
+  }
+
+  /// Runs a command, and returns its reply or error.
+  ///
+  /// @throws WouldBlock if it has to wait
+  Resp run(RedisCommand command, List<Bytes> words) {
+    try {
+      if (writeDenial != null && command.writes() && !command.isScript()) {
+        throw writeDenial;
+      }
+      if (command.needsExecutor()) {
+        keys.requireExecutor(command.name().toUpperCase(Locale.ROOT));
+      }
+      List<Bytes> named = command.keys().of(words);
+      named.forEach(RedisCommand::requireValid);
+      if (named.size() > 1 && !command.replaces()) {
+        keys.prefetch(named);
+      }
+      return command.body().run(this, new Arguments(words));
+    } catch (RedisError rejected) {
+      return rejected.answer();
+    }
+  }
+
+  /// Runs a command of a transaction or script, where a blocking command replies like its
+  /// non-blocking form.
+  Resp runNested(RedisCommand command, List<Bytes> words) {
+    try {
+      keys.checkTime();
+      return run(command, words);
+    } catch (WouldBlock blocked) {
+      return command.keys().equals(RedisCommand.Keys.TWO) ? Resp.NIL : Resp.NIL_ARRAY;
+    }
+  }
+}

@@ -1,0 +1,196 @@
+package dev.gamut.redis.command;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.Version;
+import dev.gamut.redis.data.Elements;
+import dev.gamut.redis.data.ItemSource;
+import dev.gamut.redis.data.KeySlot;
+import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.protocol.AttemptAborted;
+import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.Resp;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// What a connection executes atomically: one command, a `WATCH`, or a `MULTI` block. Immutable.
+public sealed interface Job {
+  /// Runs the job, and returns its reply. It may run several times, and on any node.
+  ///
+  /// @throws WouldBlock if it is a command that has to wait
+  Resp run(Execution execution);
+
+  /// Returns the job's commands.
+  List<Command> commands();
+
+  /// Returns the keys that the job names.
+  List<Bytes> keys();
+
+  /// Appends the job in the form that [#read] decodes.
+  void write(ByteWriter out);
+
+  /// One command.
+  record Command(RedisCommand command, List<Bytes> words) implements Job {
+    @Override
+    public Resp run(Execution execution) {
+      return execution.run(command, words);
+    }
+
+    @Override
+    public List<Command> commands() {
+      return List.of(this);
+    }
+
+    @Override
+    public List<Bytes> keys() {
+      return command.keys().of(words);
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      out.u8(1).list(words, out::bytes);
+    }
+  }
+
+  /// The state of a key when it was watched.
+  ///
+  /// @param mark see [Execution.Environment#deletionMark]
+  record Watched(Bytes key, Version version, long mark) {
+    private void write(ByteWriter out) {
+      version.write(out.bytes(key).i64(mark));
+    }
+
+    private static Watched read(ByteReader in) throws MalformedException {
+      Bytes key = in.bytes();
+      long mark = in.i64();
+      return new Watched(key, Version.read(in), mark);
+    }
+
+    private boolean isUnchanged(Execution execution) {
+      KeySlot slot = execution.keys().slot(key);
+      return !slot.isChanged()
+          && slot.version().equals(version)
+          && (slot.exists() || !execution.environment().mayHaveBeenDeleted(key, mark));
+    }
+  }
+
+  /// Reads the versions of keys. A write has no version until it is committed, so this job must not
+  /// follow a write of its keys in the same attempt.
+  record Watch(List<Bytes> keys) implements Job {
+    @Override
+    public Resp run(Execution execution) {
+      execution.keys().prefetch(keys);
+      long mark = execution.environment().deletionMark();
+      ByteWriter out = new ByteWriter();
+      out.list(
+          keys, key -> new Watched(key, execution.keys().slot(key).version(), mark).write(out));
+      return Resp.of(out.take());
+    }
+
+    /// Decodes the reply of [#run].
+    public static List<Watched> result(Bytes reply) {
+      try {
+        return new ByteReader(reply).list(Version.SIZE, Watched::read);
+      } catch (MalformedException e) {
+        throw new IllegalStateException("the reply to WATCH is malformed", e);
+      }
+    }
+
+    @Override
+    public List<Command> commands() {
+      return List.of();
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      out.u8(2).list(keys, out::bytes);
+    }
+  }
+
+  /// The commands between `MULTI` and `EXEC`, which run only if no watched key has changed.
+  record Transaction(List<Watched> watched, List<Command> commands) implements Job {
+    @Override
+    public Resp run(Execution execution) {
+      Keyspace keys = execution.keys();
+      keys.prefetch(
+          Stream.concat(
+                  watched.stream().map(Watched::key),
+                  commands.stream()
+                      .filter(each -> !each.command().replaces())
+                      .flatMap(each -> each.keys().stream()))
+              .toList());
+      if (!watched.stream().allMatch(each -> each.isUnchanged(execution))) {
+        return Resp.NIL_ARRAY;
+      }
+      List<Resp> replies = new ArrayList<>(commands.size());
+      ItemSource.NotRead missed = null;
+      for (Command each : commands) {
+        try {
+          replies.add(execution.runNested(each.command(), each.words()));
+          keys.charge(replies.getLast().weight());
+        } catch (ItemSource.NotRead e) {
+          // The others go on, so that all missing items are fetched together.
+          missed = e;
+        } catch (RuntimeException | Elements.Inconsistent | AttemptAborted e) {
+          if (missed == null) {
+            throw e;
+          }
+          // The command that missed an item may have left a collection half changed.
+          break;
+        }
+      }
+      if (missed != null) {
+        throw missed;
+      }
+      return Resp.array(replies);
+    }
+
+    @Override
+    public List<Bytes> keys() {
+      return Stream.concat(
+              watched.stream().map(Watched::key),
+              commands.stream().flatMap(each -> each.keys().stream()))
+          .toList();
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      out.u8(3)
+          .list(watched, each -> each.write(out))
+          .list(commands, each -> out.list(each.words(), out::bytes));
+    }
+  }
+
+  /// Decodes a job.
+  static Job read(ByteReader in, CommandTable table) throws MalformedException {
+    int kind = in.u8();
+    return switch (kind) {
+      case 1 -> readCommand(in, table);
+      case 2 -> new Watch(in.list(1, ByteReader::bytes));
+      case 3 ->
+          new Transaction(
+              in.list(Version.SIZE, Watched::read), in.list(1, each -> readCommand(each, table)));
+      default -> throw new MalformedException("unknown job type " + kind);
+    };
+  }
+
+  /// A command that only a later release has replies with an error.
+  private static Command readCommand(ByteReader in, CommandTable table) throws MalformedException {
+    // Values are copied, because a cached slice would retain its whole message.
+    List<Bytes> words = in.list(1, each -> each.bytes().copy());
+    if (words.isEmpty()) {
+      throw new MalformedException("a command has no name");
+    }
+    try {
+      return table.job(words);
+    } catch (RedisError unknown) {
+      return new Command(
+          new RedisCommand(
+              "unknown", -1, false, false, RedisCommand.Keys.NONE, (_, _) -> unknown.answer()),
+          words);
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package dev.gamut.redis.command;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.redis.command.RedisCommand.Keys;
+import dev.gamut.redis.lua.LuaScript;
+import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.redis.protocol.Resp;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// `EVAL`, and the cache of the scripts that this node knows by their SHA-1 digest. Thread-safe.
+public final class Scripts {
+  private static final int SIZE_MAX = 256 << 10;
+
+  /// Of all cached scripts. Clients send an evicted script again.
+  private static final int TOTAL_SIZE_MAX = 2 << 20;
+
+  /// About what a compiled script takes beside its text.
+  private static final int OVERHEAD = 1 << 10;
+
+  private static final Set<String> NOT_IN_SCRIPTS =
+      Set.of(
+          "script",
+          "multi",
+          "exec",
+          "discard",
+          "watch",
+          "unwatch",
+          "subscribe",
+          "psubscribe",
+          "ssubscribe",
+          "auth",
+          "hello",
+          "client",
+          "config",
+          "wait");
+
+  /// The most recently used is last.
+  private final LinkedHashMap<String, LuaScript> known = new LinkedHashMap<>(16, 0.75f, true);
+
+  private long totalSize;
+
+  Scripts() {}
+
+  void addTo(CommandTable table) {
+    Keys declared = Keys.COUNTED_SECOND;
+    table.add("eval", -3, true, declared, (of, in) -> run(load(in.next()), of, in, false));
+    table.add("evalsha", -3, true, declared, (of, in) -> run(find(in.nextWord()), of, in, false));
+    table.add("eval_ro", -3, false, declared, (of, in) -> run(load(in.next()), of, in, true));
+    table.add(
+        "evalsha_ro", -3, false, declared, (of, in) -> run(find(in.nextWord()), of, in, true));
+    table.read("script", -2, Keys.NONE, (_, in) -> manage(in));
+  }
+
+  /// Caches the script of an `EVAL` or `SCRIPT LOAD` on arrival, so that a later `EVALSHA` of the
+  /// connection finds it wherever and whenever that command runs.
+  public void prepare(Job.Command job) {
+    String name = job.command().name();
+    boolean isLoad =
+        name.equals("script")
+            && job.words().size() == 3
+            && Arguments.word(job.words().get(1)).equals("load");
+    if (isLoad || name.equals("eval") || name.equals("eval_ro")) {
+      try {
+        var _ = load(job.words().get(isLoad ? 2 : 1));
+      } catch (RedisError _) {
+        // The command reports the error when it runs.
+      }
+    }
+  }
+
+  /// Returns the cached script that an `EVALSHA` names; null for any other command.
+  public @Nullable LuaScript calledBy(Job.Command job) {
+    return job.command().name().startsWith("evalsha")
+        ? find(Arguments.word(job.words().get(1)))
+        : null;
+  }
+
+  /// Compiles and caches a script.
+  ///
+  /// @throws RedisError if it is invalid
+  public LuaScript load(Bytes text) {
+    RedisError.require(text.length() <= SIZE_MAX, "a script is limited to 256 KiB");
+    LuaScript script = find(LuaScript.sha1(text));
+    if (script == null) {
+      script = LuaScript.compile(text);
+      add(script);
+    }
+    return script;
+  }
+
+  private synchronized @Nullable LuaScript find(String name) {
+    return known.get(name);
+  }
+
+  private synchronized void add(LuaScript script) {
+    if (known.putIfAbsent(script.name(), script) == null) {
+      totalSize += script.text().length() + OVERHEAD;
+      while (totalSize > TOTAL_SIZE_MAX) {
+        totalSize -= known.pollFirstEntry().getValue().text().length() + OVERHEAD;
+      }
+    }
+  }
+
+  /// Empties the cache.
+  public synchronized void flush() {
+    known.clear();
+    totalSize = 0;
+  }
+
+  /// Implements `SCRIPT` for this node's cache.
+  public Resp manage(Arguments in) {
+    String subcommand = in.nextWord();
+    return switch (subcommand) {
+      case "load" -> {
+        if (in.left() != 1) {
+          throw RedisError.arity("script|load");
+        }
+        yield Resp.text(load(in.next()).name());
+      }
+      case "exists" ->
+          Resp.array(
+              in.rest().stream().map(name -> Resp.of(find(Arguments.word(name)) != null)).toList());
+      case "flush" -> {
+        var _ = in.take("sync") || in.take("async");
+        RedisError.require(!in.hasNext(), "SCRIPT FLUSH only support SYNC|ASYNC option");
+        flush();
+        yield Resp.OK;
+      }
+      case "kill" -> throw new RedisError("NOTBUSY No scripts in execution right now.");
+      default -> throw NotOffered.subcommand("script", subcommand);
+    };
+  }
+
+  private static Resp run(
+      @Nullable LuaScript script, Execution execution, Arguments in, boolean isReadOnlyCall) {
+    long count = in.nextInteger();
+    RedisError.require(count >= 0, "Number of keys can't be negative");
+    RedisError.require(count <= in.left(), "Number of keys can't be greater than number of args");
+    if (script == null) {
+      throw new RedisError("NOSCRIPT No matching script. Please use EVAL.");
+    }
+    boolean mayWrite = script.mayWrite(isReadOnlyCall);
+    List<Bytes> declared = in.next(count);
+    Set<Bytes> isDeclared = new HashSet<>(declared);
+    execution.keys().prefetch(declared);
+    execution.keys().source().beginScript();
+    return script.run(
+        execution.keys(),
+        declared,
+        in.rest(),
+        words -> call(words, execution, isDeclared, mayWrite));
+  }
+
+  private static Resp call(
+      List<Bytes> words, Execution execution, Set<Bytes> declared, boolean mayWrite) {
+    try {
+      String name = Arguments.word(words.getFirst());
+      RedisError.require(
+          !name.startsWith("eval") && !NOT_IN_SCRIPTS.contains(name),
+          "This Redis command is not allowed from script");
+      RedisCommand command = execution.commands().named(name);
+      if (command == null) {
+        throw RedisError.of(
+            "Unknown Redis command called from script: "
+                + NotOffered.refusal(name, words).getMessage());
+      }
+      RedisError.require(
+          command.arity() < 0 ? words.size() >= -command.arity() : words.size() == command.arity(),
+          "Wrong number of args calling Redis command from script");
+      RedisError.require(
+          mayWrite || !command.writes() || name.endsWith("publish"),
+          "Write commands are not allowed from read-only scripts.");
+      for (Bytes key : command.keys().of(words)) {
+        if (!declared.contains(key)) {
+          execution.keys().requireExecutor("the key '" + key + "' (add it to KEYS)");
+        }
+      }
+      return execution.runNested(command, words);
+    } catch (RedisError rejected) {
+      return rejected.answer();
+    }
+  }
+}

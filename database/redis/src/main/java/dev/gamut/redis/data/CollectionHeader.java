@@ -1,0 +1,126 @@
+package dev.gamut.redis.data;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.model.Value;
+import dev.gamut.redis.protocol.RedisError;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+
+/// The document that the key of a large collection holds. A Redis client cannot write one, because
+/// its strings are never stored as JSON objects.
+///
+///     {"@redis":{"format":1,"type":"list","id":"9f…","count":5000,"next":5162}}
+///
+/// @param next see [Elements#takeNumber]
+/// @param counters null unless it is a stream
+record CollectionHeader(
+    String type, long id, long count, long next, StreamValue.@Nullable Counters counters) {
+  private static final Bytes START = Bytes.utf8("\"@redis\"");
+  private static final int START_OFFSET_MAX = 16;
+  private static final List<String> TYPES = List.of("hash", "set", "zset", "list", "stream");
+
+  static CollectionHeader of(RedisValue value, Elements elements) {
+    return new CollectionHeader(
+        value.type(),
+        elements.id(),
+        value.size(),
+        elements.nextNumber(),
+        value instanceof StreamValue stream ? stream.counters() : null);
+  }
+
+  RedisValue open(Keyspace keys, Bytes key) {
+    Elements elements = new Elements(keys, id, key, next);
+    return switch (type) {
+      case "hash" -> new RedisValue.Hash(new StoredDictionary(elements, count));
+      case "set" -> new RedisValue.Members(new StoredDictionary(elements, count));
+      case "zset" -> new StoredSortedSet(elements, count);
+      case "list" -> new StoredList(elements, count);
+      default -> new StreamValue(elements, count, requireNonNull(counters));
+    };
+  }
+
+  Value write() {
+    String ofStream =
+        counters == null
+            ? ""
+            : ",\"last\":\""
+                + counters.last()
+                + "\",\"added\":"
+                + counters.added()
+                + ",\"deleted\":\""
+                + counters.maxDeleted()
+                + "\"";
+    return Value.document(
+        "{\"@redis\":{\"format\":1,\"type\":\""
+            + type
+            + "\",\"id\":\""
+            + InternalKeys.hex(id)
+            + "\",\"count\":"
+            + count
+            + ",\"next\":"
+            + next
+            + ofStream
+            + "}}");
+  }
+
+  /// Returns null for an item that is not a header.
+  static @Nullable CollectionHeader read(Value stored) {
+    Bytes bytes = stored.bytes();
+    if (stored.kind() != Value.Kind.DOCUMENT || !hasStart(bytes)) {
+      return null;
+    }
+    try (JsonParser in =
+        ItemFormat.JSON.createParser(
+            ObjectReadContext.empty(), bytes.array(), bytes.offset(), bytes.length())) {
+      if (in.nextToken() != JsonToken.START_OBJECT
+          || !"@redis".equals(in.nextName())
+          || in.nextToken() != JsonToken.START_OBJECT) {
+        return null;
+      }
+      Map<String, String> fields = new HashMap<>();
+      for (String name = in.nextName(); name != null; name = in.nextName()) {
+        in.nextToken();
+        fields.put(name, in.getString());
+      }
+      return of(name -> fields.getOrDefault(name, ""));
+    } catch (JacksonException | IllegalArgumentException | RedisError _) {
+      return null;
+    }
+  }
+
+  private static boolean hasStart(Bytes json) {
+    for (int i = 1; i < Math.min(START_OFFSET_MAX, json.length()); i++) {
+      if (json.get(i) == '"') {
+        return json.startsWith(START, i);
+      }
+    }
+    return false;
+  }
+
+  private static @Nullable CollectionHeader of(UnaryOperator<String> field) {
+    String type = field.apply("type");
+    if (!field.apply("format").equals("1") || !TYPES.contains(type)) {
+      return null;
+    }
+    return new CollectionHeader(
+        type,
+        Long.parseUnsignedLong(field.apply("id"), 16),
+        Long.parseLong(field.apply("count")),
+        Long.parseLong(field.apply("next")),
+        type.equals("stream")
+            ? new StreamValue.Counters(
+                StreamId.parse(field.apply("last"), 0),
+                Long.parseLong(field.apply("added")),
+                StreamId.parse(field.apply("deleted"), 0))
+            : null);
+  }
+}

@@ -1,0 +1,99 @@
+package dev.gamut.redis.data;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.redis.protocol.Numbers;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A sorted set that is stored in one document. The document is in order, so that sorting it again
+/// takes one pass.
+final class InlineSortedSet implements SortedSetValue {
+  private final Map<Bytes, Double> scores = new LinkedHashMap<>();
+
+  /// Null after a change, until the order is needed.
+  private @Nullable List<Scored> sorted;
+
+  private List<Scored> sorted() {
+    if (sorted == null) {
+      sorted =
+          scores.entrySet().stream()
+              .map(each -> new Scored(each.getKey(), each.getValue()))
+              .sorted(Scored.ORDER)
+              .toList();
+    }
+    return sorted;
+  }
+
+  @Override
+  public long size() {
+    return scores.size();
+  }
+
+  @Override
+  public @Nullable Double score(Bytes member) {
+    return scores.get(member);
+  }
+
+  @Override
+  public void put(Scored scored) {
+    scores.put(scored.member(), scored.score());
+    sorted = null;
+  }
+
+  @Override
+  public boolean remove(Bytes member) {
+    sorted = null;
+    return scores.remove(member) != null;
+  }
+
+  @Override
+  public long rank(Scored scored) {
+    return TreePage.countBelow(sorted(), each -> Scored.ORDER.compare(each, scored) < 0);
+  }
+
+  @Override
+  public long countBelow(double score, boolean isInclusive) {
+    return TreePage.countBelow(
+        sorted(), each -> isInclusive ? each.score() <= score : each.score() < score);
+  }
+
+  @Override
+  public long countBelow(Bytes member, boolean isInclusive) {
+    return TreePage.countBelow(
+        sorted(), each -> each.member().compareTo(member) < (isInclusive ? 1 : 0));
+  }
+
+  @Override
+  public List<Scored> range(long from, long to) {
+    return from < to ? sorted().subList((int) from, (int) to) : List.of();
+  }
+
+  @Override
+  public void removeRange(long from, long to) {
+    range(from, to).forEach(each -> remove(each.member()));
+  }
+
+  @Override
+  public void prefetch(List<Bytes> members) {}
+
+  @Override
+  public void prefetchForUpdate(List<Bytes> members, List<Scored> added) {}
+
+  @Override
+  public Dictionary.Page scan(long cursor, int count) {
+    return new Dictionary.Page(
+        sorted().stream()
+            .map(each -> Map.entry(each.member(), Bytes.utf8(Numbers.text(each.score()))))
+            .toList(),
+        0);
+  }
+
+  @Override
+  public boolean fitsInline(int countMax, int bytesMax) {
+    return scores.size() <= countMax
+        && scores.keySet().stream().mapToLong(each -> each.length() + Double.BYTES).sum()
+            <= bytesMax;
+  }
+}

@@ -1,0 +1,56 @@
+package dev.gamut.redis.data;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Key;
+import dev.gamut.model.PartitionBy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Lists the keys of a database within an attempt, including the changes that it has made.
+public final class KeyListing {
+  private static final int PAGE_COUNT = 1_000;
+
+  /// Consecutive keys.
+  ///
+  /// @param next the encoded key at which the following page starts; null at the end
+  public record Page(List<Bytes> keys, @Nullable Bytes next) {}
+
+  private KeyListing() {}
+
+  /// Returns about `count` keys from an encoded key on.
+  public static Page page(Keyspace keys, Bytes from, int count) {
+    PartitionBy order = keys.database().table().partitionBy();
+    ItemSource.Page stored = keys.source().scanKeys(from, Math.min(count, PAGE_COUNT));
+    List<Bytes> found = new ArrayList<>();
+    for (Reply.Row row : stored.rows()) {
+      if (row.key().sortKey().isEmpty() && !keys.isChanged(row.key().partitionKey())) {
+        found.add(row.key().partitionKey().unshared());
+      }
+    }
+    Bytes next = stored.next();
+    for (KeySlot slot : keys.slots()) {
+      if (slot.isChanged() && slot.exists()) {
+        Bytes place = Key.of(slot.key()).place(order);
+        if (place.compareTo(from) >= 0 && (next == null || place.compareTo(next) < 0)) {
+          found.add(slot.key());
+        }
+      }
+    }
+    return new Page(found, next);
+  }
+
+  /// Visits every key.
+  ///
+  /// @throws AttemptAborted if that takes too long
+  public static void forEach(Keyspace keys, Consumer<Bytes> visitor) {
+    for (Bytes from = Bytes.EMPTY; from != null; ) {
+      keys.checkTime();
+      Page page = page(keys, from, PAGE_COUNT);
+      page.keys().forEach(visitor);
+      from = page.next();
+    }
+  }
+}

@@ -1,0 +1,154 @@
+package dev.gamut.redis.data;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
+import dev.gamut.base.Version;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Condition;
+import dev.gamut.model.DocumentChange;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.Value;
+import org.jspecify.annotations.Nullable;
+
+/// The state of one key during an attempt: the item that was read, and the changes made since.
+public final class KeySlot {
+  private final Keyspace keys;
+  private final Bytes key;
+
+  /// Null if there is no item, or it was not read.
+  private Item.@Nullable Sibling found;
+
+  private String foundType = "none";
+  private boolean isDecoded;
+  private boolean isUsed;
+  private boolean isChanged;
+  private @Nullable RedisValue value;
+
+  /// Milliseconds since 1970; 0 for none.
+  private long deadline;
+
+  private long chargedBytes;
+
+  KeySlot(Keyspace keys, Bytes key) {
+    this.keys = keys;
+    this.key = key;
+  }
+
+  public Bytes key() {
+    return key;
+  }
+
+  /// Returns the version of the stored item, or [Version#NONE]. The outcome now depends on it.
+  public Version version() {
+    if (!isUsed && !isChanged) {
+      found = keys.fetch(Key.of(key));
+      deadline = found == null ? 0 : keys.clock().deadlineOf(found);
+      isUsed = true;
+    }
+    return found == null ? Version.NONE : found.version();
+  }
+
+  /// Returns the current value, or null if there is none.
+  public @Nullable RedisValue value() {
+    var _ = version();
+    if (!isDecoded && found != null) {
+      value = ItemFormat.read(found.value(), keys, key);
+      foundType = value.type();
+    }
+    isDecoded = true;
+    return value;
+  }
+
+  /// Returns whether the key has a value, without decoding it.
+  public boolean exists() {
+    var _ = version();
+    return isDecoded ? value != null : found != null;
+  }
+
+  /// Returns the expiration time in milliseconds since 1970, or 0.
+  public long deadline() {
+    var _ = version();
+    return deadline;
+  }
+
+  /// Replaces the value and its expiration time. A collection without elements deletes the key.
+  ///
+  /// @param after null to delete the key
+  public void replace(@Nullable RedisValue after, long until) {
+    value = after == null || after.isEmpty() ? null : keys.fit(after);
+    deadline = value == null ? 0 : until;
+    long size = value instanceof RedisValue.Scalar(Value held) ? held.bytes().length() : 0;
+    keys.charge(Math.max(0, size - chargedBytes));
+    chargedBytes = Math.max(size, chargedBytes);
+    isDecoded = true;
+    isChanged = true;
+    keys.changed(this);
+  }
+
+  /// Replaces the value, and keeps the expiration time.
+  void update(RedisValue after) {
+    boolean isNew = value() == null || Defect.FORGET_REDIS_DEADLINE.isPlanted();
+    replace(after, isNew ? keys.clock().usualDeadline() : deadline);
+  }
+
+  /// Returns whether a later read has found the same item, or again none.
+  public boolean isAsRead(Item.@Nullable Sibling again) {
+    return found == null ? again == null : again != null && again.version().equals(found.version());
+  }
+
+  /// Returns whether a reply depends on the stored item.
+  public boolean isUsed() {
+    return isUsed;
+  }
+
+  /// Returns whether a command has written the key, even with the same value.
+  public boolean isChanged() {
+    return isChanged;
+  }
+
+  /// Returns whether the stored item must be put or deleted.
+  public boolean needsWrite() {
+    return isChanged && !(isUsed && found == null && value == null);
+  }
+
+  /// Returns what must still hold for the stored item at the commit.
+  public Condition condition() {
+    if (!isUsed) {
+      return new Condition.Always();
+    }
+    return found == null ? new Condition.Absent() : new Condition.VersionIs(found.version());
+  }
+
+  /// Returns the ID of the large collection that the key had when it was read, or null.
+  @Nullable Long foundCollection() {
+    return found == null ? null : ItemFormat.collectionOf(found.value());
+  }
+
+  /// Returns the write that stores the current value.
+  public ItemWrite toWrite() {
+    if (value == null) {
+      return ItemWrite.delete(Key.of(key));
+    }
+    Value stored = ItemFormat.write(value);
+    keys.requireFits(stored.bytes().length());
+    KeyClock clock = keys.clock();
+    return new ItemWrite(
+        Key.of(key), stored.withTtl(clock.ttlUntil(deadline)), clock.expirationTime(deadline));
+  }
+
+  /// Returns the same as a call. Where possible it updates the document in place, which keeps the
+  /// expiration time exact even on nodes of release 0.4.0.
+  public Call.ItemWrite toCall(Condition condition, WriteTerms terms) {
+    String table = keys.database().table().name();
+    ItemWrite write = toWrite();
+    DocumentChange change =
+        found != null && value != null && deadline > 0 && deadline == keys.clock().deadlineOf(found)
+            ? ItemFormat.change(found.value(), foundType, value)
+            : null;
+    return change == null
+        ? write.call(table, condition, terms)
+        : new Call.Update(table, write.key(), change, condition, terms);
+  }
+}

@@ -1,0 +1,133 @@
+package dev.gamut.redis.data;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.model.Value;
+import dev.gamut.redis.protocol.Numbers;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+
+/// The value of a Redis key. Commands change collections in place. A small collection is one
+/// document; a large one is a header document and its [Elements].
+public sealed interface RedisValue
+    permits RedisValue.Scalar,
+        RedisValue.Hash,
+        RedisValue.Members,
+        SortedSetValue,
+        ListValue,
+        StreamValue {
+  /// Returns the name that `TYPE` reports.
+  String type();
+
+  /// Returns the number of elements, or of a string's bytes.
+  long size();
+
+  /// Returns whether this is a collection without elements, whose key is deleted.
+  default boolean isEmpty() {
+    return size() == 0;
+  }
+
+  /// Returns the items of a large collection, or null if the value is one item.
+  default @Nullable Elements elements() {
+    return null;
+  }
+
+  /// Returns whether a value that is one item may remain one.
+  default boolean fitsInline(int countMax, int bytesMax) {
+    return true;
+  }
+
+  /// Returns a copy that is stored in new, empty items.
+  RedisValue copyTo(Elements target);
+
+  /// A string: bytes, a number, or a document that another interface has written.
+  record Scalar(Value stored) implements RedisValue {
+    /// An integer is stored as a document, to which the other interfaces can add as well.
+    public static Scalar of(Bytes bytes) {
+      boolean isNumber = Numbers.integerOrNull(bytes) != null;
+      return new Scalar(new Value(isNumber ? Value.Kind.DOCUMENT : Value.Kind.BYTES, bytes));
+    }
+
+    @Override
+    public String type() {
+      return "string";
+    }
+
+    @Override
+    public long size() {
+      return stored.bytes().length();
+    }
+
+    @Override
+    public boolean isEmpty() {
+      return false;
+    }
+
+    @Override
+    public RedisValue copyTo(Elements target) {
+      return this;
+    }
+  }
+
+  /// A hash.
+  record Hash(Dictionary fields) implements RedisValue {
+    @Override
+    public String type() {
+      return "hash";
+    }
+
+    @Override
+    public long size() {
+      return fields.size();
+    }
+
+    @Override
+    public @Nullable Elements elements() {
+      return fields instanceof StoredDictionary stored ? stored.elements() : null;
+    }
+
+    @Override
+    public boolean fitsInline(int countMax, int bytesMax) {
+      return fields instanceof InlineDictionary inline && inline.fits(countMax, bytesMax);
+    }
+
+    @Override
+    public RedisValue copyTo(Elements target) {
+      return new Hash(StoredDictionary.copyOf(fields, target));
+    }
+  }
+
+  /// A set.
+  record Members(Dictionary members) implements RedisValue {
+    /// Returns a set with these members.
+    public static Members of(Collection<Bytes> all) {
+      Dictionary members = new InlineDictionary();
+      all.forEach(member -> members.put(member, Bytes.EMPTY));
+      return new Members(members);
+    }
+
+    @Override
+    public String type() {
+      return "set";
+    }
+
+    @Override
+    public long size() {
+      return members.size();
+    }
+
+    @Override
+    public @Nullable Elements elements() {
+      return members instanceof StoredDictionary stored ? stored.elements() : null;
+    }
+
+    @Override
+    public boolean fitsInline(int countMax, int bytesMax) {
+      return members instanceof InlineDictionary inline && inline.fits(countMax, bytesMax);
+    }
+
+    @Override
+    public RedisValue copyTo(Elements target) {
+      return new Members(StoredDictionary.copyOf(members, target));
+    }
+  }
+}

@@ -1,0 +1,162 @@
+package dev.gamut.redis.data;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.RandomSource;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A dictionary with one item per field. An item is named by the digest of its field, because a
+/// field can be longer than a key. The leading bits of a digest are also a scan cursor.
+final class StoredDictionary implements Dictionary {
+  static final int DIGEST_SIZE = 16;
+
+  private static final byte FIELD = 'f';
+  private static final Bytes FIRST = Elements.name(FIELD, Bytes.EMPTY);
+  private static final int SAMPLE_COUNT_MIN = 16;
+
+  /// A cursor has as many bits as a JavaScript number holds.
+  private static final int CURSOR_SHIFT = Long.SIZE - 53;
+
+  private final Elements elements;
+  private long size;
+
+  StoredDictionary(Elements elements, long size) {
+    this.elements = elements;
+    this.size = size;
+  }
+
+  static StoredDictionary copyOf(Dictionary other, Elements elements) {
+    StoredDictionary copy = new StoredDictionary(elements, 0);
+    other.entries().forEach(each -> copy.put(each.getKey(), each.getValue()));
+    return copy;
+  }
+
+  Elements elements() {
+    return elements;
+  }
+
+  static Bytes digest(Bytes field) {
+    try {
+      MessageDigest sha = MessageDigest.getInstance("SHA-256");
+      sha.update(field.array(), field.offset(), field.length());
+      return Bytes.wrap(sha.digest(), 0, DIGEST_SIZE);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+
+  private static Bytes name(Bytes field) {
+    return Elements.name(FIELD, digest(field));
+  }
+
+  private static Map.Entry<Bytes, Bytes> read(ByteReader in) throws MalformedException {
+    return Map.entry(in.bytes(), in.rest());
+  }
+
+  @Override
+  public long size() {
+    return size;
+  }
+
+  @Override
+  public @Nullable Bytes get(Bytes field) {
+    Bytes item = elements.get(name(field));
+    return item == null ? null : elements.decode(item, StoredDictionary::read).getValue();
+  }
+
+  /// Returns the field that has a digest. It must exist.
+  Bytes fieldOf(Bytes digest) {
+    return elements.require(Elements.name(FIELD, digest), ByteReader::bytes);
+  }
+
+  @Override
+  public boolean put(Bytes field, Bytes value) {
+    Bytes name = name(field);
+    boolean isNew = elements.get(name) == null;
+    elements.put(
+        name,
+        new ByteWriter(field.length() + value.length() + 4).bytes(field).raw(value).take(),
+        isNew);
+    size += isNew ? 1 : 0;
+    return isNew;
+  }
+
+  @Override
+  public boolean remove(Bytes field) {
+    Bytes name = name(field);
+    boolean exists = elements.get(name) != null;
+    if (exists) {
+      removeExisting(name.slice(1, name.length()));
+    }
+    return exists;
+  }
+
+  /// Removes the field that has a digest, without reading it. It must exist.
+  void removeExisting(Bytes digest) {
+    elements.remove(Elements.name(FIELD, digest));
+    size--;
+  }
+
+  @Override
+  public void prefetch(List<Bytes> fields) {
+    if (fields.size() > 1) {
+      prefetchDigests(fields.stream().map(StoredDictionary::digest).toList());
+    }
+  }
+
+  void prefetchDigests(List<Bytes> digests) {
+    elements.prefetch(digests.stream().map(each -> Elements.name(FIELD, each)).toList());
+  }
+
+  private List<Map.Entry<Bytes, Bytes>> decode(List<Map.Entry<Bytes, Bytes>> items) {
+    return items.stream()
+        .map(item -> elements.decode(item.getValue(), StoredDictionary::read))
+        .toList();
+  }
+
+  @Override
+  public List<Map.Entry<Bytes, Bytes>> entries() {
+    List<Map.Entry<Bytes, Bytes>> items =
+        elements.scan(FIRST, Math.clamp(size, 1, Integer.MAX_VALUE));
+    if (items.size() != size) {
+      throw new Elements.Inconsistent("it has " + items.size() + " of " + size + " elements");
+    }
+    return decode(items);
+  }
+
+  private static long cursor(Map.Entry<Bytes, Bytes> item) {
+    Bytes name = item.getKey();
+    return ByteBuffer.wrap(name.array()).getLong(name.offset() + 1) >>> CURSOR_SHIFT;
+  }
+
+  @Override
+  public Page scan(long cursor, int count) {
+    List<Map.Entry<Bytes, Bytes>> items =
+        elements.scan(Elements.name(FIELD, cursor << CURSOR_SHIFT), count + 1);
+    if (items.size() <= count) {
+      return new Page(decode(items), 0);
+    }
+    long next = cursor(items.getLast());
+    return next > cursor
+        ? new Page(decode(items.subList(0, count)), next)
+        : scan(cursor, 2 * count);
+  }
+
+  /// Digests are pseudorandom, so neighbors in their order are a random selection.
+  @Override
+  public List<Map.Entry<Bytes, Bytes>> sample(long count, RandomSource random) {
+    int wanted = (int) Math.min(size, Math.clamp(count, SAMPLE_COUNT_MIN, Integer.MAX_VALUE));
+    List<Map.Entry<Bytes, Bytes>> items =
+        new ArrayList<>(elements.scan(Elements.name(FIELD, random.nextLong()), wanted));
+    items.addAll(elements.scan(FIRST, wanted - items.size()));
+    return decode(items);
+  }
+}

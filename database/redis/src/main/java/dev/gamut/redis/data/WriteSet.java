@@ -1,0 +1,63 @@
+package dev.gamut.redis.data;
+
+import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// What an attempt commits.
+///
+/// @param conditions what must still hold for the keys that were read
+/// @param dropped the IDs of large collections that no key refers to any more
+public record WriteSet(List<ItemWrite> writes, Map<Key, Condition> conditions, List<Long> dropped) {
+  /// Collects the changes of an attempt.
+  ///
+  /// @param origin of the table's partition, see [RegistryEntry]
+  /// @throws AttemptAborted if an item is too large
+  public static WriteSet of(Keyspace keys, long origin) {
+    WriteSet set = new WriteSet(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>());
+    Set<Long> live = new HashSet<>();
+    for (KeySlot slot : keys.slots()) {
+      if (slot.isUsed()) {
+        set.conditions.put(Key.of(slot.key()), slot.condition());
+      }
+      if (!slot.needsWrite()) {
+        continue;
+      }
+      RedisValue value = slot.value();
+      Elements elements = value == null ? null : value.elements();
+      if (elements != null) {
+        live.add(elements.id());
+        elements.flush(set.writes);
+        if (!elements.isOwnedBy(slot.key())) {
+          set.writes.add(
+              new RegistryEntry(slot.key(), origin, keys.clock().stampMillis())
+                  .toWrite(elements.id()));
+        }
+      }
+      set.writes.add(slot.toWrite());
+      Long before = slot.foundCollection();
+      if (before != null) {
+        set.dropped.add(before);
+      }
+    }
+    set.dropped.removeAll(live);
+    return set;
+  }
+
+  /// Returns an upper bound for the bytes of a log entry with all writes and conditions.
+  public long size() {
+    long size = 0;
+    for (ItemWrite write : writes) {
+      size += write.size();
+    }
+    for (Key key : conditions.keySet()) {
+      size += ItemWrite.sizeOf(key);
+    }
+    return size;
+  }
+}

@@ -1,0 +1,208 @@
+package dev.gamut.redis.executor;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
+import dev.gamut.model.Right;
+import dev.gamut.redis.Privileges;
+import dev.gamut.redis.command.BlockingCommands;
+import dev.gamut.redis.command.Execution;
+import dev.gamut.redis.command.Job;
+import dev.gamut.redis.command.Publication;
+import dev.gamut.redis.command.WouldBlock;
+import dev.gamut.redis.data.Elements;
+import dev.gamut.redis.data.ItemSource;
+import dev.gamut.redis.data.KeySlot;
+import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.RedisValue;
+import dev.gamut.redis.protocol.AttemptAborted;
+import dev.gamut.redis.protocol.Resp;
+import dev.gamut.redis.protocol.RespCodec;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// One run of a group's tasks, and of the blocked commands that they wake. Nothing is committed,
+/// and the caller rolls the waiters back if it discards the attempt.
+final class Attempt {
+  /// A group ends once it has this much, so that it commits soon and fits one log entry.
+  private static final long REPLY_BYTES_MAX = 1 << 20;
+
+  private static final long CHARGED_BYTES_MAX = 2 << 20;
+  private static final long NANOS_MAX = 20_000_000;
+
+  final Keyspace keys;
+  final List<Output> outputs = new ArrayList<>();
+  final List<Publication> published = new ArrayList<>();
+
+  /// The new replies of each session, and the pops whose elements were restored.
+  final Map<SessionId, List<StoredReply>> replies = new LinkedHashMap<>();
+
+  final Map<SessionId, Set<Long>> undone = new LinkedHashMap<>();
+
+  /// The tasks that have changed a key, and whose replies are not stored.
+  final List<Task> unrecorded = new ArrayList<>();
+
+  /// How many tasks have run.
+  int count;
+
+  /// The task that is running.
+  @Nullable Task current;
+
+  /// Whether the group must pass the fence even if it changes nothing.
+  boolean needsFence;
+
+  /// Whether a trial run has missed items, so that its results are void.
+  boolean isIncomplete;
+
+  private final EngineState state;
+  private final Map<Task, Resp> errors;
+  private final String table;
+  private long replyBytes;
+
+  /// @param errors the replies of the tasks that an earlier attempt has aborted
+  Attempt(EngineState state, Keyspace keys, Map<Task, Resp> errors) {
+    this.state = state;
+    this.keys = keys;
+    this.errors = errors;
+    this.table = keys.database().table().name();
+  }
+
+  /// Runs a prefix of the tasks: at least the first.
+  void run(List<Task> tasks) {
+    long endNanos = state.host.nanos() + NANOS_MAX;
+    for (Task task : tasks) {
+      boolean isFull =
+          replyBytes > REPLY_BYTES_MAX
+              || keys.chargedBytes() > CHARGED_BYTES_MAX
+              || state.host.nanos() - endNanos > 0;
+      if (count > 0
+          && (isFull
+              || (task.job instanceof Job.Watch(List<Bytes> watched)
+                  && watched.stream().anyMatch(keys::isChanged)))) {
+        return;
+      }
+      try {
+        run(task);
+        wake();
+      } catch (ItemSource.NotRead _) {
+        isIncomplete = true;
+      } catch (RuntimeException | Elements.Inconsistent | AttemptAborted e) {
+        // A command that missed an item may have left a collection half changed.
+        if (isIncomplete) {
+          return;
+        }
+        throw e;
+      }
+      count++;
+    }
+  }
+
+  private void run(Task task) {
+    Session session = state.sessions.of(task.session);
+    StoredReply stored =
+        task.isResent && !Defect.REPEAT_REDIS_COMMAND.isPlanted()
+            ? session.replies.get(task.number)
+            : null;
+    // An executor that is already fenced off has outdated replies, and must not answer without one.
+    needsFence |= task.isResent || task.isUndo;
+    if (stored != null) {
+      outputs.add(new Output.Replied(task, stored.reply(), false));
+      return;
+    }
+    try {
+      execute(task, task.job, null);
+    } catch (WouldBlock blocked) {
+      if (task.isCancelled) {
+        finish(task, Resp.NIL_ARRAY, false);
+      } else {
+        state.waiters.add(
+            task, blocked.details(), state.shared.commands().job(blocked.details().words()));
+        outputs.add(new Output.Blocked(task, blocked.details()));
+      }
+    }
+  }
+
+  private void execute(Task task, Job job, @Nullable Bytes readyKey) {
+    current = task;
+    Resp error = errors.isEmpty() ? null : errors.get(task);
+    if (error != null || !state.host.may(task.principal, Right.READ, table)) {
+      finish(
+          task,
+          error == null ? Privileges.denial(task.principal, Right.READ, table).answer() : error,
+          false);
+      return;
+    }
+    boolean mayWrite = state.host.may(task.principal, Right.WRITE, table);
+    Execution execution =
+        new Execution(
+            keys,
+            state.shared.commands(),
+            state,
+            mayWrite ? null : Privileges.denial(task.principal, Right.WRITE, table));
+    if (readyKey != null) {
+      execution.wakeBy(readyKey);
+    }
+    long before = keys.changeCount();
+    keys.beginJob();
+    Resp reply = job.run(execution);
+    published.addAll(execution.published());
+    finish(task, reply, keys.changeCount() != before);
+  }
+
+  private void finish(Task task, Resp given, boolean wrote) {
+    if (task.isUndo) {
+      undone.computeIfAbsent(task.session, _ -> new HashSet<>()).add(task.number);
+      return;
+    }
+    long weight = given.weight();
+    replyBytes += weight;
+    Resp reply =
+        weight > RespCodec.REPLY_SIZE_MAX && RespCodec.isTooLarge(given)
+            ? RespCodec.TOO_LARGE
+            : given;
+    outputs.add(new Output.Replied(task, reply, false));
+    BlockingCommands.Taken taken =
+        wrote ? BlockingCommands.Taken.by(task.job, reply) : BlockingCommands.Taken.NOTHING;
+    if (taken != BlockingCommands.Taken.NOTHING || !task.session.node().equals(state.host.self())) {
+      replies
+          .computeIfAbsent(task.session, _ -> new ArrayList<>())
+          .add(new StoredReply(task.number, task.connection, reply, wrote, taken));
+    } else if (wrote) {
+      unrecorded.add(task);
+    }
+  }
+
+  /// Serves the blocked commands whose keys have changed, and those that they wake in turn.
+  private void wake() {
+    for (List<KeySlot> changed = keys.takeChanged();
+        !changed.isEmpty() && !state.waiters.isEmpty();
+        changed = keys.takeChanged()) {
+      changed.forEach(this::wake);
+    }
+  }
+
+  private void wake(KeySlot slot) {
+    Waiters.Waiter waiter =
+        Defect.SKIP_REDIS_WAKE_UP.isPlanted() ? null : state.waiters.next(slot.key(), 0);
+    for (; waiter != null; waiter = state.waiters.next(slot.key(), waiter.order())) {
+      RedisValue value = slot.value();
+      String wanted = waiter.details().type();
+      // A reader of a consumer group gets an error when its stream is gone.
+      boolean isOfGroup = waiter.job().commands().getFirst().command().name().equals("xreadgroup");
+      if (isOfGroup || (value != null && value.type().equals(wanted))) {
+        try {
+          execute(waiter.task(), waiter.job(), slot.key());
+          state.waiters.remove(waiter.task());
+        } catch (WouldBlock _) {
+          // It keeps its place.
+        }
+      } else if (value == null && !wanted.equals("stream")) {
+        return;
+      }
+    }
+  }
+}

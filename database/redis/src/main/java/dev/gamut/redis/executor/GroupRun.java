@@ -1,0 +1,227 @@
+package dev.gamut.redis.executor;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.Defect;
+import dev.gamut.redis.command.Job;
+import dev.gamut.redis.data.Database;
+import dev.gamut.redis.data.Elements;
+import dev.gamut.redis.data.ItemWrite;
+import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.WriteSet;
+import dev.gamut.redis.protocol.AttemptAborted;
+import dev.gamut.redis.protocol.Resp;
+import dev.gamut.wire.Intent;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Executes a prefix of the waiting tasks as one group: runs an [Attempt], and commits its writes
+/// or confirms its reads. It tries again after a conflict with another interface, and with fewer
+/// tasks when one of them spoils the group.
+final class GroupRun {
+  /// Trial runs discover the items to fetch together. They continue while each finds this many.
+  private static final int TRIAL_MISSES_MIN = 4;
+
+  private static final int TRIALS_MAX = 6;
+  private static final long CONTENDED_NANOS_MAX = 2_000_000_000L;
+  private static final long SNAPSHOT_NANOS_MAX = 1_000_000_000L;
+  private static final Resp CONTENDED =
+      new Resp.Fault("TRYAGAIN not executed: another interface keeps changing the same keys");
+
+  private final EngineState state;
+  private final Database database;
+  private final Runnable reserve;
+  private final long startNanos;
+  private final Map<Task, Resp> errors = new HashMap<>();
+  private List<Task> tasks;
+  private int conflicts;
+  private GroupSource source;
+
+  /// The attempt whose commit is under way.
+  @Nullable Attempt committing;
+
+  /// @param reserve waits for the node's memory reserve
+  GroupRun(EngineState state, Database database, List<Task> tasks, Runnable reserve) {
+    this.state = state;
+    this.database = database;
+    this.tasks = tasks;
+    this.reserve = reserve;
+    this.startNanos = state.host.nanos();
+    this.source = newSource();
+  }
+
+  private GroupSource newSource() {
+    return new GroupSource(
+        state.access, reserve, state.host.clock(database.table()).stampMillis(), conflicts > 0);
+  }
+
+  /// Returns the attempt that has taken effect.
+  Attempt run() {
+    while (true) {
+      Attempt attempt = attempt();
+      if (attempt != null && settle(attempt)) {
+        state.waiters.commit();
+        state.deletions.committed(attempt.keys.slots());
+        attempt.replies.forEach(
+            (id, added) ->
+                added.forEach(each -> state.sessions.of(id).replies.put(each.number(), each)));
+        attempt.undone.forEach(
+            (id, numbers) -> state.sessions.of(id).replies.keySet().removeAll(numbers));
+        attempt.outputs.replaceAll(
+            each ->
+                each instanceof Output.Replied(Task task, Resp reply, _) && reply.equals(CONTENDED)
+                    ? new Output.Replied(task, reply, true)
+                    : each);
+        return attempt;
+      }
+      state.waiters.rollBack();
+    }
+  }
+
+  /// Returns a complete attempt, or null if one was aborted.
+  private @Nullable Attempt attempt() {
+    boolean isTrial =
+        tasks.size() > 1 || (!tasks.isEmpty() && tasks.getFirst().job instanceof Job.Transaction);
+    for (int trials = 1; ; trials++) {
+      Keyspace keys =
+          new Keyspace(
+              database,
+              state.host.clock(database.table()),
+              source,
+              state.random,
+              state.host.meter());
+      Attempt attempt = new Attempt(state, keys, errors);
+      GroupSource used = source;
+      if (isTrial) {
+        used.beginTrial();
+      }
+      boolean isAborted = !runAborting(attempt);
+      isTrial = isTrial && used.endTrial() >= TRIAL_MISSES_MIN && trials < TRIALS_MAX;
+      if (isAborted || !attempt.isIncomplete) {
+        return isAborted ? null : attempt;
+      }
+      state.waiters.rollBack();
+    }
+  }
+
+  /// Returns false if a task was aborted. The next attempt then ends with that task's error.
+  private boolean runAborting(Attempt attempt) {
+    Resp error;
+    try {
+      attempt.run(tasks);
+      return true;
+    } catch (AttemptAborted aborted) {
+      error = aborted.answer();
+    } catch (Elements.Inconsistent e) {
+      if (conflicts == 0) {
+        return conflict(attempt);
+      }
+      state.host.report(
+          database.table().name(), "a collection is damaged: " + e.getMessage(), null);
+      error =
+          new Resp.Fault(
+              "ERR the collection is damaged, because "
+                  + e.getMessage()
+                  + ": delete the key, or restore the table");
+    } catch (RuntimeException e) {
+      state.host.report(database.table().name(), "a command failed", e);
+      error = new Resp.Fault("ERR the node failed: " + e);
+    }
+    errors.put(requireNonNull(attempt.current), error);
+    tasks = tasks.subList(0, attempt.count + 1);
+    return false;
+  }
+
+  /// Returns whether the attempt has taken effect.
+  private boolean settle(Attempt attempt) {
+    WriteSet set;
+    try {
+      set = WriteSet.of(attempt.keys, state.access.origin());
+    } catch (AttemptAborted aborted) {
+      return reject(attempt, aborted.answer());
+    }
+    if (Defect.REPLY_BEFORE_REDIS_COMMIT.isPlanted() && state.random.below(20) == 0) {
+      return true;
+    }
+    // A pop can take what the same group has pushed, and then only its reply is written.
+    if (attempt.keys.changeCount() == 0 && !attempt.needsFence && !tasks.isEmpty()) {
+      return source.confirm(attempt.keys.itemsRead(), isDivisible(attempt)) || conflict(attempt);
+    }
+    List<Session.Update> updates = updates(attempt);
+    updates.forEach(update -> set.writes().addAll(update.writes()));
+    return switch (commit(attempt, set)) {
+      case TableAccess.Commit.Applied _ -> {
+        updates.forEach(Session.Update::committed);
+        state.sweeper.add(set.dropped());
+        yield true;
+      }
+      case TableAccess.Commit.Conflict _ -> conflict(attempt);
+      case TableAccess.Commit.Rejected(String reason, _) ->
+          reject(attempt, new Resp.Fault("ERR not executed: " + reason));
+    };
+  }
+
+  private boolean isDivisible(Attempt attempt) {
+    return attempt.count == 1
+        && state.host.nanos() - startNanos > SNAPSHOT_NANOS_MAX
+        && tasks.getFirst().job instanceof Job.Command only
+        && only.command().isDivisible();
+  }
+
+  private List<Session.Update> updates(Attempt attempt) {
+    List<Session.Update> updates = new ArrayList<>();
+    int chunkBytes = Math.min(database.valueSizeMax(), state.tuning.entryBytes() / 2);
+    for (Session session : state.host.isDiskFull() ? List.<Session>of() : state.sessions.all()) {
+      List<StoredReply> added = attempt.replies.getOrDefault(session.id, List.of());
+      Set<Long> undone = attempt.undone.getOrDefault(session.id, Set.of());
+      if (session.isStale() || !undone.isEmpty() || added.stream().anyMatch(StoredReply::wrote)) {
+        updates.add(session.update(added, undone, chunkBytes));
+      }
+    }
+    return updates;
+  }
+
+  /// Only a single task is staged, so that small commands stay isolated from other interfaces.
+  private TableAccess.Commit commit(Attempt attempt, WriteSet set) {
+    state.access.intent = attempt.keys.needsExecutor() ? Intent.ONE_PARTITION : Intent.BATCH;
+    committing = attempt;
+    TableAccess.Commit outcome =
+        set.size() + ItemWrite.OVERHEAD * 2 > state.tuning.entryBytes()
+            ? new TableAccess.Commit.Rejected("the commit is too large", true)
+            : state.access.commit(set.writes(), set.conditions());
+    if (attempt.count <= 1
+        && outcome instanceof TableAccess.Commit.Rejected(_, boolean isForSize)
+        && isForSize) {
+      outcome =
+          state.staged.commit(set, attempt.keys.clock().stampMillis(), database.valueSizeMax());
+    }
+    committing = null;
+    return outcome;
+  }
+
+  private boolean conflict(Attempt attempt) {
+    state.access.cache.reset(0);
+    conflicts++;
+    source = newSource();
+    boolean isLate = state.host.nanos() - startNanos > CONTENDED_NANOS_MAX;
+    return (attempt.count > 1 ? conflicts > 1 : isLate) && reject(attempt, CONTENDED);
+  }
+
+  /// Halves the group, or gives its only task an error. Returns false.
+  private boolean reject(Attempt attempt, Resp error) {
+    if (attempt.count > 1) {
+      tasks = tasks.subList(0, attempt.count / 2);
+    } else if (attempt.count == 0
+        || errors.put(tasks.getFirst(), error) != null
+        || tasks.getFirst().isUndo) {
+      throw new Resignation(error.toString(), false);
+    } else {
+      tasks = tasks.subList(0, 1);
+    }
+    return false;
+  }
+}

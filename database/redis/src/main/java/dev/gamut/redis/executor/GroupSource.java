@@ -1,0 +1,205 @@
+package dev.gamut.redis.executor;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
+import dev.gamut.base.Version;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.redis.data.InternalKeys;
+import dev.gamut.redis.data.ItemSource;
+import dev.gamut.redis.data.Keyspace;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The items of one group: from the executor's cache, or else from the local replica. Neither is
+/// known to be current. The commit's conditions establish that, or else [#confirm].
+final class GroupSource implements ItemSource {
+  private static final long FETCHED_BYTES_MAX = 64 << 20;
+
+  private final TableAccess access;
+  private final ItemCache cache;
+  private final Runnable reserve;
+  private final long stampMillis;
+
+  /// Whether the cache is bypassed and every read is linearizable.
+  private final boolean isStrict;
+
+  /// Retained for the group, even if the cache evicts them.
+  private final Map<Key, ItemCache.Entry> fetched = new HashMap<>();
+
+  private long fetchedBytes;
+  private boolean hasScanned;
+
+  /// Null while reads wait. Otherwise the keys that a trial run has missed.
+  private @Nullable Set<Key> missed;
+
+  /// @param reserve waits for the node's memory reserve
+  /// @param stampMillis items that have expired by then are not taken from the cache
+  GroupSource(TableAccess access, Runnable reserve, long stampMillis, boolean isStrict) {
+    this.access = access;
+    this.cache = access.cache;
+    this.reserve = reserve;
+    this.stampMillis = stampMillis;
+    this.isStrict = isStrict;
+  }
+
+  /// Makes reads collect the missing keys and throw [NotRead], instead of waiting.
+  void beginTrial() {
+    missed = new LinkedHashSet<>();
+  }
+
+  /// Fetches what the trial run has missed, and returns how many keys that was.
+  int endTrial() {
+    List<Key> keys = List.copyOf(requireNonNull(missed));
+    missed = null;
+    fetch(keys, Keyspace.UNRESERVED_BYTES_MAX - fetchedBytes);
+    return keys.size();
+  }
+
+  private void requireWaiting() {
+    if (missed != null) {
+      throw new NotRead();
+    }
+  }
+
+  private ItemCache.@Nullable Entry known(Key key) {
+    ItemCache.Entry entry = fetched.isEmpty() ? null : fetched.get(key);
+    if (entry != null || isStrict) {
+      return entry;
+    }
+    entry = cache.get(key);
+    return entry != null && entry.item() != null && entry.item().deadlineMillis() <= stampMillis
+        ? null
+        : entry;
+  }
+
+  @Override
+  public Item.@Nullable Sibling get(Key key) {
+    ItemCache.Entry entry = known(key);
+    if (entry == null) {
+      if (missed != null) {
+        missed.add(key);
+      }
+      requireWaiting();
+      fetch(List.of(key), 0);
+      entry = requireNonNull(fetched.get(key));
+    }
+    return entry.item();
+  }
+
+  @Override
+  public void prefetch(List<Key> keys) {
+    List<Key> missing = keys.stream().filter(key -> known(key) == null).distinct().toList();
+    if (missing.isEmpty()) {
+      return;
+    }
+    if (missed != null) {
+      missed.addAll(missing);
+    }
+    requireWaiting();
+    int count = fetch(missing, Keyspace.UNRESERVED_BYTES_MAX - fetchedBytes);
+    if (count < missing.size()) {
+      reserve.run();
+      fetch(missing.subList(count, missing.size()), FETCHED_BYTES_MAX - fetchedBytes);
+    }
+  }
+
+  /// Returns how many of the keys were fetched before they amounted to `bytesMax`.
+  private int fetch(List<Key> keys, long bytesMax) {
+    if (keys.isEmpty() || bytesMax < 0) {
+      return 0;
+    }
+    List<TableAccess.Read> reads =
+        access.read(keys, isStrict ? Level.linearizable() : Level.eventual(), bytesMax);
+    boolean isBehind = reads.stream().anyMatch(read -> read.position() < cache.position());
+    if (isBehind) {
+      reads = access.read(keys, Level.linearizable(), bytesMax);
+    }
+    for (int i = 0; i < reads.size(); i++) {
+      Key key = keys.get(i);
+      Item.Sibling item = reads.get(i).item();
+      ItemCache.Entry entry =
+          new ItemCache.Entry(item, isStrict || item != null || InternalKeys.isInternal(key));
+      fetched.put(key, entry);
+      fetchedBytes += entry.weight(key);
+      cache.put(key, entry);
+    }
+    return reads.size();
+  }
+
+  @Override
+  public Page scanInternal(String prefix, Bytes from, int count) {
+    requireWaiting();
+    hasScanned = true;
+    return access.scanInternal(prefix, from, count, false);
+  }
+
+  @Override
+  public Page scanKeys(Bytes from, int count) {
+    requireWaiting();
+    return access.scanKeys(from, count);
+  }
+
+  @Override
+  public void beginScript() {
+    requireWaiting();
+  }
+
+  @Override
+  public void reserveMemory() {
+    reserve.run();
+  }
+
+  /// Returns whether the items that a read-only group has used were all current at one moment since
+  /// it started.
+  ///
+  /// @param isDivisible whether each item may have its own moment
+  boolean confirm(Map<Key, Item.@Nullable Sibling> used, boolean isDivisible) {
+    if (used.isEmpty() || Defect.SKIP_REDIS_READ_CHECK.isPlanted()) {
+      return true;
+    }
+    List<Key> doubtful = new ArrayList<>(List.of(InternalKeys.PENDING));
+    used.forEach(
+        (key, item) -> {
+          if (item == null && !(known(key) instanceof ItemCache.Entry entry && entry.isSettled())) {
+            doubtful.add(key);
+          }
+        });
+    List<TableAccess.Read> reads = access.read(doubtful, Level.linearizable(), Long.MAX_VALUE);
+    if (reads.getFirst().item() != null) {
+      throw new Resignation("another node is applying a large commit", false);
+    }
+    long position = reads.stream().mapToLong(TableAccess.Read::position).max().orElseThrow();
+    if (position == cache.position() && reads.stream().allMatch(read -> read.item() == null)) {
+      doubtful.forEach(key -> cache.put(key, new ItemCache.Entry(null, true)));
+      return true;
+    }
+    cache.reset(position);
+    return (isStrict && !hasScanned && (used.size() == 1 || isDivisible)) || isUnchanged(used);
+  }
+
+  /// If a second read finds the same versions, all items had them at one moment between the two.
+  private boolean isUnchanged(Map<Key, Item.@Nullable Sibling> used) {
+    List<Key> keys = List.copyOf(used.keySet());
+    List<TableAccess.Read> again = access.read(keys, Level.linearizable(), FETCHED_BYTES_MAX);
+    for (int i = 0; i < keys.size(); i++) {
+      if (i == again.size()
+          || !version(again.get(i).item()).equals(version(used.get(keys.get(i))))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static Version version(Item.@Nullable Sibling item) {
+    return item == null ? Version.NONE : item.version();
+  }
+}

@@ -1,0 +1,106 @@
+package dev.gamut.redis.executor;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
+import dev.gamut.base.MalformedException;
+import dev.gamut.client.core.Reply;
+import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.data.InternalKeys;
+import dev.gamut.redis.data.ItemSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// The sessions of an executor, including those whose gateway is gone.
+final class Sessions {
+  /// After this time without its gateway, the elements of unacknowledged pops are restored.
+  private static final long UNDO_NANOS = 5_000_000_000L;
+
+  /// After this time, the other replies are deleted. A gateway stops resending much earlier.
+  private static final long EXPIRY_NANOS = 30_000_000_000L;
+
+  private final Map<SessionId, Session> sessions = new LinkedHashMap<>();
+
+  Collection<Session> all() {
+    return sessions.values();
+  }
+
+  Session of(SessionId id) {
+    return requireNonNull(sessions.get(id));
+  }
+
+  /// Reads the records of earlier executors.
+  void load(TableAccess access, long nowNanos, Consumer<MalformedException> damaged) {
+    Map<SessionId, List<Bytes>> stored = new LinkedHashMap<>();
+    for (Bytes from = Bytes.EMPTY; from != null; ) {
+      ItemSource.Page page = access.scanInternal(InternalKeys.RECEIPTS, from, 100, false);
+      for (Reply.Row row : page.rows()) {
+        try {
+          stored
+              .computeIfAbsent(Session.idOf(row.key()), _ -> new ArrayList<>())
+              .add(row.item().single().value().bytes());
+        } catch (MalformedException e) {
+          damaged.accept(e);
+        }
+      }
+      from = page.next();
+    }
+    stored.forEach(
+        (id, chunks) -> {
+          try {
+            sessions.computeIfAbsent(id, _ -> new Session(id, nowNanos)).load(chunks);
+          } catch (MalformedException e) {
+            damaged.accept(e);
+          }
+        });
+  }
+
+  /// @param outstanding the jobs that the gateway has not finished
+  void attach(SessionId id, Set<Long> outstanding, long nowNanos) {
+    Session session = sessions.computeIfAbsent(id, _ -> new Session(id, nowNanos));
+    session.isAttached = true;
+    session.forget(number -> !outstanding.contains(number));
+  }
+
+  /// Forgets what absent gateways no longer need, and returns the tasks that restore the elements
+  /// of the pops that no client is known to have received.
+  List<Task> expire(long nowNanos, Shared shared) {
+    List<Task> undos = new ArrayList<>();
+    for (Session session : sessions.values()) {
+      long absentNanos = session.isAttached ? 0 : nowNanos - session.detachedNanos;
+      if (absentNanos < UNDO_NANOS) {
+        continue;
+      }
+      session.forget(
+          number ->
+              requireNonNull(session.replies.get(number)).isPop()
+                  ? shared.wasDelivered(session.id, number)
+                      || Defect.LOSE_UNDELIVERED_POP.isPlanted()
+                  : absentNanos >= EXPIRY_NANOS);
+      for (StoredReply each : session.replies.sequencedValues().reversed()) {
+        if (each.isPop()) {
+          Task undo =
+              new Task(
+                  session.id,
+                  each.number(),
+                  0,
+                  RedisHost.NODE,
+                  each.taken().undo(each.reply(), shared.commands()),
+                  false);
+          undo.isUndo = true;
+          undos.add(undo);
+        }
+      }
+    }
+    sessions
+        .values()
+        .removeIf(each -> !each.isAttached && each.replies.isEmpty() && !each.isStored());
+    return undos;
+  }
+}

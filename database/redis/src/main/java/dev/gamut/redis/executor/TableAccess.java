@@ -1,0 +1,303 @@
+package dev.gamut.redis.executor;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
+import dev.gamut.base.Version;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.SliceScan;
+import dev.gamut.client.core.TableBoundCall;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.Limits;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.PartitionBy;
+import dev.gamut.model.Receipt;
+import dev.gamut.model.Table;
+import dev.gamut.model.Value;
+import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.data.InternalKeys;
+import dev.gamut.redis.data.ItemSource;
+import dev.gamut.redis.data.ItemWrite;
+import dev.gamut.wire.Intent;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and writes the table of one executor, and waits for the results. Every write carries the
+/// executor's fencing token, so it fails once a newer executor has started. Methods throw
+/// [Resignation] if the table is unavailable.
+final class TableAccess {
+  private static final String LOCK = "gamut.redis.executor";
+  private static final long TIMEOUT_NANOS = 5_000_000_000L;
+
+  /// Items that are read at once. Their sizes are unknown, and each can have 1 MiB.
+  private static final int READ_COUNT = 32;
+
+  private static final long TOKEN_OFFSET_MIN = 1 << 20;
+  private static final long TOKEN_OFFSET_MAX = 1L << 52;
+
+  final ItemCache cache = new ItemCache();
+
+  private final RedisHost host;
+  private final Table table;
+  private long token;
+
+  /// What the commits declare, for the check before a table is converted.
+  Intent intent = Intent.BATCH;
+
+  /// @param position of the log; the item is at least that new
+  record Read(Item.@Nullable Sibling item, long position) {}
+
+  /// The outcome of a commit that is known.
+  sealed interface Commit {
+    record Applied() implements Commit {}
+
+    /// An item has changed since it was read.
+    record Conflict() implements Commit {}
+
+    /// @param isForSize whether smaller commits of the same writes could succeed
+    record Rejected(String reason, boolean isForSize) implements Commit {}
+  }
+
+  TableAccess(RedisHost host, Table table) {
+    this.host = host;
+    this.table = table;
+  }
+
+  long origin() {
+    return table.partitions().getFirst().origin();
+  }
+
+  private void submit(Call.OfTable call, Consumer<Reply> done) {
+    host.call(RedisHost.NODE, new TableBoundCall(table.id(), call), done);
+  }
+
+  private Reply await(Call.OfTable call) {
+    return host.steps().await(done -> submit(call, done));
+  }
+
+  private static WriteTerms terms(Intent intent) {
+    return WriteTerms.within(TIMEOUT_NANOS).withIntent(intent);
+  }
+
+  private static @Nullable Version written(Reply reply) {
+    return reply instanceof Reply.Written(Outcome outcome, _) ? outcome.written() : null;
+  }
+
+  private Reply deleteNothing(Condition condition) {
+    return await(
+        new Call.Delete(table.name(), InternalKeys.of("fence"), condition, terms(Intent.INTERNAL)));
+  }
+
+  /// Excludes all earlier executors. The token is a log index, so no other executor has it. A
+  /// converted or restored table has a new log but the old tokens, which an offset overcomes.
+  void fence() {
+    Reply reply = deleteNothing(new Condition.Always());
+    Version first = written(reply);
+    for (long offset = 0;
+        first != null && offset <= TOKEN_OFFSET_MAX;
+        offset = Math.max(TOKEN_OFFSET_MIN, offset * 4)) {
+      token = first.dot().sequence() + offset;
+      reply = deleteNothing(fenced(new Condition.Always()));
+      Version version = written(reply);
+      if (version != null) {
+        cache.reset(version.dot().sequence());
+        return;
+      }
+      if (!(reply instanceof Reply.Failed(Failure failure)
+          && failure.reason() == Failure.Reason.FENCED)) {
+        break;
+      }
+    }
+    throw Resignation.of(reply);
+  }
+
+  private Condition fenced(Condition and) {
+    return Defect.SKIP_REDIS_FENCE.isPlanted() ? and : new Condition.Fenced(LOCK, token, and);
+  }
+
+  /// Reads items in order, and stops early once they amount to `bytesMax`.
+  List<Read> read(List<Key> keys, Level level, long bytesMax) {
+    ReadTerms terms = new ReadTerms(level, true, TIMEOUT_NANOS).withIntent(Intent.INTERNAL);
+    List<Reply> replies =
+        host.steps().await(done -> readNext(keys, terms, bytesMax, new ArrayList<>(), done));
+    List<Read> reads = new ArrayList<>(replies.size());
+    for (Reply reply : replies) {
+      if (!(reply instanceof Reply.Read(Item item, Receipt receipt)) || receipt == null) {
+        throw unreadable(reply);
+      }
+      reads.add(
+          new Read(item == null ? null : detached(item.latest().single()), receipt.position()));
+    }
+    return reads;
+  }
+
+  private static Resignation unreadable(Reply reply) {
+    return new Resignation(String.valueOf(Resignation.of(reply).getMessage()), false);
+  }
+
+  /// A cached slice would retain the whole frame in which it arrived.
+  private static Item.Sibling detached(Item.Sibling item) {
+    Value value = item.value();
+    return new Item.Sibling(
+        item.version(), new Value(value.kind(), value.bytes().copy(), value.ttlMillis()));
+  }
+
+  private void readNext(
+      List<Key> keys,
+      ReadTerms terms,
+      long bytesLeft,
+      List<Reply> replies,
+      Consumer<List<Reply>> done) {
+    List<Key> slice =
+        keys.subList(replies.size(), Math.min(keys.size(), replies.size() + READ_COUNT));
+    submit(
+        new Call.GetMany(table.name(), slice, terms),
+        reply -> {
+          long left = bytesLeft;
+          for (Reply each : reply instanceof Reply.Many(List<Reply> all) ? all : List.of(reply)) {
+            replies.add(each);
+            left =
+                each instanceof Reply.Read(Item item, _)
+                    ? left - READ_COUNT * Long.BYTES - (item == null ? 0 : item.sizeBytes())
+                    : -1;
+          }
+          if (left < 0 || replies.size() == keys.size()) {
+            done.accept(replies);
+          } else {
+            readNext(keys, terms, left, replies, done);
+          }
+        });
+  }
+
+  /// Returns the value of an item by a linearizable read, or null.
+  @Nullable Bytes readValue(Key key) {
+    Item.Sibling item = read(List.of(key), Level.linearizable(), 0).getFirst().item();
+    return item == null ? null : item.value().bytes();
+  }
+
+  /// Reads internal items by a linearizable scan. The page is empty only at the end.
+  ItemSource.Page scanInternal(String prefix, Bytes from, int count, boolean isKeysOnly) {
+    Bytes start = Bytes.utf8(prefix);
+    ScanRange range =
+        new ScanRange.Sorted(
+            InternalKeys.PARTITION_KEY,
+            from.compareTo(start) > 0 ? from : start,
+            start.prefixEnd());
+    Reply.Page page = scan(range, SliceScan.Slice.ALL, count, isKeysOnly);
+    return new ItemSource.Page(
+        page.rows(),
+        page.resume() == null ? null : page.rows().getLast().key().sortKey().successor());
+  }
+
+  /// Reads keys by a linearizable scan, and skips the internal items.
+  ItemSource.Page scanKeys(Bytes from, int count) {
+    Reply.Page page = scan(new ScanRange.All(), new SliceScan.Slice(from, null), count, true);
+    if (page.resume() == null) {
+      return new ItemSource.Page(page.rows(), null);
+    }
+    Key last = page.rows().getLast().key();
+    PartitionBy order = table.spec().partitionBy();
+    return new ItemSource.Page(
+        page.rows(),
+        InternalKeys.isInternal(last) ? InternalKeys.end(order) : last.place(order).successor());
+  }
+
+  private Reply.Page scan(ScanRange range, SliceScan.Slice slice, int count, boolean isKeysOnly) {
+    ReadTerms terms =
+        new ReadTerms(Level.linearizable(), false, TIMEOUT_NANOS).withIntent(Intent.INTERNAL);
+    PageRequest request = PageRequest.first(Math.min(count, Limits.PAGE_COUNT_MAX));
+    while (true) {
+      Reply reply =
+          await(
+              new SliceScan(new Call.Scan(table.name(), range, request, terms), slice, isKeysOnly));
+      if (!(reply instanceof Reply.Page page)) {
+        throw unreadable(reply);
+      }
+      if (page.resume() == null || !page.rows().isEmpty()) {
+        return page;
+      }
+      request = request.after(page.resume());
+    }
+  }
+
+  /// Commits writes and checks conditions in one log entry.
+  Commit commit(List<ItemWrite> given, Map<Key, Condition> conditions) {
+    // A write carries the fencing token, so there must be one.
+    List<ItemWrite> writes =
+        given.isEmpty() ? List.of(ItemWrite.delete(InternalKeys.of("fence"))) : given;
+    if (host.isDiskFull()) {
+      return deleteEach(writes, conditions);
+    }
+    WriteTerms terms = terms(intent);
+    Condition always = new Condition.Always();
+    Map<Key, Condition> unwritten = new LinkedHashMap<>(conditions);
+    List<Call.Part> parts = new ArrayList<>(writes.size());
+    for (ItemWrite write : writes) {
+      Condition read = unwritten.isEmpty() ? null : unwritten.remove(write.key());
+      parts.add(
+          new Call.Part(
+              table.name(),
+              write.key(),
+              read == null ? always : read,
+              write.call(table.name(), parts.isEmpty() ? fenced(always) : always, terms)));
+    }
+    unwritten.forEach((key, read) -> parts.add(new Call.Part(table.name(), key, read, null)));
+    return outcome(await(new Call.Transact(parts, terms)), writes);
+  }
+
+  /// A node with a full disk accepts deletes, but no transactions.
+  private Commit deleteEach(List<ItemWrite> writes, Map<Key, Condition> conditions) {
+    if (writes.stream().anyMatch(write -> write.value() != null)) {
+      return new Commit.Rejected(
+          "the disk is full: only reads and deletes are accepted until space is freed", false);
+    }
+    for (ItemWrite write : writes) {
+      Condition read = writes.size() == 1 ? conditions.get(write.key()) : null;
+      Commit outcome =
+          outcome(
+              await(
+                  write.call(
+                      table.name(),
+                      fenced(read == null ? new Condition.Always() : read),
+                      terms(Intent.INTERNAL))),
+              List.of(write));
+      if (!(outcome instanceof Commit.Applied)) {
+        return outcome;
+      }
+    }
+    return new Commit.Applied();
+  }
+
+  private Commit outcome(Reply reply, List<ItemWrite> writes) {
+    Version version = written(reply);
+    if (version != null) {
+      cache.committed(writes, version);
+      return new Commit.Applied();
+    }
+    return switch (reply) {
+      case Reply.Written(Outcome.Rejected _, _) -> new Commit.Conflict();
+      case Reply.Written(Outcome.Aborted aborted, _) when aborted.isCollision() ->
+          new Commit.Conflict();
+      case Reply.Written(Outcome.Aborted aborted, _) when aborted.why().contains(LOCK) ->
+          throw new Resignation("another node has taken over", false);
+      case Reply.Written(Outcome.Aborted aborted, _) -> new Commit.Rejected(aborted.why(), true);
+      case Reply.Failed(Failure failure)
+          when failure.reason() == Failure.Reason.LIMIT
+              || failure.reason() == Failure.Reason.BAD_REQUEST ->
+          new Commit.Rejected(failure.message(), false);
+      default -> throw Resignation.of(reply);
+    };
+  }
+}

@@ -1,0 +1,42 @@
+package dev.gamut.redis.executor;
+
+import dev.gamut.redis.command.Job;
+
+/// A job that an executor has received. Compared by identity.
+public final class Task {
+  public final SessionId session;
+  public final long number;
+  public final long connection;
+
+  final String principal;
+  final Job job;
+
+  /// Whether an earlier executor may have committed it.
+  public final boolean isResent;
+
+  /// Whether it must not block. Changed only while no group has the task.
+  public boolean isCancelled;
+
+  /// Whether it restores the elements of its session's reply with this number.
+  boolean isUndo;
+
+  public Task(
+      SessionId session,
+      long number,
+      long connection,
+      String principal,
+      Job job,
+      boolean isResent) {
+    this.session = session;
+    this.number = number;
+    this.connection = connection;
+    this.principal = principal;
+    this.job = job;
+    this.isResent = isResent;
+  }
+
+  /// Returns whether the job may wait for another client.
+  public boolean mayBlock() {
+    return job instanceof Job.Command command && command.command().mayBlock();
+  }
+}

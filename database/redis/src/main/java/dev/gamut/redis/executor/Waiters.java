@@ -1,0 +1,90 @@
+package dev.gamut.redis.executor;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.redis.command.Job;
+import dev.gamut.redis.command.WouldBlock;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The blocked commands of a database. Those for one key are served in the order of their arrival.
+/// The changes of an attempt can be rolled back.
+final class Waiters {
+  private final Map<Bytes, NavigableMap<Long, Waiter>> byKey = new HashMap<>();
+  private final Map<Task, Waiter> byTask = new LinkedHashMap<>();
+  private final Deque<Runnable> rollback = new ArrayDeque<>();
+  private long lastOrder;
+
+  /// @param job what runs when one of the keys has changed
+  record Waiter(long order, Task task, WouldBlock.Wait details, Job job) {}
+
+  boolean isEmpty() {
+    return byTask.isEmpty();
+  }
+
+  void add(Task task, WouldBlock.Wait details, Job job) {
+    Waiter waiter = new Waiter(++lastOrder, task, details, job);
+    link(waiter);
+    rollback.push(() -> unlink(waiter));
+  }
+
+  /// Removes a task, and returns whether it was waiting.
+  boolean remove(Task task) {
+    Waiter waiter = byTask.get(task);
+    if (waiter != null) {
+      unlink(waiter);
+      rollback.push(() -> link(waiter));
+    }
+    return waiter != null;
+  }
+
+  void removeAll(SessionId session) {
+    byTask.keySet().stream()
+        .filter(task -> task.session.equals(session))
+        .toList()
+        .forEach(this::remove);
+  }
+
+  /// Returns the first waiter for a key that arrived after the given order, or null.
+  @Nullable Waiter next(Bytes key, long afterOrder) {
+    NavigableMap<Long, Waiter> queue = byKey.get(key);
+    Map.Entry<Long, Waiter> next = queue == null ? null : queue.higherEntry(afterOrder);
+    return next == null ? null : next.getValue();
+  }
+
+  void commit() {
+    rollback.clear();
+  }
+
+  void rollBack() {
+    while (!rollback.isEmpty()) {
+      rollback.pop().run();
+    }
+  }
+
+  private void link(Waiter waiter) {
+    byTask.put(waiter.task(), waiter);
+    waiter
+        .details()
+        .keys()
+        .forEach(
+            key -> byKey.computeIfAbsent(key, _ -> new TreeMap<>()).put(waiter.order(), waiter));
+  }
+
+  private void unlink(Waiter waiter) {
+    byTask.remove(waiter.task());
+    for (Bytes key : waiter.details().keys()) {
+      byKey.computeIfPresent(
+          key,
+          (_, queue) -> {
+            queue.remove(waiter.order());
+            return queue.isEmpty() ? null : queue;
+          });
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package dev.gamut.server.redis;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.redis.cluster.Ticket;
+import dev.gamut.redis.protocol.Resp;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The replies of one connection in the order of its commands, from their arrival until they are
+/// written to the socket.
+final class ReplyQueue {
+  private static final int OUTPUT_SIZE_MAX = 64 << 10;
+
+  private final Channel channel;
+  private final ArrayDeque<Slot> slots = new ArrayDeque<>();
+
+  /// Of the replies that are not written yet.
+  private long size;
+
+  private long sentBytes;
+  private int heldCount;
+
+  /// The last string that was a reply by itself.
+  private Bytes lastString = Bytes.EMPTY;
+
+  /// The place of one reply.
+  static final class Slot {
+    /// What is left to send; null until the reply has arrived.
+    private @Nullable Deque<Bytes> parts;
+
+    private long size;
+    private JobRouter.@Nullable HeldReply held;
+  }
+
+  ReplyQueue(Channel channel) {
+    this.channel = channel;
+  }
+
+  boolean isEmpty() {
+    return slots.isEmpty();
+  }
+
+  int count() {
+    return slots.size();
+  }
+
+  long size() {
+    return size;
+  }
+
+  long sentBytes() {
+    return sentBytes;
+  }
+
+  /// Returns whether the executor is waiting for replies to be written.
+  boolean hasHolds() {
+    return heldCount > 0;
+  }
+
+  /// Reserves the place of the next command's reply.
+  Slot add() {
+    slots.add(new Slot());
+    return slots.getLast();
+  }
+
+  /// Reserves a place before that of the last command, which may wait indefinitely.
+  Slot addBeforeLast() {
+    Slot last = slots.removeLast();
+    Slot added = add();
+    slots.add(last);
+    return added;
+  }
+
+  /// Removes the place of the last command, which gets no reply.
+  void removeLast() {
+    slots.removeLast();
+  }
+
+  /// Stores a reply. A large string is not copied, so many reads of one key share it.
+  @SuppressWarnings("ReferenceEquality")
+  void fill(Slot slot, Resp reply, boolean isResp3, JobRouter.@Nullable HeldReply held) {
+    slot.size = RespReader.WORD_OVERHEAD;
+    slot.parts = new ArrayDeque<>(1);
+    if (reply instanceof Resp.Bulk(Bytes string) && string.length() > OUTPUT_SIZE_MAX) {
+      slot.parts.addAll(RespWriter.around(string));
+      slot.size += string.array() == lastString.array() ? 0 : string.length();
+      lastString = string;
+    } else {
+      slot.parts.add(RespWriter.encode(reply, isResp3));
+      slot.size += slot.parts.getFirst().length();
+    }
+    slot.held = held;
+    heldCount += held == null ? 0 : 1;
+    size += slot.size;
+  }
+
+  /// Lets the executor continue although replies are not written, for a client that sends a whole
+  /// pipeline before it reads.
+  void releaseFlow() {
+    for (Slot slot : List.copyOf(slots)) {
+      if (slot.held != null && slot.held.hold() == Ticket.Hold.FLOW) {
+        take(slot).release().accept(false);
+      }
+    }
+  }
+
+  private JobRouter.HeldReply take(Slot slot) {
+    JobRouter.HeldReply held = requireNonNull(slot.held);
+    slot.held = null;
+    heldCount--;
+    return held;
+  }
+
+  /// Discards all replies.
+  void clear() {
+    List<Slot> discarded = List.copyOf(slots);
+    slots.clear();
+    size = 0;
+    discarded.stream()
+        .filter(slot -> slot.held != null)
+        .forEach(slot -> take(slot).release().accept(false));
+  }
+
+  /// Writes what is ready. Netty copies it to memory outside the heap, so it gets a little at a
+  /// time.
+  void send() {
+    while (channel.isWritable() && first() != null) {
+      ByteBuf out = channel.alloc().ioBuffer();
+      List<JobRouter.HeldReply> written = new ArrayList<>(0);
+      for (Deque<Bytes> parts = first();
+          parts != null && out.readableBytes() < OUTPUT_SIZE_MAX;
+          parts = first()) {
+        Bytes bytes = parts.removeFirst();
+        int length = Math.min(bytes.length(), OUTPUT_SIZE_MAX);
+        out.writeBytes(bytes.array(), bytes.offset(), length);
+        if (length < bytes.length()) {
+          parts.addFirst(bytes.slice(length, bytes.length()));
+        } else if (parts.isEmpty()) {
+          Slot done = slots.removeFirst();
+          size -= done.size;
+          if (done.held != null) {
+            written.add(take(done));
+          }
+        }
+      }
+      sentBytes += out.readableBytes();
+      if (written.isEmpty()) {
+        var _ = channel.writeAndFlush(out, channel.voidPromise());
+      } else {
+        var _ =
+            channel
+                .writeAndFlush(out)
+                .addListener(
+                    write -> written.forEach(each -> each.release().accept(write.isSuccess())));
+      }
+    }
+    if (slots.isEmpty()) {
+      lastString = Bytes.EMPTY;
+    }
+  }
+
+  /// Returns what is to be sent next, or null while that has not arrived.
+  private @Nullable Deque<Bytes> first() {
+    return slots.isEmpty() ? null : slots.getFirst().parts;
+  }
+}
