@@ -1,12 +1,12 @@
-"""redis-py, its lock, Celery's result store and the rate limiters of `limits`, pointed at Gamut.
+"""Uses redis-py, its lock and the rate limiters of `limits` with Gamut.
 
-REDIS_URL is rediss://USER:TOKEN@localhost:PORT, and REDIS_CA the file of the cluster's authority.
+REDIS_URL is rediss://USER:TOKEN@HOST:PORT, and REDIS_CA is the cluster's CA certificate.
 """
+
 import os
 
 import limits
 import redis
-from celery import Celery
 
 url = f"{os.environ['REDIS_URL']}/0?ssl_cert_reqs=required&ssl_ca_certs={os.environ['REDIS_CA']}"
 
@@ -27,26 +27,20 @@ for protocol in (2, 3):
         assert client.ttl("py:lock") > 10
     assert not client.exists("py:lock")
 
-try:
-    client.lpush("py:queue", "job")
-    raise AssertionError("there are no lists")
-except redis.ResponseError as refusal:
-    assert "sorted set" in str(refusal)
-
-# Celery's usual Redis backend publishes each result. This one stores it, and callers poll.
-results = Celery(broker="memory://", backend="gamut_backend:PollingBackend+" + url)
-results.backend.store_result("task-1", {"sum": 3}, "SUCCESS")
-assert results.AsyncResult("task-1").get(timeout=5) == {"sum": 3}
-results.AsyncResult("task-1").forget()
+batch = client.pipeline()
+for i in range(10_000):
+    batch.set(f"py:page:{i}", "x" * 100, ex=60)
+assert all(batch.execute())
+assert client.delete(*(f"py:page:{i}" for i in range(10_000))) == 10_000
 
 storage = limits.storage.storage_from_string(url)
 for strategy in (
     limits.strategies.FixedWindowRateLimiter,
+    limits.strategies.MovingWindowRateLimiter,
     limits.strategies.SlidingWindowCounterRateLimiter,
 ):
     limiter, limit = strategy(storage), limits.parse("3/hour")
-    limiter.clear(limit, "ann")
     assert [limiter.hit(limit, "ann") for _ in range(4)] == [True, True, True, False]
-    limiter.clear(limit, "ann")
+    assert storage.reset() > 0
 
-print("redis-py, Celery and limits: done")
+print("redis-py and limits: done")

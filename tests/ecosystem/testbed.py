@@ -54,6 +54,7 @@ class Testbed:
         port = free_ports(16)
         self.native = [f"localhost:{port + 2 * i}" for i in range(3)]
         self.http = [f"localhost:{port + 2 * i + 1}" for i in range(3)]
+        self.redis = [f"localhost:{port + 10 + i}" for i in range(3)]
         self.credentials = self.directory / "app"
         try:
             self._cleanup.callback(self.gamut, "down", check=False)

@@ -22,5 +22,10 @@
       <artifactId>spring-session-data-redis</artifactId>
       <version>4.2.0</version>
     </dependency>
+    <dependency>
+      <groupId>org.redisson</groupId>
+      <artifactId>redisson</artifactId>
+      <version>4.8.0</version>
+    </dependency>
   </dependencies>
 </project>

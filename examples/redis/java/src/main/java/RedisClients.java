@@ -10,11 +10,25 @@ import java.nio.file.Files;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.redisson.Redisson;
+import org.redisson.api.RBucket;
+import org.redisson.api.RLock;
+import org.redisson.api.RMapCache;
+import org.redisson.api.RRateLimiter;
+import org.redisson.api.RateType;
+import org.redisson.api.RedissonClient;
+import org.redisson.config.Config;
 import org.springframework.cache.Cache;
 import org.springframework.data.redis.cache.RedisCacheConfiguration;
 import org.springframework.data.redis.cache.RedisCacheManager;
@@ -28,7 +42,7 @@ import org.springframework.session.data.redis.RedisSessionRepository;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Transaction;
 
-/// Jedis, Lettuce, Spring Session and Spring Cache, pointed at Gamut.
+/// Uses Jedis, Lettuce, Redisson, Spring Session and Spring Cache with Gamut.
 ///
 /// `REDIS_URL` is `rediss://USER:TOKEN@localhost:PORT`, and `REDIS_CA` the file of the cluster's
 /// authority.
@@ -46,6 +60,7 @@ public final class RedisClients {
     trustAuthority();
     jedis();
     lettuce();
+    redisson();
     LettuceConnectionFactory factory =
         new LettuceConnectionFactory(
             LettuceConnectionFactory.createRedisConfiguration(URL),
@@ -62,7 +77,7 @@ public final class RedisClients {
     } finally {
       factory.destroy();
     }
-    System.out.println("Jedis, Lettuce, Spring Session and Spring Cache: done");
+    System.out.println("Jedis, Lettuce, Redisson, Spring Session and Spring Cache: done");
   }
 
   private static void jedis() {
@@ -87,6 +102,45 @@ public final class RedisClients {
       expect(null, commands.set("lettuce:lock", "other", SetArgs.Builder.nx()));
       commands.hset("lettuce:user", Map.of("name", "Ann"));
       expect(Map.of("name", "Ann"), commands.hgetall("lettuce:user"));
+    }
+  }
+
+  private static void redisson() throws Exception {
+    Config config = new Config();
+    config
+        .setPassword(URI.create(URL).getUserInfo().split(":", 2)[1])
+        .setSslTrustManagerFactory(trust());
+    config
+        .useSingleServer()
+        .setAddress("rediss://" + URI.create(URL).getHost() + ":" + URI.create(URL).getPort());
+    RedissonClient redisson = Redisson.create(config);
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      RLock lock = redisson.getLock("redisson:lock");
+      RBucket<Integer> count = redisson.getBucket("redisson:count");
+      count.set(0);
+      Callable<Object> increment =
+          () -> {
+            lock.lock();
+            try {
+              count.set(count.get() + 1);
+              return true;
+            } finally {
+              lock.unlock();
+            }
+          };
+      for (Future<Object> each : threads.invokeAll(Collections.nCopies(40, increment))) {
+        each.get();
+      }
+      expect(40, count.get());
+
+      RMapCache<String, String> cache = redisson.getMapCache("redisson:cache");
+      cache.put("apples", "red", 1, TimeUnit.MINUTES);
+      expect("red", cache.get("apples"));
+      RRateLimiter limiter = redisson.getRateLimiter("redisson:limiter");
+      limiter.setRate(RateType.OVERALL, 2, Duration.ofHours(1));
+      expect(List.of(true, false), List.of(limiter.tryAcquire(2), limiter.tryAcquire()));
+    } finally {
+      redisson.shutdown();
     }
   }
 
@@ -120,7 +174,7 @@ public final class RedisClients {
     }
   }
 
-  private static void trustAuthority() throws Exception {
+  private static TrustManagerFactory trust() throws Exception {
     KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
     trusted.load(null, null);
     try (InputStream in = Files.newInputStream(AUTHORITY.toPath())) {
@@ -130,8 +184,12 @@ public final class RedisClients {
     TrustManagerFactory trust =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     trust.init(trusted);
+    return trust;
+  }
+
+  private static void trustAuthority() throws Exception {
     SSLContext context = SSLContext.getInstance("TLS");
-    context.init(null, trust.getTrustManagers(), null);
+    context.init(null, trust().getTrustManagers(), null);
     SSLContext.setDefault(context);
   }
 }

@@ -35,7 +35,8 @@ final class DeterminismRules {
     "dev.gamut.jobs",
     "dev.gamut.jobs.copy",
     "dev.gamut.jobs.index",
-    "dev.gamut.jobs.turn"
+    "dev.gamut.jobs.turn",
+    "dev.gamut.redis.."
   };
 
   private static final JavaClasses GAMUT =
@@ -43,9 +44,12 @@ final class DeterminismRules {
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages(Stream.of(DETERMINISTIC).map(name -> name.replace("..", "")).toList());
 
-  /// An exception is what an interface fails with, and an interface without methods does nothing.
+  /// Exceptions, marker interfaces and streams over arrays perform no I/O.
   private static final DescribedPredicate<JavaClass> HARMLESS =
-      DescribedPredicate.or(assignableTo(Throwable.class), type(java.io.Serializable.class));
+      DescribedPredicate.or(
+          assignableTo(Throwable.class),
+          type(java.io.Serializable.class),
+          type(java.io.ByteArrayInputStream.class));
 
   private static final DescribedPredicate<JavaClass> WORLD =
       resideInAnyPackage(
@@ -79,8 +83,13 @@ final class DeterminismRules {
   /// Has threads, of which one works at a time: what they do happens in one order.
   private static final String BATON = "dev.gamut.world.BatonSteps";
 
+  /// The production implementation of `Steps`, which no simulation uses.
+  private static final String THREAD_STEPS = "dev.gamut.world.ThreadSteps";
+
   private static final DescribedPredicate<JavaClass> HAS_NO_THREADS =
-      DescribedPredicate.describe("pass no baton", type -> !type.getName().startsWith(BATON));
+      DescribedPredicate.describe(
+          "pass no baton",
+          type -> !type.getName().startsWith(BATON) && !type.getName().equals(THREAD_STEPS));
 
   /// [TestMode] reads the JVM's options once, into a constant that is the same in every simulation.
   private static final DescribedPredicate<JavaClass> IS_NOT_TEST_MODE =

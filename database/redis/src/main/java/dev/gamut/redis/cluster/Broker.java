@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// others, and an executor's node sends each message, after its commit, to those that want it.
 ///
 /// A Redis client learns of missed messages only by losing its connection. So a node disconnects
-/// its subscribers when it loses an executor's node, or regains a node that has published
-/// meanwhile.
+/// its subscribers when it loses or cannot reach an executor, and when it regains a node that has
+/// published meanwhile.
 public final class Broker {
   /// A node that is this far behind is cut off, so that messages do not pile up for it.
   private static final long BACKLOG_BYTES_MAX = 32 << 20;
@@ -130,13 +130,14 @@ public final class Broker {
         });
   }
 
-  /// @param mayHavePublished whether the peer was executing a database
-  void broken(NodeId peer, boolean mayHavePublished) {
+  void broken(NodeId peer) {
     subscriptions.removeAll(peer);
-    if (mayHavePublished) {
-      Set<Subscriber> all = new LinkedHashSet<>();
-      local.forEach((_, subscribers) -> all.addAll(subscribers.keySet()));
-      all.forEach(Subscriber::interrupted);
-    }
+  }
+
+  /// Tells this node's subscribers that they may have missed messages.
+  void interrupt() {
+    Set<Subscriber> all = new LinkedHashSet<>();
+    local.forEach((_, subscribers) -> all.addAll(subscribers.keySet()));
+    all.forEach(Subscriber::interrupted);
   }
 }

@@ -100,13 +100,17 @@ final class Forwarder implements Route.Listener {
         send(unsent.removeFirst());
       }
     } else if (service.restriction(table) != null) {
+      route.idle();
       reroute();
     } else if (host.catalog().table(table) == null) {
+      route.idle();
       if (!unsent.isEmpty()) {
         missing.resolve();
       }
     } else if (host.support() == RedisHost.Support.COMPLETE) {
       route.look();
+    } else {
+      route.idle();
     }
   }
 
@@ -344,6 +348,11 @@ final class Forwarder implements Route.Listener {
   public List<Long> outstanding() {
     done.clear();
     return List.copyOf(tickets.keySet());
+  }
+
+  @Override
+  public void missedMessages() {
+    service.broker().interrupt();
   }
 
   @Override

@@ -139,7 +139,7 @@ public final class RedisService {
 
   /// Ends the hold on a reply.
   ///
-  /// @param wasDelivered whether the reply was written to the client
+  /// @param wasDelivered whether the client has received the reply
   public void release(Ticket ticket, boolean wasDelivered) {
     forwarder(ticket.table).release(ticket, wasDelivered);
   }
@@ -226,11 +226,8 @@ public final class RedisService {
     public void broken(NodeId peer, long heardNanos) {
       ports.remove(peer);
       executors.broken(peer);
-      boolean wasExecutor = false;
-      for (Forwarder each : forwarders.values()) {
-        wasExecutor |= each.route.broken(peer, heardNanos);
-      }
-      broker.broken(peer, wasExecutor);
+      broker.broken(peer);
+      forwarders.values().forEach(each -> each.route.broken(peer, heardNanos));
     }
 
     @Override

@@ -19,6 +19,9 @@ final class Route {
 
   private static final long OPEN_NANOS_MAX = 7_000_000_000L;
 
+  /// A node that is unreachable for longer may have become the executor meanwhile.
+  private static final long CUT_OFF_NANOS = 1_000_000_000L;
+
   private final RedisHost host;
   private final Peers peers;
   private final GatewayIdentity identity;
@@ -33,6 +36,11 @@ final class Route {
   private boolean isRetryScheduled;
   private int attempts;
 
+  /// When the gateway was last attached, and whether it has since been cut off for long.
+  private long attachedNanos;
+
+  private boolean isCutOff;
+
   /// When the target was chosen, or last known to lead.
   private long confirmedNanos;
 
@@ -45,6 +53,9 @@ final class Route {
 
     void opened();
 
+    /// An executor may have published messages that this node has not received.
+    void missedMessages();
+
     /// @param isInDoubt whether the executor may have committed jobs without a reply
     /// @param sinceNanos from when it may have given the gateway up
     void closed(boolean isInDoubt, long sinceNanos);
@@ -56,6 +67,7 @@ final class Route {
     this.identity = identity;
     this.table = table;
     this.listener = listener;
+    this.attachedNanos = host.nanos();
   }
 
   /// Returns the executor's node, or null if the gateway is not attached.
@@ -70,6 +82,11 @@ final class Route {
 
   void send(Message message) {
     peers.send(requireNonNull(target), message);
+  }
+
+  /// Records that the database has no executor to be cut off from.
+  void idle() {
+    attachedNanos = host.nanos();
   }
 
   /// Compares the target with what the local replica knows of the leader.
@@ -92,6 +109,13 @@ final class Route {
 
   private void steer(@Nullable NodeId leader, List<NodeId> replicas) {
     long now = host.nanos();
+    if (!isOpen
+        && !isCutOff
+        && now - attachedNanos > CUT_OFF_NANOS
+        && !replicas.stream().allMatch(peers::isUp)) {
+      isCutOff = true;
+      listener.missedMessages();
+    }
     if (target == null) {
       NodeId next =
           leader != null ? leader : hint != null ? hint : replicas.get(attempts % replicas.size());
@@ -135,6 +159,10 @@ final class Route {
   void opened() {
     isOpen = true;
     attempts = 0;
+    if (isCutOff) {
+      listener.missedMessages();
+    }
+    isCutOff = false;
     listener.opened();
   }
 
@@ -144,17 +172,18 @@ final class Route {
     close(moved.isInDoubt(), host.nanos());
   }
 
-  /// Returns whether the node was the target.
-  boolean broken(NodeId node, long heardNanos) {
-    boolean isTarget = node.equals(target);
-    if (isTarget) {
+  void broken(NodeId node, long heardNanos) {
+    if (node.equals(target)) {
       trouble = "node " + node + " is unreachable";
       close(true, heardNanos);
     }
-    return isTarget;
   }
 
   private void close(boolean isInDoubt, long sinceNanos) {
+    if (isOpen && isInDoubt) {
+      listener.missedMessages();
+    }
+    attachedNanos = isOpen ? host.nanos() : attachedNanos;
     target = null;
     isOpen = false;
     listener.closed(isInDoubt, sinceNanos);

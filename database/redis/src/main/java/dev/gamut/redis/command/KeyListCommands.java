@@ -81,7 +81,7 @@ final class KeyListCommands {
           from == null
               ? 0
               : ByteBuffer.wrap(from.toByteArray()).getLong() >>> ScanOptions.CURSOR_SHIFT;
-    } while (from != null && cursor <= options.cursor());
+    } while (from != null && (cursor <= options.cursor() || found.size() < options.pageCount()));
     found.removeIf(key -> !options.match().matches(key));
     if (!options.type().isEmpty()) {
       keys.prefetch(found);

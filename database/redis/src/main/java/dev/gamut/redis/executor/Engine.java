@@ -86,6 +86,7 @@ public final class Engine {
       try {
         state.staged.recover(reserve);
       } catch (MalformedException e) {
+        state.access.requireFence();
         String problem =
             "a large commit cannot be finished: "
                 + e.getMessage()

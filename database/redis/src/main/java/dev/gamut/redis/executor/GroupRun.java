@@ -120,6 +120,7 @@ final class GroupRun {
       if (conflicts == 0) {
         return conflict(attempt);
       }
+      state.access.requireFence();
       state.host.report(
           database.table().name(), "a collection is damaged: " + e.getMessage(), null);
       error =

@@ -41,10 +41,11 @@ final class StagedCommit {
   /// @param stampMillis from when relative TTLs count
   /// @param valueSizeMax the table's limit
   TableAccess.Commit commit(WriteSet set, long stampMillis, int valueSizeMax) {
+    // The slice with the last write removes the marker, so there must be one.
+    List<ItemWrite> given = set.writes().isEmpty() ? List.of(TableAccess.NO_CHANGE) : set.writes();
     int chunks = 0;
     TableAccess.Commit outcome = new TableAccess.Commit.Applied();
-    List<ItemWrite> writes =
-        set.writes().stream().map(write -> absolute(write, stampMillis)).toList();
+    List<ItemWrite> writes = given.stream().map(write -> absolute(write, stampMillis)).toList();
     int chunkBytes = Math.min(valueSizeMax, entryBytes / 2);
     ByteWriter out = new ByteWriter().u8(FORMAT);
     for (Iterator<ItemWrite> left = writes.iterator(); out.size() > 0 && isApplied(outcome); ) {

@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 /// executor's fencing token, so it fails once a newer executor has started. Methods throw
 /// [Resignation] if the table is unavailable.
 final class TableAccess {
+  /// Deletes an item that never exists.
+  static final ItemWrite NO_CHANGE = ItemWrite.delete(InternalKeys.of("fence"));
+
   private static final String LOCK = "gamut.redis.executor";
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
 
@@ -96,8 +99,7 @@ final class TableAccess {
   }
 
   private Reply deleteNothing(Condition condition) {
-    return await(
-        new Call.Delete(table.name(), InternalKeys.of("fence"), condition, terms(Intent.INTERNAL)));
+    return await(new Call.Delete(table.name(), NO_CHANGE.key(), condition, terms(Intent.INTERNAL)));
   }
 
   /// Excludes all earlier executors. The token is a log index, so no other executor has it. A
@@ -121,6 +123,11 @@ final class TableAccess {
       }
     }
     throw Resignation.of(reply);
+  }
+
+  /// Resigns if a newer executor has started. Its writes can make the items look inconsistent.
+  void requireFence() {
+    var _ = commit(List.of(), Map.of());
   }
 
   private Condition fenced(Condition and) {
@@ -235,8 +242,7 @@ final class TableAccess {
   /// Commits writes and checks conditions in one log entry.
   Commit commit(List<ItemWrite> given, Map<Key, Condition> conditions) {
     // A write carries the fencing token, so there must be one.
-    List<ItemWrite> writes =
-        given.isEmpty() ? List.of(ItemWrite.delete(InternalKeys.of("fence"))) : given;
+    List<ItemWrite> writes = given.isEmpty() ? List.of(NO_CHANGE) : given;
     if (host.isDiskFull()) {
       return deleteEach(writes, conditions);
     }

@@ -121,7 +121,7 @@ final class LuaLibrary {
     base.set("pcall", function(LuaLibrary::protectedCall));
     base.set("xpcall", function(LuaLibrary::handledCall));
     base.set("_VERSION", "Lua 5.1");
-    base.set("error", function("si", LUAJ.get("error")::invoke));
+    base.set("error", function("si", LuaLibrary::raise));
     base.set("tonumber", function("-i", LuaNumbers::parse));
     base.set("tostring", function(in -> LuaFormat.text(in.checkvalue(1))));
     base.set("unpack", function("-ii", LuaLibrary::unpack));
@@ -160,9 +160,35 @@ final class LuaLibrary {
         : LUAJ.get("assert").invoke(in.arg1(), LuaNumbers.toText(in.arg(2)));
   }
 
+  private static Varargs raise(Varargs in) {
+    throw in.arg1().isstring() && in.optint(2, 1) > 0
+        ? new LuaError(in.tojstring(1))
+        : new LuaError(in.arg1());
+  }
+
+  /// Returns the message of an error with its position written as Lua does.
+  static String message(LuaError error) {
+    return String.valueOf(error.getMessage())
+        .replaceFirst("^@?(user_script:\\d+) ", "$1: ")
+        .replaceFirst("\n$", "");
+  }
+
+  private static Varargs tryCall(LuaValue function, Varargs arguments) {
+    try {
+      return LuaValue.varargsOf(LuaValue.TRUE, function.invoke(arguments));
+    } catch (LuaError e) {
+      LuaValue thrown = e.getMessageObject();
+      boolean isPositioned =
+          thrown == null
+              || (thrown instanceof LuaString && thrown.tojstring().equals(e.getMessage()));
+      return LuaValue.varargsOf(
+          LuaValue.FALSE, isPositioned ? LuaValue.valueOf(message(e)) : thrown);
+    }
+  }
+
   /// As in Redis, the error of a command is returned as its message, not as a table.
   private static Varargs protectedCall(Varargs in) {
-    Varargs result = LUAJ.get("pcall").invoke(in);
+    Varargs result = tryCall(in.checkvalue(1), in.subargs(2));
     return !result.arg1().toboolean()
             && result.arg(2) instanceof LuaTable error
             && error.rawget("err").isstring()
@@ -171,7 +197,7 @@ final class LuaLibrary {
   }
 
   private static Varargs handledCall(Varargs in) {
-    Varargs result = LUAJ.get("pcall").invoke(in.arg1());
+    Varargs result = tryCall(in.arg1(), LuaValue.NONE);
     return result.arg1().toboolean()
         ? result
         : LuaValue.varargsOf(LuaValue.FALSE, in.checkfunction(2).call(result.arg(2)));

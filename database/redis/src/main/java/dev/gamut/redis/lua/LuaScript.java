@@ -142,7 +142,7 @@ public final class LuaScript {
       String message =
           thrown != null && thrown.istable() && thrown.rawget("err").isstring()
               ? thrown.rawget("err").tojstring()
-              : "ERR " + String.valueOf(e.getMessage()).strip();
+              : "ERR " + LuaLibrary.message(e);
       return new Resp.Fault(message);
     } catch (StackOverflowError _) {
       throw new AttemptAborted("has too many nested calls");

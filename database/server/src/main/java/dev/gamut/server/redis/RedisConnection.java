@@ -345,6 +345,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
       close();
       return;
     }
+    replies.confirmDelivery();
     ReplyQueue.Slot slot = replies.add();
     long size = dispatcher.sizeOf(name, received);
     boolean runsAlone = dispatcher.runsAlone(name);

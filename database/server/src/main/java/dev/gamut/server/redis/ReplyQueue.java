@@ -11,12 +11,17 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The replies of one connection in the order of its commands, from their arrival until they are
 /// written to the socket.
 final class ReplyQueue {
   private static final int OUTPUT_SIZE_MAX = 64 << 10;
+
+  /// A popped element counts as delivered after this time, even if its client sends nothing.
+  private static final long CONFIRMATION_MILLIS = 1_000;
 
   private final Channel channel;
   private final ArrayDeque<Slot> slots = new ArrayDeque<>();
@@ -26,6 +31,11 @@ final class ReplyQueue {
 
   private long sentBytes;
   private int heldCount;
+
+  /// The reply of a pop that is written, until [#confirmDelivery].
+  private JobRouter.@Nullable HeldReply unconfirmed;
+
+  private @Nullable Future<?> confirmation;
 
   /// The last string that was a reply by itself.
   private Bytes lastString = Bytes.EMPTY;
@@ -120,6 +130,7 @@ final class ReplyQueue {
 
   /// Discards all replies.
   void clear() {
+    confirmDelivery();
     List<Slot> discarded = List.copyOf(slots);
     slots.clear();
     size = 0;
@@ -157,12 +168,36 @@ final class ReplyQueue {
         var _ =
             channel
                 .writeAndFlush(out)
-                .addListener(
-                    write -> written.forEach(each -> each.release().accept(write.isSuccess())));
+                .addListener(write -> written.forEach(each -> written(each, write.isSuccess())));
       }
     }
     if (slots.isEmpty()) {
       lastString = Bytes.EMPTY;
+    }
+  }
+
+  /// A worker such as Celery's records a popped job before it asks for the next. Until then, the
+  /// job would be lost with this node, so it still counts as undelivered.
+  private void written(JobRouter.HeldReply held, boolean isSuccess) {
+    if (isSuccess && held.hold() == Ticket.Hold.DELIVERY && channel.isActive()) {
+      confirmDelivery();
+      unconfirmed = held;
+      confirmation =
+          channel
+              .eventLoop()
+              .schedule(this::confirmDelivery, CONFIRMATION_MILLIS, TimeUnit.MILLISECONDS);
+    } else {
+      held.release().accept(isSuccess);
+    }
+  }
+
+  /// Records that the client has the elements of its last pop, because it has moved on.
+  void confirmDelivery() {
+    JobRouter.HeldReply held = unconfirmed;
+    if (held != null) {
+      unconfirmed = null;
+      requireNonNull(confirmation).cancel(false);
+      held.release().accept(true);
     }
   }
 

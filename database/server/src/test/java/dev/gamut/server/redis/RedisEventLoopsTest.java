@@ -103,7 +103,7 @@ final class RedisEventLoopsTest {
       results.addAll(List.of(client.next(), client.next(), client.next()));
     }
     // On a busy machine, a run can exceed the time limit of scripts.
-    results.removeIf(result -> result.endsWith("or two seconds"));
+    results.removeIf(result -> result.endsWith("five seconds"));
     assertEquals(Set.of(":20000"), new HashSet<>(results));
   }
 

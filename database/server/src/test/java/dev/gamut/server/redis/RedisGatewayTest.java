@@ -81,11 +81,14 @@ final class RedisGatewayTest {
     assertHas(
         "Redis commands are rejected",
         objectionsToConverting(TableSpec.leaderless("redis").lastWriterWins()).toString());
-    assertEquals(List.of(), objectionsToConverting(TableSpec.consensus("redis")));
+    assertEquals(List.of(), objectionsToConverting(TableSpec.consensus("redis").withPartitions(1)));
     client.ask("scan 0");
-    assertEquals(
-        List.of("Redis SCAN commands are rejected"),
-        objectionsToConverting(TableSpec.consensus("redis").byRange()));
+    assertHas(
+        "Redis SCAN commands are rejected",
+        objectionsToConverting(TableSpec.consensus("redis").byRange()).toString());
+    assertEquals(":1", client.ask("lpush converted job"));
+    assertHas(
+        "Redis lists, streams", objectionsToConverting(TableSpec.consensus("redis")).toString());
   }
 
   private boolean isPipelineInOrder() throws IOException {
@@ -245,8 +248,13 @@ final class RedisGatewayTest {
     assertHas("exceeds", client.ask("setrange half 1048576 x"));
     List<String> answers =
         client.pipeline(
-            List.of(doubled + "a", "hset big b 1", doubled + "c", "hset big d 1", "hlen big"));
-    assertHas("-ERR", answers.get(2));
+            List.of(
+                doubled + "a",
+                "hset big b 1",
+                doubled.replace("600000", "1100000") + "c",
+                "hset big d 1",
+                "hlen big"));
+    assertHas("the limit is 1,048,576", answers.get(2));
     assertEquals(List.of(":1", ":3"), answers.subList(3, 5));
   }
 
@@ -262,6 +270,8 @@ final class RedisGatewayTest {
             "local function f() return 1 + f() end f()",
             "local s, t = ('x'):rep(4e6), {} for i = 1, 1e4 do t[i] = s end table.sort(t)",
             "local e, t = {ok = ('x'):rep(4e6)}, {} for i = 1, 100 do t[i] = e end return t",
+            "return ('a'):rep(40):match(('a*'):rep(40) .. 'b')",
+            "return cjson.decode('[' .. ('[],'):rep(1e6) .. '1]')",
             "local t = {} t[1] = t return t")) {
       List<String> answers =
           client.pipeline(
@@ -287,12 +297,6 @@ final class RedisGatewayTest {
   }
 
   @Test
-  void aScriptCanTestForAMissingLibrary() throws IOException {
-    assertEquals(":0", client.ask("eval 'if cjson then return 1 end return 0' 0"));
-    assertHas("'cjson' is not defined", client.ask("eval 'return cjson.encode(1)' 0"));
-  }
-
-  @Test
   void infoCountsASmallKeyspaceAndEstimatesALargeOne() throws IOException {
     client.pipeline(List.of("flushdb", "set a 1", "set b 2 ex 1000"));
     assertHas("db0:keys=2,expires=1,", client.ask("info keyspace"));
@@ -305,13 +309,13 @@ final class RedisGatewayTest {
   }
 
   @Test
-  void aScriptReachesNothingButItsKeys() throws IOException {
+  void aScriptReachesNothingButTheDatabase() throws IOException {
     for (String name :
         List.of(
             "os", "io", "require", "load", "dofile", "luajava", "getmetatable", "string.dump")) {
       assertHas("'" + name + "' is not defined", client.ask("eval 'return " + name + "' 0"));
     }
-    assertHas("add it to KEYS", client.ask("eval \"return redis.call('get', 'other')\" 0"));
+
     client.ask("eval 'string.len = nil left = 1' 0");
     assertEquals(":2", client.ask("eval \"return ('ab'):len() * string.len('a')\" 0"));
     assertHas("'left' is not defined", client.ask("eval 'return left' 0"));
@@ -319,8 +323,8 @@ final class RedisGatewayTest {
 
   @Test
   void whatIsNotOfferedSaysWhatToUse() throws IOException {
-    assertHas("ZADD and ZPOPMIN", client.ask("lpush queue job"));
-    assertHas("gamut watch", client.ask("subscribe news"));
+    assertHas("SADD and SCARD", client.ask("pfadd visitors ann"));
+    assertHas("gamut watch", client.ask("monitor"));
     assertHas("unknown command 'a b'", client.ask("\"a\\nb\"").replace("\\n", " "));
     assertEquals("+PONG", client.ask("ping"));
   }

@@ -59,7 +59,7 @@ final class RespClient implements AutoCloseable {
     }
     String head = line.toString().stripTrailing();
     char type = head.charAt(0);
-    int count = "$*~%".indexOf(type) < 0 ? -1 : Integer.parseInt(head.substring(1));
+    int count = "$*~%>".indexOf(type) < 0 ? -1 : Integer.parseInt(head.substring(1));
     if (count < 0) {
       return head;
     }

@@ -50,6 +50,9 @@ public final class ServerCluster {
       return "";
     }
 
+    /// Starts what runs beside a node in its process; on the node's loop.
+    default void started(SimulatedProcess process, Node node) {}
+
     /// Who gets the connections of clients in a node's place.
     default Connection.Handler clients(SimulatedProcess process, Connection.Handler node) {
       return node;
@@ -125,6 +128,7 @@ public final class ServerCluster {
         () -> {
           running.put(self, node);
           node.start();
+          setup.started(process, node);
         });
   }
 }

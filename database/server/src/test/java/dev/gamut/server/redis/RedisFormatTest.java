@@ -1,0 +1,75 @@
+package dev.gamut.server.redis;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Key;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
+import dev.gamut.wire.CatalogChange;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Reads internal items as an earlier build has stored them. Each line of the sample has a
+/// partition key, a sort key, a kind and a value in hexadecimal, separated by tabs.
+final class RedisFormatTest {
+  @Test
+  void format1StaysReadable(@TempDir Path folder) throws IOException {
+    try (RealRedisNode node = RealRedisNode.start(folder);
+        RespClient client = node.connect()) {
+      // The table becomes a database only when it is complete, as after a restore.
+      node.gamut().createTable(TableSpec.consensus("sample").withPartitions(1));
+      for (String line :
+          Files.readAllLines(Path.of("src", "test", "resources", "redis-format-1.txt"))) {
+        List<String> fields = List.of(line.split("\t", -1));
+        Value value =
+            new Value(
+                Value.Kind.valueOf(fields.get(2)),
+                Bytes.wrap(HexFormat.of().parseHex(fields.get(3))));
+        assertTrue(
+            node.gamut()
+                .table("sample")
+                .put(Key.of(fields.get(0), fields.get(1)), value)
+                .isApplied());
+      }
+      assertInstanceOf(
+          Reply.Changed.class,
+          node.gamut()
+              .send(
+                  new Call.Change(
+                      new CatalogChange.RenameTable("sample", "redis"), 10_000_000_000L))
+              .join());
+      assertEquals(
+          List.of(
+              "\"v130\"",
+              ":1",
+              "[\"m2\" \"m3\"]",
+              ":130",
+              "[\"e129\" \"e130\"]",
+              "[[\"2-0\" [\"f\" \"v\"]]]",
+              "[:1 \"1-0\" \"1-0\" [[\"ann\" \"1\"]]]",
+              "\"applied\"",
+              "[\"jobs\" \"undelivered\"]"),
+          client.pipeline(
+              List.of(
+                  "hget hash f130",
+                  "sismember set m7",
+                  "zrange zset 1 2",
+                  "zrank zset " + "x".repeat(60),
+                  "lrange list -2 -1",
+                  "xrange stream 2 +",
+                  "xpending stream g",
+                  "get staged",
+                  "blpop jobs 20")));
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package dev.gamut.server.redis;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Text;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
+import dev.gamut.model.Acknowledgement;
+import dev.gamut.model.TableSpec;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Large collections and batches, and how they relate to the table that stores them.
+@Timeout(value = 120, unit = TimeUnit.SECONDS)
+final class RedisLargeDataTest {
+  private final RealRedisNode node;
+  private final RespClient client;
+
+  RedisLargeDataTest(@TempDir Path folder) throws IOException {
+    node = RealRedisNode.start(folder);
+    client = node.connect();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    client.close();
+    node.close();
+  }
+
+  private void fill(String key, int count) throws IOException {
+    assertEquals(
+        "$-1",
+        client.ask(
+            Text.format(
+                "eval \"for i = 1, %d do redis.call('hset', KEYS[1], i, i) redis.call('sadd', KEYS[2], i)"
+                    + " redis.call('zadd', KEYS[3], i, i) redis.call('rpush', KEYS[4], i) redis.call('xadd', KEYS[5], i, 'f', i) end\" 5 %2$s:h %2$s:s %2$s:z %2$s:l %2$s:x",
+                count, key)));
+  }
+
+  private List<Reply.Row> rows() {
+    Call scan =
+        new Call.Scan(
+            "redis",
+            new ScanRange.All(),
+            PageRequest.first(10_000),
+            ReadTerms.within(10_000_000_000L));
+    return assertInstanceOf(Reply.Page.class, node.gamut().send(scan).join()).rows();
+  }
+
+  private void awaitItems(int count) {
+    while (rows().size() != count) {
+      LockSupport.parkNanos(20_000_000);
+    }
+  }
+
+  private static void assertHas(String part, String reply) {
+    assertTrue(reply.contains(part), reply);
+  }
+
+  @Test
+  void aCollectionIsADocumentUntilItIsLarge() throws IOException {
+    client.ask("rpush small a b");
+    assertEquals(
+        Optional.of("{\"@list\":[\"a\",\"b\"]}"), node.gamut().table("redis").get("small").text());
+    fill("big", 300);
+    assertHas("\"type\":\"hash\"", node.gamut().table("redis").get("big:h").text().orElseThrow());
+    assertTrue(rows().size() > 5 * 300);
+    assertEquals(":6", client.ask("dbsize"));
+    assertEquals("[\"0\" [\"big:z\"]]", client.ask("scan 0 type zset"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "del a:h a:s a:z a:l a:x",
+        "flushdb",
+        "eval \"for _, key in ipairs(redis.call('keys', '*')) do redis.call('pexpire', key, 1) end\" 0"
+      })
+  void aDeletedCollectionLeavesNothingBehind(String deletion) throws IOException {
+    fill("a", 300);
+    client.ask(deletion);
+    awaitItems(0);
+  }
+
+  @Test
+  void theSweepSparesARenamedCollection() throws IOException {
+    fill("a", 300);
+    client.pipeline(List.of("rename a:h kept", "mset a:s 1 a:z 1 a:l 1 a:x 1"));
+    // Four strings, and the header, registry entry and fields of the hash.
+    awaitItems(4 + 2 + 300);
+    assertEquals("\"300\"", client.ask("hget kept 300"));
+  }
+
+  @Test
+  void aScanOfALargeHashReturnsEveryField() throws IOException {
+    fill("a", 300);
+    Set<String> found = new HashSet<>();
+    String cursor = "0";
+    do {
+      List<String> page =
+          List.of(
+              client
+                  .ask("hscan a:h " + cursor + " count 37")
+                  .replaceAll("[\\[\\]\"]", "")
+                  .strip()
+                  .split(" ", -1));
+      assertTrue(page.size() <= 1 + 2 * 37);
+      cursor = page.getFirst();
+      found.addAll(page.subList(1, page.size()));
+    } while (!cursor.equals("0"));
+    assertEquals(300, found.size());
+    assertEquals(299, new HashSet<>(List.of(client.ask("spop a:s 299").split(" ", -1))).size());
+    assertEquals(":1", client.ask("scard a:s"));
+  }
+
+  @Test
+  void aLargeDocumentOfAnEarlierReleaseIsConvertedByItsNextWrite() throws IOException {
+    node.gamut().createTable(TableSpec.consensus("redis").withPartitions(1));
+    String members =
+        IntStream.range(0, 40_000)
+            .mapToObj(i -> "\"m" + i + "\":" + i)
+            .collect(Collectors.joining(","));
+    assertTrue(
+        node.gamut().table("redis").putJson("board", "{\"@zset\":{" + members + "}}").isApplied());
+    assertEquals(
+        List.of(":39999", ":1", ":40000"),
+        client.pipeline(
+            List.of("zrank board m39999", "zadd board -1 first", "zrank board m39999")));
+    assertHas("@redis", node.gamut().table("redis").get("board").text().orElseThrow());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 600})
+  void aBatchOfTenThousandKeysWorksOnAnAsyncTable(int valueSize) throws IOException {
+    node.gamut()
+        .createTable(TableSpec.singleLeader("redis").with(Acknowledgement.ASYNC).withPartitions(1));
+    List<String> batch = new ArrayList<>(List.of("multi"));
+    IntStream.range(0, 10_000)
+        .forEach(i -> batch.add("set k" + i + " " + "x".repeat(valueSize) + " ex 600"));
+    batch.add("exec");
+    assertHas("+OK]", client.pipeline(batch).getLast());
+    assertEquals(":10000", client.ask("dbsize"));
+    assertTrue(client.number("ttl k9999") > 500);
+    assertEquals("+OK", client.ask("flushdb"));
+    awaitItems(0);
+  }
+
+  @Test
+  void aTableWithSeveralPartitionsNamesTheConversionThatItNeeds() throws IOException {
+    node.gamut().createTable(TableSpec.consensus("redis"));
+    assertEquals(":1", client.ask("hset user name ann"));
+    String tooMany =
+        IntStream.range(0, 501).mapToObj(i -> " k" + i + " 1").collect(Collectors.joining());
+    for (String command :
+        List.of(
+            "lpush queue job",
+            "blpop queue 0",
+            "publish news 1",
+            "xadd events * f v",
+            "eval \"return redis.call('get', 'undeclared')\" 0",
+            "msetnx" + tooMany)) {
+      assertHas("gamut table alter redis --partitions 1", client.ask(command));
+    }
+  }
+}

@@ -1,0 +1,160 @@
+package dev.gamut.simulation.redis;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.base.RandomSource;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.call.ClientCore;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Right;
+import dev.gamut.model.TableSpec;
+import dev.gamut.node.Node;
+import dev.gamut.node.request.Mode;
+import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.cluster.RedisService;
+import dev.gamut.redis.data.KeyClock;
+import dev.gamut.redis.data.Meter;
+import dev.gamut.simulation.world.SimulatedProcess;
+import dev.gamut.world.Loop;
+import dev.gamut.world.Network;
+import dev.gamut.world.Steps;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a [RedisService] in the process of a simulated node.
+final class SimulatedRedisHost implements RedisHost, Meter {
+  private final SimulatedProcess process;
+  private final Node node;
+  private final ClientCore client;
+  private Mode mode = Mode.RECOVERING;
+
+  SimulatedRedisHost(SimulatedProcess process, Node node, List<String> addresses) {
+    this.process = process;
+    this.node = node;
+    String own = addresses.get(node.self().value() - 1);
+    List<String> ownFirst = new ArrayList<>(addresses);
+    Collections.rotate(ownFirst, -addresses.indexOf(own));
+    this.client =
+        new ClientCore(
+            loop(),
+            process.clock(),
+            process.entropy(),
+            process.dialer(),
+            process.steps(),
+            ClientConfig.of(ownFirst).withSite(own));
+  }
+
+  void start(RedisService service) {
+    node.gateways()
+        .listen(
+            new Network.Receiver() {
+              @Override
+              public void receive(NodeId from, Bytes frame) {
+                Bytes kept = frame.copy();
+                loop().post(() -> service.receive(from, kept));
+              }
+
+              @Override
+              public void ended(NodeId peer) {
+                loop().post(() -> service.ended(peer));
+              }
+            });
+    service.start();
+    poll();
+  }
+
+  private void poll() {
+    node.gateways().status(status -> mode = status.mode());
+    loop().schedule(nanos() + 500_000_000, this::poll);
+  }
+
+  boolean isAlive() {
+    return process.isAlive();
+  }
+
+  @Override
+  public NodeId self() {
+    return node.self();
+  }
+
+  @Override
+  public Loop loop() {
+    return process.loops().getFirst();
+  }
+
+  @Override
+  public Steps steps() {
+    return process.steps();
+  }
+
+  @Override
+  public RandomSource entropy() {
+    return process.entropy();
+  }
+
+  @Override
+  public Meter meter() {
+    return this;
+  }
+
+  @Override
+  public long nanos() {
+    return process.clock().monotonicNanos();
+  }
+
+  @Override
+  public long allocatedBytes() {
+    return 0;
+  }
+
+  @Override
+  public Catalog catalog() {
+    return node.catalog();
+  }
+
+  @Override
+  public Support support() {
+    return mode == Mode.RECOVERING ? Support.UNKNOWN : Support.COMPLETE;
+  }
+
+  @Override
+  public boolean isDiskFull() {
+    return mode == Mode.FULL || mode == Mode.UNWRITABLE;
+  }
+
+  @Override
+  public KeyClock clock(TableSpec table) {
+    return new KeyClock(process.clock().wall().latestMillis(), 0, table.ttlMillis(), true);
+  }
+
+  @Override
+  public boolean may(String principal, Right right, String table) {
+    return true;
+  }
+
+  @Override
+  public void call(String principal, Call call, Consumer<Reply> done) {
+    client.submit(call, reply -> loop().post(() -> done.accept(reply)));
+  }
+
+  @Override
+  public void send(NodeId to, Bytes frame) {
+    node.gateways().send(to, frame);
+  }
+
+  @Override
+  public void findLeader(PartitionId partition, Consumer<@Nullable NodeId> done) {
+    node.gateways().findLeader(partition, leader -> loop().post(() -> done.accept(leader)));
+  }
+
+  @Override
+  public void report(String table, String problem, @Nullable Throwable cause) {
+    throw new AssertionError(self() + " reports: " + problem, cause);
+  }
+}

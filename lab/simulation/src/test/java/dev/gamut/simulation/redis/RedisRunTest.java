@@ -1,0 +1,62 @@
+package dev.gamut.simulation.redis;
+
+import static dev.gamut.testing.InjectedBug.assertDetected;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Defect;
+import dev.gamut.simulation.event.FaultKind;
+import dev.gamut.simulation.event.FaultMix;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// The Redis executor under simulated faults. `-Dredis.seeds=FIRST-LAST` selects other seeds.
+@Tag("slow")
+final class RedisRunTest {
+  static LongStream seeds() {
+    List<String> range = List.of(System.getProperty("redis.seeds", "1-12").split("-", -1));
+    return LongStream.rangeClosed(
+        Long.parseLong(range.getFirst()), Long.parseLong(range.getLast()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void theGuaranteesHoldUnderFaults(long seed) {
+    assertTrue(RedisRun.run(seed).steps() > 1_000, "the clients make progress");
+  }
+
+  @Test
+  void withoutFaultsNoJobIsDeliveredTwiceAndASeedReplays() {
+    RedisRun.Report report = RedisRun.run(3, FaultMix.quiet());
+    assertEquals(0, report.redeliveries());
+    assertEquals(report, RedisRun.run(3, FaultMix.quiet()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "REPLY_BEFORE_REDIS_COMMIT, acknowledged|linearizable",
+    "REPEAT_REDIS_COMMAND, a command runs once",
+    "SWEEP_LIVE_COLLECTION, a collection is damaged",
+    "SKIP_REDIS_WAKE_UP, no worker waits",
+    "LOSE_UNDELIVERED_POP, a popped job reaches a worker",
+    "ABANDON_REDIS_COMMIT, a large batch is atomic|a collection is damaged",
+    "SKIP_REDIS_FENCE, a command runs once|is damaged|is atomic|cannot be finished",
+    "SKIP_REDIS_READ_CHECK, the shared counter is linearizable",
+    "TRUST_REDIS_CACHE, the shared counter is linearizable",
+    "REORDER_REDIS_PIPELINE, in order|reordered|keeps its acknowledged"
+  })
+  void bugsAreDetected(Defect bug, String check) {
+    FaultMix mix =
+        FaultMix.quiet()
+            .with(FaultKind.PROCESS_KILLED, 12)
+            .with(FaultKind.POWER_LOST_BY_LEADER, 10)
+            .with(FaultKind.LEADER_PAUSED, 8)
+            .with(FaultKind.LINK_SLOW, 12);
+    assertDetected(bug, check, 40, seed -> RedisRun.run(seed, mix));
+  }
+}

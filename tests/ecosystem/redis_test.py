@@ -1,0 +1,80 @@
+"""Runs unmodified Redis libraries against a secure cluster. Started by .ci/redis."""
+
+import os
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+from testbed import Testbed, expect, kill, step, wait_for
+
+PROGRAMS = Path(sys.argv[1])
+JAVA = sys.argv[2]
+JOBS = 10_000
+CELERY = [sys.executable, "-m", "celery", "--app"]
+
+
+def run(*command):
+    subprocess.run(command, check=True, timeout=300)
+
+
+def examples(bed):
+    step("client libraries")
+    run(sys.executable, "clients.py")
+    run("node", "clients.js")
+    libraries = ["--enable-native-access=ALL-UNNAMED", "-cp", "java/target/dependency/*"]
+    run(JAVA, *libraries, "java/src/main/java/RedisClients.java")
+    run("node", "socketio.js")
+    step("job queues")
+    run("node", "bullmq.js")
+    run(sys.executable, "rq_jobs.py")
+    worker = bed.start("celery", [*CELERY, "celery_tasks", "worker", "--concurrency", 2])
+    run(sys.executable, "celery_tasks.py")
+    kill(worker)
+    worker = bed.start("sidekiq", ["sidekiq", "--require", "./sidekiq_jobs.rb"])
+    run("ruby", "sidekiq_jobs.rb")
+    kill(worker)
+
+
+def failover(bed, name, worker_command, producer_command):
+    """Kills each node twice. The producer ends once all its jobs are acknowledged."""
+    step(f"{name}: {JOBS} jobs while each node is killed in turn")
+    file = bed.directory / f"{name}.processed"
+    file.touch()
+
+    def processed():
+        return file.read_text().split()
+
+    environment = {"PROCESSED": str(file)}
+    worker = bed.start(f"{name}-worker", worker_command, environment)
+    producer = bed.start(f"{name}-producer", [*producer_command, JOBS], environment)
+    for turn in range(6):
+        count = len(processed())
+        assert count < JOBS, "the jobs ended before the faults"
+        wait_for("progress", lambda count=count: len(processed()) > count + JOBS // 40)
+        node = turn % 3 + 1
+        bed.gamut("kill", node)
+        time.sleep(1)
+        bed.gamut("start", node)
+    expect(producer.wait(300), 0, "the producer's exit code")
+    wait_for("every job", lambda: len(set(processed())) == JOBS, 240)
+    kill(worker)
+    step(f"{name}: none lost, {len(processed()) - JOBS} delivered again")
+
+
+with Testbed() as bed:
+    bed.gamut("table", "create", "redis", "--partitions", 1)
+    bed.gamut("user", "create", "shop", "--write", "redis", "--save", bed.directory / "shop")
+    token = (bed.directory / "shop" / "token").read_text().strip()
+    os.environ["REDIS_URL"] = f"rediss://shop:{token}@{bed.redis[0]}"
+    os.environ["REDIS_NODES"] = ",".join(bed.redis)
+    os.environ["REDIS_CA"] = str(bed.directory / "shop" / "ca.crt")
+    os.chdir(PROGRAMS)
+    examples(bed)
+    failover(
+        bed,
+        "Celery",
+        [*CELERY, "celery_failover", "worker", "--concurrency", 2],
+        [sys.executable, "celery_failover.py"],
+    )
+    failover(bed, "BullMQ", ["node", "bullmq_failover.js"], ["node", "bullmq_failover.js"])
