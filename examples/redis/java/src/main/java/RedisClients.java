@@ -137,7 +137,7 @@ public final class RedisClients {
       cache.put("apples", "red", 1, TimeUnit.MINUTES);
       expect("red", cache.get("apples"));
       RRateLimiter limiter = redisson.getRateLimiter("redisson:limiter");
-      limiter.setRate(RateType.OVERALL, 2, Duration.ofHours(1));
+      limiter.trySetRate(RateType.OVERALL, 2, Duration.ofHours(1));
       expect(List.of(true, false), List.of(limiter.tryAcquire(2), limiter.tryAcquire()));
     } finally {
       redisson.shutdown();

@@ -177,13 +177,12 @@ public sealed interface Call
       requireGiven(table, "table");
       requireGiven(key, "key");
       requireGiven(read, "read");
-      Invariant.require(
-          write == null
-              || write instanceof Put
-              || write instanceof Delete
-              || write instanceof Update,
-          "no write of one item: %s",
-          String.valueOf(write));
+      if (write != null) {
+        Invariant.require(
+            write instanceof Put || write instanceof Delete || write instanceof Update,
+            "no write of one item: %s",
+            write);
+      }
       Invariant.require(
           !(read instanceof Condition.Fenced), "only writes are fenced, not what was read%s", "");
     }
