@@ -6,6 +6,7 @@ import sys
 import time
 from pathlib import Path
 
+import redis_privileges
 from testbed import Testbed, expect, kill, step, wait_for
 
 PROGRAMS = Path(sys.argv[1])
@@ -70,6 +71,7 @@ with Testbed() as bed:
     os.environ["REDIS_NODES"] = ",".join(bed.redis)
     os.environ["REDIS_CA"] = str(bed.directory / "shop" / "ca.crt")
     os.chdir(PROGRAMS)
+    redis_privileges.check(bed)
     examples(bed)
     failover(
         bed,

@@ -26,7 +26,7 @@ public interface RedisHost {
   enum Support {
     /// Some have not reported their release yet.
     UNKNOWN,
-    /// Some run release 0.4.0 or earlier.
+    /// Some may run release 0.4.0 or earlier.
     PARTIAL,
     COMPLETE
   }

@@ -27,6 +27,7 @@ import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.TlsConfig;
 import dev.gamut.server.gateway.RequestMemoryLimiter;
 import dev.gamut.server.log.EventLog;
+import dev.gamut.server.redis.RedisCounters;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.Journal;
 import dev.gamut.storage.journal.RecoveredJournal;
@@ -38,6 +39,7 @@ import dev.gamut.world.Loop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -69,6 +71,8 @@ public final class ServerNode implements AutoCloseable {
   private final FatalHandler fatal;
   private final SiteLinks links;
   private final RequestMemoryLimiter gatewayMemory;
+  private final @Nullable Path directory;
+  private final RedisCounters redisCounters = new RedisCounters();
   private volatile Access access;
   private volatile Catalog catalog;
   private volatile boolean hasTableWork;
@@ -101,6 +105,7 @@ public final class ServerNode implements AutoCloseable {
     this.journal = setup.storage().journal();
     this.links = setup.links();
     this.fatal = setup.fatal();
+    this.directory = setup.storage().directory();
     this.gatewayMemory =
         new RequestMemoryLimiter(MemoryPlan.of(config).doorBytes(), config.redis() != null);
     this.access = new Access(settings.isOpen(), settings.firstCatalog(), List.of());
@@ -278,6 +283,16 @@ public final class ServerNode implements AutoCloseable {
   /// The memory budget of the node's gateways.
   public RequestMemoryLimiter gatewayMemory() {
     return gatewayMemory;
+  }
+
+  /// The data directory; null for a node without a disk.
+  public @Nullable Path directory() {
+    return directory;
+  }
+
+  /// The activity of the node's Redis port.
+  public RedisCounters redisCounters() {
+    return redisCounters;
   }
 
   /// The rights of all users, as this node knows them now; from any thread.

@@ -22,12 +22,17 @@ public final class Broker {
   /// A node that is this far behind is cut off, so that messages do not pile up for it.
   private static final long BACKLOG_BYTES_MAX = 32 << 20;
 
+  private static final long REPEAT_NANOS = 30_000_000_000L;
+
   final Subscriptions subscriptions;
 
   private final RedisHost host;
   private final Peers peers;
   private final TopicMap<Map<Subscriber, String>> local = new TopicMap<>();
+  private final Map<String, Event> events = new LinkedHashMap<>();
   private @Nullable Long publishedNanos;
+
+  private record Event(Publication message, long nanos) {}
 
   /// A connection with subscriptions. Its methods are called on the service's loop.
   public interface Subscriber {
@@ -56,7 +61,33 @@ public final class Broker {
         announce(new Message.Subscribed(topic, principal, true));
       }
     }
-    peers.syncAll(done);
+    peers.syncAll(
+        () -> {
+          done.run();
+          repeatEvents(subscriber, topics);
+        });
+  }
+
+  /// Publishes a Sentinel event about a master.
+  void announce(String master, Publication event) {
+    events.put(master, new Event(event, host.nanos()));
+    deliver(event);
+  }
+
+  /// A Sentinel client that subscribes to a pattern is disconnected by the failover that it awaits.
+  private void repeatEvents(Subscriber subscriber, List<Topic> topics) {
+    events.values().removeIf(each -> host.nanos() - each.nanos() > REPEAT_NANOS);
+    List<Runnable> deliveries = new ArrayList<>();
+    for (Event event : events.values()) {
+      local.forEachMatch(
+          event.message(),
+          (topic, _) -> {
+            if (topic.kind() == Topic.Kind.PATTERN && topics.contains(topic)) {
+              deliveries.add(() -> subscriber.deliver(topic, event.message()));
+            }
+          });
+    }
+    deliveries.forEach(Runnable::run);
   }
 
   /// Removes subscriptions. Once `done` runs, no node counts them.

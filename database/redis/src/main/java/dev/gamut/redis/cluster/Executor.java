@@ -4,6 +4,7 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Table;
 import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.WouldBlock;
 import dev.gamut.redis.executor.Engine;
 import dev.gamut.redis.executor.Output;
@@ -110,7 +111,8 @@ final class Executor {
     switch (message) {
       case Message.Run run -> enqueue(from, run);
       case Message.Cancel(_, long number) -> {
-        if (from.blocking.get(number) instanceof Task task) {
+        Task task = from.blocking.get(number);
+        if (task != null) {
           from.cancelled.add(number);
           controls.add(new Engine.Control.Cancel(task));
         }
@@ -280,6 +282,7 @@ final class Executor {
               to,
               new Message.Blocked(
                   to.number, task.number, details.timeoutMillis(), details.words()));
+      case Output.Woken(Task task, Job job) -> queue.add(new Queued(to, task.resume(job)));
     }
   }
 

@@ -58,7 +58,8 @@ final class Executors implements Shared {
         return;
       }
     }
-    if (message instanceof Message.Close && opening.get(node) instanceof Set<Long> pending) {
+    Set<Long> pending = opening.get(node);
+    if (message instanceof Message.Close && pending != null) {
       pending.remove(message.attachment());
     }
   }
@@ -97,7 +98,8 @@ final class Executors implements Shared {
   }
 
   void broken(NodeId node) {
-    if (opening.get(node) instanceof Set<Long> pending) {
+    Set<Long> pending = opening.get(node);
+    if (pending != null) {
       pending.clear();
     }
     running.values().forEach(executor -> executor.detach(node));

@@ -1,10 +1,11 @@
 package dev.gamut.redis.cluster;
 
-import dev.gamut.base.NodeId;
+import dev.gamut.base.Bytes;
 import dev.gamut.model.Limits;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.command.BlockingCommands;
 import dev.gamut.redis.command.Job;
+import dev.gamut.redis.command.WouldBlock;
 import dev.gamut.redis.lua.LuaScript;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
@@ -42,6 +43,9 @@ final class Forwarder implements Route.Listener {
 
   private final SequencedSet<Ticket> unsent = new LinkedHashSet<>();
   private long sentBytes;
+
+  /// The blocked commands that wait for the table to be created.
+  private final SequencedSet<Ticket> parked = new LinkedHashSet<>();
 
   /// The connections with a failed job that is not released yet, and how many those are.
   private final Map<Long, Integer> failed = new HashMap<>();
@@ -95,6 +99,11 @@ final class Forwarder implements Route.Listener {
 
   /// Sends what may be sent, or else works toward an executor.
   void proceed() {
+    if (!parked.isEmpty() && host.catalog().table(table) != null) {
+      parked.forEach(each -> each.waitingNanos = host.nanos());
+      parked.reversed().forEach(unsent::addFirst);
+      parked.clear();
+    }
     if (route.executor() != null) {
       while (!unsent.isEmpty() && sentBytes < WINDOW_BYTES) {
         send(unsent.removeFirst());
@@ -128,9 +137,7 @@ final class Forwarder implements Route.Listener {
   private void send(Ticket ticket) {
     acknowledge();
     for (Job.Command command :
-        route.executor() instanceof NodeId node && node.equals(host.self())
-            ? List.<Job.Command>of()
-            : ticket.job.commands()) {
+        host.self().equals(route.executor()) ? List.<Job.Command>of() : ticket.job.commands()) {
       LuaScript script = service.commands.scripts().calledBy(command);
       if (script != null && sentScripts.add(script.name())) {
         route.send(new Message.LoadScript(script.text()));
@@ -234,12 +241,14 @@ final class Forwarder implements Route.Listener {
       case Message.Opened _ -> route.opened();
       case Message.Moved moved -> route.moved(moved);
       case Message.Replied replied -> {
-        if (tickets.get(replied.number()) instanceof Ticket ticket && ticket.isSent) {
+        Ticket ticket = tickets.get(replied.number());
+        if (ticket != null && ticket.isSent) {
           replied(ticket, replied);
         }
       }
       case Message.Blocked blocked -> {
-        if (tickets.get(blocked.number()) instanceof Ticket ticket && ticket.isSent) {
+        Ticket ticket = tickets.get(blocked.number());
+        if (ticket != null && ticket.isSent) {
           blocked(ticket, blocked);
         }
       }
@@ -271,20 +280,34 @@ final class Forwarder implements Route.Listener {
     sentBytes -= ticket.isBlocked ? 0 : ticket.weight;
     ticket.isBlocked = true;
     ticket.isInDoubt = false;
-    ticket.job = service.commands.job(message.words());
-    if (ticket.timer == null
-        && message.timeoutMillis() > 0
-        && message.timeoutMillis() < Limits.TTL_MILLIS_MAX) {
+    await(ticket, message.words(), message.timeoutMillis());
+  }
+
+  /// Makes a command wait that blocks while the table does not exist.
+  void park(Ticket ticket, WouldBlock.Wait wait) {
+    if (ticket.isCancelled) {
+      answer(ticket, Resp.NIL_ARRAY);
+    } else {
+      unsent.remove(ticket);
+      parked.add(ticket);
+      await(ticket, wait.words(), wait.timeoutMillis());
+    }
+  }
+
+  private void await(Ticket ticket, List<Bytes> words, long timeoutMillis) {
+    ticket.job = service.commands.job(words);
+    if (ticket.timer == null && timeoutMillis > 0 && timeoutMillis < Limits.TTL_MILLIS_MAX) {
       ticket.timer =
           host.loop()
-              .schedule(
-                  ticket.submittedNanos + message.timeoutMillis() * 1_000_000,
-                  () -> cancel(ticket));
+              .schedule(ticket.submittedNanos + timeoutMillis * 1_000_000, () -> cancel(ticket));
     }
     ticket.listener.blocked();
   }
 
   void cancel(Ticket ticket) {
+    if (parked.remove(ticket)) {
+      answer(ticket, Resp.NIL_ARRAY);
+    }
     if (ticket.isSent && !ticket.isCancelled) {
       route.send(new Message.Cancel(route.attachment(), ticket.number));
     }
@@ -365,6 +388,7 @@ final class Forwarder implements Route.Listener {
   @Override
   public void closed(boolean isInDoubt, long sinceNanos) {
     unsent.clear();
+    parked.clear();
     for (Ticket ticket : tickets.values()) {
       if (ticket.isSent && !ticket.isInDoubt) {
         ticket.waitingNanos = isInDoubt || ticket.isBlocked ? sinceNanos : ticket.waitingNanos;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles the jobs of a database whose table the local catalog lacks. It confirms that the table
 /// does not exist, answers from an empty keyspace, and creates the table for the first job that
-/// needs it.
+/// writes. A blocked command does not, or an idle worker would recreate a dropped table.
 final class MissingTable implements ItemSource {
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
   private static final long CREATE_NANOS = 15_000_000_000L;
@@ -84,17 +84,21 @@ final class MissingTable implements ItemSource {
         forwarder.fail(ticket, "the table was dropped");
         continue;
       }
-      Resp reply = runOnEmpty(ticket.job);
-      if (reply == null) {
-        create(ticket);
-        return;
+      try {
+        Resp reply = runOnEmpty(ticket.job);
+        if (reply == null) {
+          create(ticket);
+          return;
+        }
+        forwarder.answer(ticket, reply);
+      } catch (WouldBlock blocked) {
+        forwarder.park(ticket, blocked.details());
       }
-      forwarder.answer(ticket, reply);
     }
     end(0);
   }
 
-  /// Returns null if the job writes, publishes or blocks.
+  /// Returns null if the job writes or publishes.
   private @Nullable Resp runOnEmpty(Job job) {
     TableSpec spec = specification();
     Keyspace keys =
@@ -108,8 +112,8 @@ final class MissingTable implements ItemSource {
     try {
       Resp reply = job.run(execution);
       return keys.changeCount() == 0 && execution.published().isEmpty() ? reply : null;
-    } catch (WouldBlock _) {
-      return null;
+    } catch (WouldBlock blocked) {
+      throw blocked;
     } catch (AttemptAborted aborted) {
       return aborted.answer();
     } catch (RuntimeException e) {

@@ -51,7 +51,8 @@ final class Peers implements Link.Listener {
   }
 
   boolean isUp(NodeId peer) {
-    return peer.equals(host.self()) || (links.get(peer) instanceof Link link && link.isUp());
+    Link link = links.get(peer);
+    return peer.equals(host.self()) || (link != null && link.isUp());
   }
 
   /// Sends a message, which is dropped if the link is down.
@@ -72,7 +73,8 @@ final class Peers implements Link.Listener {
 
   /// Breaks the link to a node that has fallen too far behind.
   void limitBacklog(NodeId peer, long bytesMax) {
-    if (links.get(peer) instanceof Link link && link.queuedBytes() > bytesMax) {
+    Link link = links.get(peer);
+    if (link != null && link.queuedBytes() > bytesMax) {
       link.reset();
     }
   }
@@ -130,7 +132,8 @@ final class Peers implements Link.Listener {
 
   /// The peer's process has probably ended.
   void ended(NodeId peer) {
-    if (links.get(peer) instanceof Link link && link.isUp()) {
+    Link link = links.get(peer);
+    if (link != null && link.isUp()) {
       link.reset();
     }
   }

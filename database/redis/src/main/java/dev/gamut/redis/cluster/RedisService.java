@@ -114,7 +114,7 @@ public final class RedisService {
   /// Returns why a database has no ordered executor, with the remedy, or null; from any thread.
   public @Nullable String restriction(String table) {
     if (host.support() == RedisHost.Support.PARTIAL) {
-      return "some nodes run an earlier release: upgrade all nodes first";
+      return "some nodes may run an earlier release: upgrade and start all nodes first";
     }
     Table found = host.catalog().table(table);
     RequestRules.Rejection rejection =
@@ -171,7 +171,8 @@ public final class RedisService {
     List<Address> addresses = new ArrayList<>();
     ports.forEach(
         (node, itsPort) -> {
-          if (itsPort != 0 && host.catalog().member(node) instanceof Member member) {
+          Member member = host.catalog().member(node);
+          if (itsPort != 0 && member != null) {
             String name = member.address().substring(0, member.address().lastIndexOf(':'));
             addresses.add(new Address(node, name.replaceAll("[\\[\\]]", ""), itsPort));
           }
@@ -195,7 +196,8 @@ public final class RedisService {
         String event =
             Text.format(
                 "%s %s %d %s %d", name, former.host(), former.port(), master.host(), master.port());
-        broker.deliver(new Publication("", Bytes.utf8("+switch-master"), Bytes.utf8(event), false));
+        broker.announce(
+            name, new Publication("", Bytes.utf8("+switch-master"), Bytes.utf8(event), false));
       }
     }
     return master;

@@ -92,11 +92,12 @@ public final class BlockingCommands {
     return reply;
   }
 
-  /// The end of a list from which a reply has taken elements that only its client will hold.
+  /// Where a reply has taken elements from that only its client will hold. The order is stored.
   public enum Taken {
     NOTHING,
     LEFT,
-    RIGHT;
+    RIGHT,
+    SORTED_SET;
 
     /// Classifies the reply to a job.
     public static Taken by(Job job, Resp reply) {
@@ -107,6 +108,7 @@ public final class BlockingCommands {
       return switch (command.name()) {
         case "blpop" -> LEFT;
         case "brpop" -> RIGHT;
+        case "bzpopmin", "bzpopmax", "bzmpop" -> SORTED_SET;
         case "blmpop" ->
             Arguments.word(words.get(Math.min(words.size() - 1, 3 + job.keys().size())))
                     .equals("left")
@@ -116,9 +118,12 @@ public final class BlockingCommands {
       };
     }
 
-    /// Returns the push that restores the list, for a reply that no client has received.
+    /// Returns the command that restores the elements, for a reply that no client has received.
     public Job undo(Resp reply, CommandTable table) {
       List<Resp> parts = ((Resp.Aggregate) reply).parts();
+      if (this == SORTED_SET) {
+        return table.job(addAgain(parts));
+      }
       List<Bytes> words =
           new ArrayList<>(
               List.of(
@@ -130,6 +135,24 @@ public final class BlockingCommands {
               : List.of(parts.getLast());
       values.reversed().forEach(value -> words.add(((Resp.Bulk) value).bytes()));
       return table.job(words);
+    }
+
+    /// A member that was added again meanwhile keeps its new score.
+    private static List<Bytes> addAgain(List<Resp> parts) {
+      List<Bytes> words =
+          new ArrayList<>(
+              List.of(
+                  Bytes.utf8("zadd"), ((Resp.Bulk) parts.getFirst()).bytes(), Bytes.utf8("nx")));
+      List<Resp> pairs =
+          parts.getLast() instanceof Resp.Aggregate several
+              ? several.parts()
+              : List.of(Resp.array(parts.subList(1, 3)));
+      for (Resp each : pairs) {
+        List<Resp> pair = ((Resp.Aggregate) each).parts();
+        words.add(Bytes.utf8(Numbers.text(((Resp.Real) pair.getLast()).value())));
+        words.add(((Resp.Bulk) pair.getFirst()).bytes());
+      }
+      return words;
     }
   }
 }

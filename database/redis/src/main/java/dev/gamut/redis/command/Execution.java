@@ -32,13 +32,13 @@ public final class Execution {
       return 0;
     }
 
-    /// Returns a mark for [#mayHaveBeenDeleted].
-    default long deletionMark() {
+    /// Starts watching a missing key, and returns a mark for [#mayHaveExisted].
+    default long markMissing(Bytes key) {
       return 0;
     }
 
-    /// Returns whether a key may have been deleted since a mark was taken.
-    default boolean mayHaveBeenDeleted(Bytes key, long mark) {
+    /// Returns whether a missing key may have existed since it was marked.
+    default boolean mayHaveExisted(Bytes key, long mark) {
       return false;
     }
   }

@@ -57,7 +57,7 @@ public sealed interface Job {
 
   /// The state of a key when it was watched.
   ///
-  /// @param mark see [Execution.Environment#deletionMark]
+  /// @param mark see [Execution.Environment#markMissing]
   record Watched(Bytes key, Version version, long mark) {
     private void write(ByteWriter out) {
       version.write(out.bytes(key).i64(mark));
@@ -73,7 +73,7 @@ public sealed interface Job {
       KeySlot slot = execution.keys().slot(key);
       return !slot.isChanged()
           && slot.version().equals(version)
-          && (slot.exists() || !execution.environment().mayHaveBeenDeleted(key, mark));
+          && (slot.exists() || !execution.environment().mayHaveExisted(key, mark));
     }
   }
 
@@ -83,10 +83,15 @@ public sealed interface Job {
     @Override
     public Resp run(Execution execution) {
       execution.keys().prefetch(keys);
-      long mark = execution.environment().deletionMark();
+
       ByteWriter out = new ByteWriter();
       out.list(
-          keys, key -> new Watched(key, execution.keys().slot(key).version(), mark).write(out));
+          keys,
+          key -> {
+            KeySlot slot = execution.keys().slot(key);
+            long mark = slot.exists() ? 0 : execution.environment().markMissing(key);
+            new Watched(key, slot.version(), mark).write(out);
+          });
       return Resp.of(out.take());
     }
 

@@ -86,8 +86,10 @@ final class KeyListCommands {
     if (!options.type().isEmpty()) {
       keys.prefetch(found);
       found.removeIf(
-          key ->
-              !(keys.get(key) instanceof RedisValue value && value.type().equals(options.type())));
+          key -> {
+            RedisValue value = keys.get(key);
+            return value == null || !value.type().equals(options.type());
+          });
     }
     return ScanOptions.page(cursor, found);
   }

@@ -39,9 +39,10 @@ public final class NotOffered {
               "every node serves all keys. Connect to any node as to a standalone server"),
           new Family(
               "acl", "manage users with `gamut user create` (docs/how-to/operate/security.md)"),
+          new Family("shutdown", "stop a node with `gamut stop`"),
           new Family(
-              "debug shutdown slowlog latency module",
-              "use `gamut status`, `gamut hot` and `gamut stop`"));
+              "debug slowlog latency module",
+              "use `gamut status`, `gamut hot` and `GET /v1/slow`"));
 
   private NotOffered() {}
 

@@ -37,7 +37,12 @@ public final class Scripts {
           "hello",
           "client",
           "config",
-          "wait");
+          "wait",
+          "select",
+          "flushdb",
+          "flushall",
+          "info",
+          "pubsub");
 
   /// The most recently used is last.
   private final LinkedHashMap<String, LuaScript> known = new LinkedHashMap<>(16, 0.75f, true);

@@ -27,8 +27,10 @@ final class StreamCommands {
         "xlen",
         2,
         Keys.ONE,
-        (keys, in) ->
-            Resp.of(keys.stream(in.next()) instanceof StreamValue stream ? stream.size() : 0));
+        (keys, in) -> {
+          StreamValue stream = keys.stream(in.next());
+          return Resp.of(stream == null ? 0 : stream.size());
+        });
     table.read("xrange", -4, Keys.ONE, (keys, in) -> range(keys, in, false));
     table.read("xrevrange", -4, Keys.ONE, (keys, in) -> range(keys, in, true));
   }
@@ -158,7 +160,7 @@ final class StreamCommands {
       throw RedisError.of("no such key");
     }
     StreamValue.Counters old = stream.counters();
-    
+
     RedisError.require(
         stream.size() == 0 || !stream.idAt(stream.size() - 1).isAfter(last),
         "The ID specified in XSETID is smaller than the target stream top item");

@@ -11,7 +11,6 @@ public final class WouldBlock extends RuntimeException {
   ///
   /// @param type of a value that can serve it
   /// @param timeoutMillis 0 for no limit
-
   /// @param words the command to run again, in which relative positions are resolved
   public record Wait(List<Bytes> keys, String type, long timeoutMillis, List<Bytes> words) {}
 

@@ -158,7 +158,7 @@ public final class Keyspace {
     }
     // Indexes see only documents, so a hash in an indexed table stays one for as long as possible.
     boolean isSmall =
-        value instanceof RedisValue.Hash && database.isIndexed()
+        (value instanceof RedisValue.Hash && database.isIndexed())
             ? ItemFormat.write(value).bytes().length() <= database.valueSizeMax()
             : value.fitsInline(
                 database.layout().inlineCount(),

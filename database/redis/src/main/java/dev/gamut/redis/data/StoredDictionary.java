@@ -125,9 +125,12 @@ final class StoredDictionary implements Dictionary {
   @Override
   public List<Map.Entry<Bytes, Bytes>> entries() {
     List<Map.Entry<Bytes, Bytes>> items =
-        elements.scan(FIRST, Math.clamp(size, 1, Integer.MAX_VALUE));
+        elements.scan(FIRST, Math.clamp(size + 1, 1, Integer.MAX_VALUE));
     if (items.size() != size) {
-      throw new Elements.Inconsistent("it has " + items.size() + " of " + size + " elements");
+      throw new Elements.Inconsistent(
+          items.size() > size
+              ? "it has more than its " + size + " elements"
+              : "it has " + items.size() + " of " + size + " elements");
     }
     return decode(items);
   }

@@ -34,6 +34,9 @@ final class Attempt {
   private static final long CHARGED_BYTES_MAX = 2 << 20;
   private static final long NANOS_MAX = 20_000_000;
 
+  private static final Resp STREAM_GONE =
+      new Resp.Fault("UNBLOCKED the stream key no longer exists");
+
   final Keyspace keys;
   final List<Output> outputs = new ArrayList<>();
   final List<Publication> published = new ArrayList<>();
@@ -193,7 +196,15 @@ final class Attempt {
       String wanted = waiter.details().type();
       // A reader of a consumer group gets an error when its stream is gone.
       boolean isOfGroup = waiter.job().commands().getFirst().command().name().equals("xreadgroup");
-      if (isOfGroup || (value != null && value.type().equals(wanted))) {
+      boolean isReady = value != null && value.type().equals(wanted);
+      if (isOfGroup && !isReady) {
+        finish(waiter.task(), STREAM_GONE, false);
+        state.waiters.remove(waiter.task());
+      } else if (isReady && wanted.equals("stream") && replyBytes > REPLY_BYTES_MAX) {
+        // Every reader gets the same entries, so the remaining replies need flow control.
+        outputs.add(new Output.Woken(waiter.task(), waiter.job()));
+        state.waiters.remove(waiter.task());
+      } else if (isReady) {
         try {
           execute(waiter.task(), waiter.job(), slot.key());
           state.waiters.remove(waiter.task());

@@ -17,7 +17,7 @@ final class EngineState implements Execution.Environment {
   final TableAccess access;
   final StagedCommit staged;
   final Sweeper sweeper;
-  final DeletionLog deletions;
+  final WatchedKeys watched;
   final Sessions sessions = new Sessions();
   final Waiters waiters = new Waiters();
 
@@ -30,7 +30,7 @@ final class EngineState implements Execution.Environment {
     this.access = new TableAccess(host, table);
     this.staged = new StagedCommit(access, tuning.entryBytes());
     this.sweeper = new Sweeper(access, tuning.entryBytes(), host.nanos());
-    this.deletions = new DeletionLog(random);
+    this.watched = new WatchedKeys(random);
   }
 
   @Override
@@ -39,12 +39,12 @@ final class EngineState implements Execution.Environment {
   }
 
   @Override
-  public long deletionMark() {
-    return deletions.mark();
+  public long markMissing(Bytes key) {
+    return watched.mark(key);
   }
 
   @Override
-  public boolean mayHaveBeenDeleted(Bytes key, long mark) {
-    return deletions.mayHaveBeenDeleted(key, mark);
+  public boolean mayHaveExisted(Bytes key, long mark) {
+    return !watched.hasMark(key, mark);
   }
 }

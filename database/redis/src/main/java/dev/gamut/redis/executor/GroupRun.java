@@ -65,7 +65,7 @@ final class GroupRun {
       Attempt attempt = attempt();
       if (attempt != null && settle(attempt)) {
         state.waiters.commit();
-        state.deletions.committed(attempt.keys.slots());
+        state.watched.committed(attempt.keys.slots());
         attempt.replies.forEach(
             (id, added) ->
                 added.forEach(each -> state.sessions.of(id).replies.put(each.number(), each)));
@@ -197,6 +197,7 @@ final class GroupRun {
     if (attempt.count <= 1
         && outcome instanceof TableAccess.Commit.Rejected(_, boolean isForSize)
         && isForSize) {
+      state.access.intent = Intent.ONE_PARTITION;
       outcome =
           state.staged.commit(set, attempt.keys.clock().stampMillis(), database.valueSizeMax());
     }

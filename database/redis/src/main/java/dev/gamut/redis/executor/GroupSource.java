@@ -169,7 +169,7 @@ final class GroupSource implements ItemSource {
     List<Key> doubtful = new ArrayList<>(List.of(InternalKeys.PENDING));
     used.forEach(
         (key, item) -> {
-          if (item == null && !(known(key) instanceof ItemCache.Entry entry && entry.isSettled())) {
+          if (item == null && !isSettled(key)) {
             doubtful.add(key);
           }
         });
@@ -184,6 +184,11 @@ final class GroupSource implements ItemSource {
     }
     cache.reset(position);
     return (isStrict && !hasScanned && (used.size() == 1 || isDivisible)) || isUnchanged(used);
+  }
+
+  private boolean isSettled(Key key) {
+    ItemCache.Entry entry = known(key);
+    return entry != null && entry.isSettled();
   }
 
   /// If a second read finds the same versions, all items had them at one moment between the two.

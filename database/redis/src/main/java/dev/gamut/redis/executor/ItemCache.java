@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// another interface or the deletion of an expired item, shows as a gap in the positions and
 /// empties it. So one linearizable read of the position validates every cached item.
 final class ItemCache {
-  private static final int ENTRY_OVERHEAD = 300;
+  private static final long ENTRY_OVERHEAD = 300;
 
   private final LinkedHashMap<Key, Entry> entries = new LinkedHashMap<>(64, 0.75f, true);
   private long bytes;

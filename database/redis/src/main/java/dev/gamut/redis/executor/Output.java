@@ -1,5 +1,6 @@
 package dev.gamut.redis.executor;
 
+import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.WouldBlock;
 import dev.gamut.redis.protocol.Resp;
 
@@ -13,4 +14,7 @@ public sealed interface Output {
 
   /// The task waits for another client.
   record Blocked(Task task, WouldBlock.Wait details) implements Output {}
+
+  /// The task no longer waits, and must be queued again to run this job.
+  record Woken(Task task, Job job) implements Output {}
 }

@@ -35,7 +35,8 @@ record StoredReply(
     long number = in.varint();
     long connection = in.varint();
     boolean wrote = in.bool();
-    BlockingCommands.Taken taken = in.constant("end of a list", BlockingCommands.Taken.values());
+    BlockingCommands.Taken taken =
+        in.constant("origin of popped elements", BlockingCommands.Taken.values());
     return new StoredReply(number, connection, RespCodec.read(in), wrote, taken);
   }
 }

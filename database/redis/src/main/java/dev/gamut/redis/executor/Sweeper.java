@@ -13,7 +13,6 @@ import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemFormat;
 import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.ItemWrite;
-import dev.gamut.redis.data.Keyspace;
 import dev.gamut.redis.data.RegistryEntry;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -80,6 +79,10 @@ final class Sweeper {
 
   private void delete() {
     long id = garbage.getFirst();
+    if (nextElement.isEmpty() && isOwned(id)) {
+      garbage.removeFirst();
+      return;
+    }
     int count = Math.clamp(entryBytes / 256, 1, DELETE_COUNT);
     ItemSource.Page page =
         access.scanInternal(InternalKeys.elementsOf(id), nextElement, count, true);
@@ -94,6 +97,26 @@ final class Sweeper {
         garbage.removeFirst();
       }
     }
+  }
+
+  /// Another interface may have copied a header, so that the deleted key was not the owner.
+  private boolean isOwned(long id) {
+    Bytes stored =
+        Defect.SWEEP_LIVE_COLLECTION.isPlanted()
+            ? null
+            : access.readValue(InternalKeys.registryOf(id));
+    try {
+      Key key = stored == null ? null : Key.of(RegistryEntry.read(stored).key());
+      return key != null
+          && Limit.fault(key) == null
+          && holds(access.read(List.of(key), Level.linearizable(), 0).getFirst(), id);
+    } catch (MalformedException _) {
+      return false;
+    }
+  }
+
+  private static boolean holds(TableAccess.Read read, long id) {
+    return read.item() != null && Objects.equals(ItemFormat.collectionOf(read.item().value()), id);
   }
 
   /// A table that keeps its changes limits how many bytes one entry may replace.
@@ -118,14 +141,10 @@ final class Sweeper {
     List<ItemWrite> adopted = new ArrayList<>();
     for (int done = 0; done < entries.size(); ) {
       List<Key> keys = entries.stream().skip(done).map(each -> Key.of(each.entry().key())).toList();
-      for (TableAccess.Read read :
-          access.read(keys, Level.linearizable(), Keyspace.UNRESERVED_BYTES_MAX)) {
+      for (TableAccess.Read read : access.readOwners(keys)) {
         Registered each = entries.get(done++);
         boolean isCopy = each.entry().isCopy(each.version());
-        boolean isLive =
-            read.item() != null
-                && Objects.equals(ItemFormat.collectionOf(read.item().value()), each.id())
-                && !Defect.SWEEP_LIVE_COLLECTION.isPlanted();
+        boolean isLive = holds(read, each.id()) && !Defect.SWEEP_LIVE_COLLECTION.isPlanted();
         if (isLive && isCopy) {
           adopted.add(
               new RegistryEntry(each.entry().key(), access.origin(), stampMillis)

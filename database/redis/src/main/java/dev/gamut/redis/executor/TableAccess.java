@@ -26,6 +26,7 @@ import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.ItemWrite;
+import dev.gamut.redis.data.Keyspace;
 import dev.gamut.wire.Intent;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -136,7 +137,16 @@ final class TableAccess {
 
   /// Reads items in order, and stops early once they amount to `bytesMax`.
   List<Read> read(List<Key> keys, Level level, long bytesMax) {
-    ReadTerms terms = new ReadTerms(level, true, TIMEOUT_NANOS).withIntent(Intent.INTERNAL);
+    return read(keys, level, bytesMax, Intent.INTERNAL);
+  }
+
+  /// Reads some keys of large collections, and declares that the table must keep its executor.
+  List<Read> readOwners(List<Key> keys) {
+    return read(keys, Level.linearizable(), Keyspace.UNRESERVED_BYTES_MAX, Intent.ONE_PARTITION);
+  }
+
+  private List<Read> read(List<Key> keys, Level level, long bytesMax, Intent declared) {
+    ReadTerms terms = new ReadTerms(level, true, TIMEOUT_NANOS).withIntent(declared);
     List<Reply> replies =
         host.steps().await(done -> readNext(keys, terms, bytesMax, new ArrayList<>(), done));
     List<Read> reads = new ArrayList<>(replies.size());

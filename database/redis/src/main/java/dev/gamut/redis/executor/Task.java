@@ -9,7 +9,7 @@ public final class Task {
   public final long connection;
 
   final String principal;
-  final Job job;
+  Job job;
 
   /// Whether an earlier executor may have committed it.
   public final boolean isResent;
@@ -33,6 +33,12 @@ public final class Task {
     this.principal = principal;
     this.job = job;
     this.isResent = isResent;
+  }
+
+  /// Replaces the job of a woken task, while no group has it. Returns this task.
+  public Task resume(Job resolved) {
+    job = resolved;
+    return this;
   }
 
   /// Returns whether the job may wait for another client.

@@ -4,6 +4,7 @@ import dev.gamut.redis.data.Keyspace;
 import dev.gamut.redis.protocol.AttemptAborted;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.function.Supplier;
 import org.luaj.vm2.Lua;
@@ -24,30 +25,42 @@ final class LuaBudget extends DebugLib {
   /// Calls and concatenations are always checked, because they can take much at once.
   private static final int INSTRUCTIONS_PER_CHECK = 256;
 
-  private static final long ALLOCATED_BYTES_MAX = 32 << 20;
+  private static final long LIVE_BYTES_MAX = 32 << 20;
+
+  /// The live values are measured after at least this many bytes of allocations.
+  private static final long MEASURE_BYTES_MIN = 8 << 20;
 
   private static final int DEPTH_MAX = 100;
 
   private final Deque<Frame> frames = new ArrayDeque<>();
   private final LuaOperands operands = new LuaOperands();
   private final Keyspace keys;
+  private final LuaValue globals;
 
   /// Allocations up to this count are not the script's.
   private long baseBytes;
 
   private int instructions;
 
+  /// After this many bytes of allocations, the live values may exceed the limit.
+  private long headroomBytes = LIVE_BYTES_MAX;
+
   private static final class Frame {
     final Prototype function;
+    final LuaClosure closure;
+    final Varargs arguments;
     final LuaValue[] registers;
 
-    Frame(Prototype function, LuaValue[] registers) {
-      this.function = function;
+    Frame(LuaClosure closure, Varargs arguments, LuaValue[] registers) {
+      this.function = closure.p;
+      this.closure = closure;
+      this.arguments = arguments;
       this.registers = registers;
     }
   }
 
-  LuaBudget(Keyspace keys) {
+  LuaBudget(Keyspace keys, LuaValue globals) {
+    this.globals = globals;
     this.keys = keys;
     this.baseBytes = keys.meter().allocatedBytes();
   }
@@ -74,7 +87,7 @@ final class LuaBudget extends DebugLib {
     if (frames.size() >= DEPTH_MAX) {
       throw new AttemptAborted("has more than 100 nested calls");
     }
-    frames.push(new Frame(closure.p, registers));
+    frames.push(new Frame(closure, arguments, registers));
   }
 
   @Override
@@ -101,13 +114,30 @@ final class LuaBudget extends DebugLib {
       throw new AttemptAborted("ran for more than 20 million instructions");
     }
     long allocated = keys.meter().allocatedBytes() - baseBytes;
-    if (allocated > ALLOCATED_BYTES_MAX) {
-      throw new AttemptAborted("used more than 32 MiB of memory");
-    }
     if (allocated > Keyspace.UNRESERVED_BYTES_MAX) {
       keys.reserveMemory();
     }
+    if (allocated > headroomBytes) {
+      measure();
+    }
     keys.checkTime();
+  }
+
+  /// Most allocations are temporary, so only what the script can still reach counts.
+  private void measure() {
+    LuaHeap heap = new LuaHeap();
+    heap.add(globals);
+    for (Frame frame : frames) {
+      heap.add(frame.closure);
+      heap.addAll(frame.arguments);
+      Arrays.stream(frame.registers).forEach(heap::add);
+    }
+    long live = heap.measure() + LuaPatternFunctions.bufferedBytes();
+    if (live > LIVE_BYTES_MAX) {
+      throw new AttemptAborted("used more than 32 MiB of memory");
+    }
+    headroomBytes = Math.max(MEASURE_BYTES_MIN, LIVE_BYTES_MAX - live);
+    baseBytes = keys.meter().allocatedBytes();
   }
 
   @Override

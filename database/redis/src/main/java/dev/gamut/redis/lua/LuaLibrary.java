@@ -145,7 +145,7 @@ final class LuaLibrary {
     LuaValue luaj = LUAJ.get("table");
     LuaTable tables = new LuaTable();
     tables.set("concat", function("-sii", LuaFormat::join));
-    tables.set("getn", function(in -> in.checktable(1).len()));
+    tables.set("getn", function(in -> LuaValue.valueOf(LuaTables.length(in.checktable(1)))));
     tables.set("maxn", function(LuaLibrary::highestIndex));
     tables.set("insert", luaj.get("insert"));
     tables.set("remove", function("-i", LuaLibrary::remove));
@@ -247,7 +247,7 @@ final class LuaLibrary {
   private static Varargs unpack(Varargs in) {
     LuaTable parts = in.checktable(1);
     int first = in.optint(2, 1);
-    int last = in.optint(3, parts.length());
+    int last = in.optint(3, LuaTables.length(parts));
     if ((long) last - first >= UNPACKED_COUNT_MAX) {
       throw new LuaError("too many results to unpack");
     }
@@ -300,7 +300,7 @@ final class LuaLibrary {
   }
 
   /// What is missing is an error that names it.
-  static LuaTable strict(LuaTable table, String prefix) {
+  private static LuaTable strict(LuaTable table, String prefix) {
     LuaValue missing =
         function(
             in -> {

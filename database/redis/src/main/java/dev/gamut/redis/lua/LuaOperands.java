@@ -7,6 +7,7 @@ import org.luaj.vm2.Lua;
 import org.luaj.vm2.LuaError;
 import org.luaj.vm2.LuaNumber;
 import org.luaj.vm2.LuaString;
+import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
 
 /// Makes LuaJ's operators behave like those of Lua 5.1. LuaJ has no extension point for its
@@ -51,6 +52,11 @@ final class LuaOperands {
         replace(c, isNan ? left : right, a, registers, constants);
       }
       case Lua.OP_UNM -> replace(b, number(registers[b]), a, registers, constants);
+      case Lua.OP_LEN -> {
+        if (registers[b] instanceof LuaTable table && LuaTables.length(table) != table.rawlen()) {
+          replace(b, LuaValue.valueOf(new byte[LuaTables.length(table)]), a, registers, constants);
+        }
+      }
       case Lua.OP_LT, Lua.OP_LE -> {
         LuaValue left = operand(b, registers, constants);
         LuaValue right = operand(c, registers, constants);

@@ -194,7 +194,7 @@ final class LuaPattern {
 
   private int frontier(int offset, int item) {
     if (symbol(item) != '[') {
-      throw new LuaError("missing '[' after '%f' in pattern");
+      throw new LuaError("a frontier pattern must be followed by '['");
     }
     int end = classEnd(item);
     int before = offset == 0 ? 0 : text.luaByte(offset - 1);

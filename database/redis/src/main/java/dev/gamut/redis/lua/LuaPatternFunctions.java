@@ -6,17 +6,27 @@ import org.luaj.vm2.LuaString;
 import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
+import org.luaj.vm2.lib.VarArgFunction;
 
 /// `string.find`, `string.match`, `string.gmatch` and `string.gsub`.
 final class LuaPatternFunctions {
   private static final String SPECIALS = "^$*+?.([%-";
 
+  /// The output of the calls of `gsub` that are waiting for a replacement function.
+  private static final ScopedValue<Long> BUFFERED_BYTES = ScopedValue.newInstance();
+
   private LuaPatternFunctions() {}
+
+  /// Returns the memory that unfinished calls on this thread hold beside their arguments.
+  static long bufferedBytes() {
+    return BUFFERED_BYTES.orElse(0L);
+  }
 
   static void addTo(LuaTable strings) {
     strings.set("find", LuaLibrary.function("ssi", in -> search(in, true)));
     strings.set("match", LuaLibrary.function("ssi", in -> search(in, false)));
-    strings.set("gmatch", LuaLibrary.function("ss", LuaPatternFunctions::iterate));
+    strings.set("gmatch", LuaLibrary.function("ss", Matches::new));
+    strings.set("gfind", strings.get("gmatch"));
     strings.set("gsub", LuaLibrary.function("sssi", LuaPatternFunctions::replaceAll));
   }
 
@@ -60,21 +70,35 @@ final class LuaPatternFunctions {
     return LuaValue.NIL;
   }
 
-  private static LuaValue iterate(Varargs in) {
-    LuaString text = in.checkstring(1);
-    LuaPattern pattern = new LuaPattern(text, in.checkstring(2));
-    int[] next = {0};
-    return LuaLibrary.function(
-        _ -> {
-          for (int start = next[0]; start <= text.length(); start++) {
-            int end = pattern.matchAt(start, 0);
-            if (end >= 0) {
-              next[0] = Math.max(end, start + 1);
-              return LuaValue.varargsOf(pattern.captures(start, end));
-            }
-          }
-          return LuaValue.NIL;
-        });
+  /// The iterator that `gmatch` returns.
+  private static final class Matches extends VarArgFunction implements LuaHeap.Holder {
+    private final LuaString text;
+    private final LuaString source;
+    private final LuaPattern pattern;
+    private int next;
+
+    Matches(Varargs in) {
+      text = in.checkstring(1);
+      source = in.checkstring(2);
+      pattern = new LuaPattern(text, source);
+    }
+
+    @Override
+    public Varargs invoke(Varargs arguments) {
+      for (int start = next; start <= text.length(); start++) {
+        int end = pattern.matchAt(start, 0);
+        if (end >= 0) {
+          next = Math.max(end, start + 1);
+          return LuaValue.varargsOf(pattern.captures(start, end));
+        }
+      }
+      return LuaValue.NIL;
+    }
+
+    @Override
+    public Varargs held() {
+      return LuaValue.varargsOf(text, source);
+    }
   }
 
   private static Varargs replaceAll(Varargs in) {
@@ -130,7 +154,8 @@ final class LuaPatternFunctions {
     LuaValue result =
         replacement.istable()
             ? replacement.get(pattern.capture(0, start, end))
-            : replacement.invoke(pattern.captures(start, end)).arg1();
+            : ScopedValue.where(BUFFERED_BYTES, bufferedBytes() + 2L * out.size())
+                .call(() -> replacement.invoke(pattern.captures(start, end)).arg1());
     append(result.toboolean() ? result : whole, out);
   }
 

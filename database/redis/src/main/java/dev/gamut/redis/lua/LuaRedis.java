@@ -53,7 +53,7 @@ final class LuaRedis {
       redis.set("LOG_" + LOG_LEVELS.get(i), i);
       redis.set("REPL_" + REPLICATION_MODES.get(i), i);
     }
-    return LuaLibrary.strict(redis, "redis.");
+    return redis;
   }
 
   private LuaValue call(Varargs in) {
@@ -198,6 +198,13 @@ final class LuaRedis {
     }
     if (table.rawget("ok") instanceof LuaString text) {
       return new Resp.Status(line(text));
+    }
+    if (table.rawget("big_number") instanceof LuaString text) {
+      return Resp.of(bytes(text));
+    }
+    if (table.rawget("verbatim_string") instanceof LuaTable verbatim
+        && verbatim.rawget("string") instanceof LuaString text) {
+      return Resp.of(bytes(text));
     }
     if (table.rawget("double") instanceof LuaNumber number) {
       return new Resp.Real(number.todouble());

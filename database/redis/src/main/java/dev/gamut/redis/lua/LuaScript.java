@@ -129,7 +129,7 @@ public final class LuaScript {
       List<Bytes> arguments,
       Function<List<Bytes>, Resp> commands) {
     Globals globals = LuaLibrary.globals(keyspace.random());
-    LuaBudget budget = new LuaBudget(keyspace);
+    LuaBudget budget = new LuaBudget(keyspace, globals);
     globals.debuglib = budget;
     LuaRedis redis = new LuaRedis(words -> budget.ofCommand(() -> commands.apply(words)));
     globals.rawset("KEYS", LuaRedis.strings(keys));

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An answer in the Redis protocol. RESP3 has all of these; RESP2 writes those that it lacks as
 /// arrays and strings. Immutable.
+@SuppressWarnings("ClassInitializationDeadlock")
 public sealed interface Resp {
   Resp OK = new Status("OK");
   Resp NIL = new Nil(false);

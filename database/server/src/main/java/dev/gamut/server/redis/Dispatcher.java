@@ -52,9 +52,8 @@ final class Dispatcher {
 
   /// Returns whether a command may wait for another client. No later one starts until it has ended.
   boolean mayBlock(String name) {
-    return !multi.isOpen()
-        && node.shared.commands.named(name) instanceof RedisCommand command
-        && command.mayBlock();
+    RedisCommand command = node.shared.commands.named(name);
+    return !multi.isOpen() && command != null && command.mayBlock();
   }
 
   /// Returns the bytes of the open transaction and of the subscriptions.

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -84,7 +85,7 @@ final class InfoCommand {
         "connected_clients:"
             + node.shared.connectionCount()
             + "\nblocked_clients:"
-            + node.shared.blockedCount.get()
+            + node.shared.counters.blocked.get()
             + "\n";
     return List.of(
         Map.entry("Server", server()),
@@ -105,8 +106,13 @@ final class InfoCommand {
         redis_mode:standalone
         tcp_port:%d
         uptime_in_seconds:%d
+        uptime_in_days:%d
         """,
-        ServerCommands.VERSION, Release.CURRENT, node.config().port(), node.shared.uptimeSeconds());
+        ServerCommands.VERSION,
+        Release.CURRENT,
+        node.config().port(),
+        node.shared.uptimeSeconds(),
+        TimeUnit.SECONDS.toDays(node.shared.uptimeSeconds()));
   }
 
   private static String memory() {

@@ -118,7 +118,7 @@ final class JobRouter {
 
     @Override
     public void blocked() {
-      node.shared.blockedCount.addAndGet(isBlocked ? 0 : 1);
+      node.shared.counters.blocked.addAndGet(isBlocked ? 0 : 1);
       isBlocked = true;
     }
 
@@ -149,7 +149,7 @@ final class JobRouter {
 
     private void end(Runnable next) {
       if (isBlocked) {
-        node.shared.blockedCount.decrementAndGet();
+        node.shared.counters.blocked.decrementAndGet();
       }
       session.onOwnLoop(
           () -> {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,10 @@ final class PubSubCommands implements Broker.Subscriber {
 
   /// What a subscription takes on every node, beside its name.
   private static final int TOPIC_OVERHEAD = 600;
+
+  private static final Pattern SENTINEL_EVENT =
+      Pattern.compile(
+          "[-+](switch-master|[so]down|slave|replica|sentinel|reboot|(slave|replica)-reconf-done)");
 
   private final RedisShared shared;
   private final RedisSession session;
@@ -116,7 +121,7 @@ final class PubSubCommands implements Broker.Subscriber {
   }
 
   private static boolean isOfSentinel(Topic topic) {
-    return !topic.name().isEmpty() && (topic.name().get(0) == '+' || topic.name().get(0) == '-');
+    return SENTINEL_EVENT.matcher(topic.name().toUtf8()).matches();
   }
 
   private void requireReader() {
@@ -126,6 +131,7 @@ final class PubSubCommands implements Broker.Subscriber {
   }
 
   private Resp change(String command, List<Topic> changed, boolean adds) {
+
     List<Resp> replies = new ArrayList<>();
     for (Topic topic : changed) {
       if (adds ? topics.add(topic) : topics.remove(topic)) {
@@ -135,7 +141,15 @@ final class PubSubCommands implements Broker.Subscriber {
       }
       replies.add(confirmation(command, topic.kind(), topic.name()));
     }
+    count();
     return new Resp.Aggregate(Resp.Shape.REPLIES, replies);
+  }
+
+  private void count() {
+    if (session.isSubscribed != isSubscribed()) {
+      session.isSubscribed = isSubscribed();
+      shared.counters.subscribers.addAndGet(isSubscribed() ? 1 : -1);
+    }
   }
 
   private Resp confirmation(String command, Topic.Kind kind, @Nullable Bytes name) {
@@ -151,6 +165,7 @@ final class PubSubCommands implements Broker.Subscriber {
   void clear(Runnable done) {
     List<Topic> all = List.copyOf(topics);
     topics.clear();
+    count();
     shardCount = 0;
     size = 0;
     if (all.isEmpty()) {
@@ -204,8 +219,8 @@ final class PubSubCommands implements Broker.Subscriber {
             if (topic.kind() == Topic.Kind.PATTERN) {
               parts.add(Resp.of(topic.name()));
             }
-            parts.addAll(List.of(Resp.of(message.channel()), Resp.of(message.payload())));
-            connection.push(new Resp.Aggregate(Resp.Shape.PUSH, parts));
+            parts.add(Resp.of(message.channel()));
+            connection.push(parts, message.payload());
           }
         });
   }

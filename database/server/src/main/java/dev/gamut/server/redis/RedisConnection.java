@@ -1,5 +1,6 @@
 package dev.gamut.server.redis;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
 import dev.gamut.redis.cluster.Ticket;
@@ -16,6 +17,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -82,12 +84,15 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
   /// What the node counts for this connection. Other threads read it to choose one to evict.
   private volatile long held;
 
+  /// The same without the messages that it shares with others.
+  private long ownHeld;
+
   RedisConnection(RedisNode node, Channel channel) {
     this.node = node;
     this.channel = channel;
     this.session = new RedisSession(node, channel, node.shared.nextConnectionId());
     this.dispatcher = new Dispatcher(node, session, this);
-    this.replies = new ReplyQueue(channel);
+    this.replies = new ReplyQueue(channel, node.shared);
     node.shared.opened(this);
   }
 
@@ -109,6 +114,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
     if (isClosed) {
       return;
     }
+    node.shared.counters.evictions.increment();
     LOG.warn(
         LogLine.of(
             "redis-client-closed",
@@ -130,14 +136,16 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
     dispatcher.pubSub.clear(() -> {});
     input = Unpooled.EMPTY_BUFFER;
     node.shared.closed(this);
-    node.shared.hold(-held);
+    node.shared.hold(-ownHeld);
     held = 0;
+    ownHeld = 0;
     var _ = channel.close();
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf bytes = (ByteBuf) message;
+    session.activeNanos = System.nanoTime();
     try {
       if (!isEnding && !isDraining) {
         makeRoom(bytes.readableBytes());
@@ -231,16 +239,27 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
     proceedSoon();
   }
 
+  /// Ends a blocked or subscribed connection whose token is no longer valid; from any thread.
+  void checkToken() {
+    session.onOwnLoop(
+        () -> {
+          if ((dispatcher.router.mayBeBlocked() || dispatcher.pubSub.isSubscribed())
+              && !session.isSignedIn()) {
+            end();
+          }
+        });
+  }
+
   /// Sends a pub/sub message, or disconnects a subscriber that has fallen too far behind.
-  void push(Resp message) {
+  void push(List<Resp> head, Bytes payload) {
     if (isEnding) {
       return;
     }
-    replies.fill(
+    replies.fillMessage(
         dispatcher.router.mayBeBlocked() ? replies.addBeforeLast() : replies.add(),
-        message,
-        session.isResp3,
-        null);
+        head,
+        payload,
+        session.isResp3);
     if (replies.size() >= PUSHED_SIZE_KEPT) {
       replies.send();
     }
@@ -300,9 +319,10 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void count() {
-    long before = held;
+    long before = ownHeld;
     held = !isClosed ? pending() + input.capacity() + reader.size() + dispatcher.held() : 0;
-    node.shared.hold(held - before);
+    ownHeld = isClosed ? 0 : held - replies.sharedSize();
+    node.shared.hold(ownHeld - before);
     if (!isAlone
         && reader.size() + input.readableBytes() > ANONYMOUS_HELD_MAX
         && !session.isSignedIn()) {
@@ -350,6 +370,9 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
     long size = dispatcher.sizeOf(name, received);
     boolean runsAlone = dispatcher.runsAlone(name);
     boolean wasResp3 = session.isResp3;
+    boolean wasOff = session.isReplyOff;
+    boolean isSkipped = session.skipsNextReply;
+    session.skipsNextReply = false;
     running++;
     runningBytes += size;
     isAlone = runsAlone;
@@ -362,7 +385,16 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
           running--;
           runningBytes -= size;
           isAlone &= !runsAlone;
-          finish(slot, reply, name.equals("hello") ? session.isResp3 : wasResp3, mayBlock);
+          node.shared.counters.replied(reply);
+          session.audit(name, reply);
+          boolean isOff =
+              name.equals("client") || name.equals("reset") ? session.isReplyOff : wasOff;
+          boolean isSilent = (isOff || isSkipped) && !name.endsWith("subscribe");
+          finish(
+              slot,
+              isSilent ? RespWriter.NOTHING : reply,
+              name.equals("hello") ? session.isResp3 : wasResp3,
+              mayBlock);
         });
   }
 

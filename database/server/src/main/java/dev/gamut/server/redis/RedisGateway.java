@@ -2,6 +2,7 @@ package dev.gamut.server.redis;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
+import dev.gamut.node.request.Access;
 import dev.gamut.real.loop.Transport;
 import dev.gamut.real.tls.TlsEndpoint;
 import dev.gamut.redis.protocol.RedisError;
@@ -54,6 +55,7 @@ public final class RedisGateway implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RedisGateway.class);
   private static final int FIRST_OF_TLS = 0x16;
   private static final long CLOSE_SECONDS_MAX = 10;
+  private static final long TOKEN_CHECK_MILLIS = 100;
 
   private final EventLoopGroup loops;
   private final Map<EventExecutor, RedisNode> nodes = new LinkedHashMap<>();
@@ -114,7 +116,24 @@ public final class RedisGateway implements AutoCloseable {
           bound.cause());
     }
     gateway.channels.add(bound.channel());
+    if (node.tls() != null) {
+      gateway.checkTokens(node, node.access());
+    }
     return gateway;
+  }
+
+  /// A blocked or subscribed connection sends no command that would notice a revoked token.
+  @SuppressWarnings("ReferenceEquality")
+  private void checkTokens(ServerNode node, Access checked) {
+    Access current = node.access();
+    if (current != checked) {
+      shared.connections().forEach(RedisConnection::checkToken);
+    }
+    if (!loops.isShuttingDown()) {
+      var _ =
+          loops.schedule(
+              () -> checkTokens(node, current), TOKEN_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
   }
 
   /// Synchronized so that the event loops together do not exceed the connection limit.

@@ -24,12 +24,15 @@ final class RedisSession {
   /// A node that was away may hear of a new user a moment later; and who guesses has to wait.
   private static final long SECOND_LOOK_MILLIS = 300;
 
+  private static final int REASON_LENGTH_MAX = 300;
+
   private static final Resp WRONG =
       new Resp.Fault(
           "WRONGPASS invalid username-password pair: the password is the token of a Gamut user");
 
   private final RedisNode node;
   private final Channel channel;
+  private final long openedNanos = System.nanoTime();
   final long id;
 
   /// Of the token that was shown; null for none. Its user is looked up for each command, so that a
@@ -37,7 +40,15 @@ final class RedisSession {
   private volatile @Nullable Bytes digest;
 
   int database;
+  long activeNanos = openedNanos;
   boolean isResp3;
+  boolean isSubscribed;
+
+  /// Set by `CLIENT REPLY`.
+  boolean isReplyOff;
+
+  boolean skipsNextReply;
+
   @Nullable Bytes name;
 
   RedisSession(RedisNode node, Channel channel, long id) {
@@ -60,12 +71,19 @@ final class RedisSession {
     InetSocketAddress from = (InetSocketAddress) channel.remoteAddress();
     Bytes said = name;
     return Text.format(
-        "id=%d addr=%s name=%s db=%d resp=%d\n",
+        "id=%d addr=%s name=%s age=%d idle=%d flags=%s db=%d resp=%d\n",
         id,
         from == null ? "" : from.getHostString() + ":" + from.getPort(),
         said == null ? "" : said.toUtf8(),
+        secondsSince(openedNanos),
+        secondsSince(activeNanos),
+        isSubscribed ? "P" : "N",
         database,
         isResp3 ? 3 : 2);
+  }
+
+  private static long secondsSince(long nanos) {
+    return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - nanos);
   }
 
   List<String> databases() {
@@ -113,6 +131,7 @@ final class RedisSession {
   void reset() {
     digest = null;
     database = 0;
+    isReplyOff = false;
     isResp3 = false;
     name = null;
   }
@@ -164,6 +183,30 @@ final class RedisSession {
         LogLine.of(
             "signed-in", "user", user.name(), "from", channel.remoteAddress(), "over", "redis"));
     return true;
+  }
+
+  /// Records the commands that were denied, including those of a transaction.
+  void audit(String command, Resp reply) {
+    if (command.equals("exec") && reply instanceof Resp.Aggregate(_, List<Resp> parts)) {
+      parts.forEach(each -> audit("multi", each));
+    } else if (reply instanceof Resp.Fault(String text)
+        && text.startsWith("NOPERM")
+        && node.isEncrypted()
+        && node.shared.isNewRefusal(principal() + ' ' + command + ' ' + table())) {
+      AUDIT_LOG.info(
+          LogLine.of(
+              "forbidden",
+              "user",
+              principal(),
+              "from",
+              channel.remoteAddress(),
+              "over",
+              "redis",
+              "operation",
+              command,
+              "reason",
+              text.substring(0, Math.min(text.length(), REASON_LENGTH_MAX))));
+    }
   }
 
   private void refused(String reason) {

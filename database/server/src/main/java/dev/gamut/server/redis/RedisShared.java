@@ -1,5 +1,6 @@
 package dev.gamut.server.redis;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.RepeatFilter;
 import dev.gamut.redis.Tuning;
 import dev.gamut.redis.cluster.RedisService;
@@ -10,12 +11,14 @@ import dev.gamut.server.config.RedisConfig;
 import dev.gamut.server.gateway.RequestMemoryLimiter;
 import io.netty.channel.EventLoop;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -29,12 +32,16 @@ final class RedisShared {
   final ServerRedisHost host;
   final RedisService service;
 
-  /// The connections whose command waits for another client.
-  final AtomicInteger blockedCount = new AtomicInteger();
+  final RedisCounters counters;
 
   private final RequestMemoryLimiter memory;
   private final RepeatFilter refusals = new RepeatFilter();
   private final Set<RedisConnection> connections = ConcurrentHashMap.newKeySet();
+
+  /// How many connections have yet to send each large message, by the identity of its array.
+  private final Map<byte[], Integer> messages =
+      Collections.synchronizedMap(new IdentityHashMap<>());
+
   private final AtomicLong lastId = new AtomicLong();
   private final AtomicLong readBytes = new AtomicLong();
   private final long startedNanos = System.nanoTime();
@@ -43,6 +50,7 @@ final class RedisShared {
   /// @param loop on which the service runs
   RedisShared(ServerNode node, @Nullable RedisConfig config, EventLoop loop) {
     this.memory = node.gatewayMemory();
+    this.counters = node.redisCounters();
     this.host = new ServerRedisHost(node, loop);
     this.service =
         new RedisService(
@@ -85,10 +93,13 @@ final class RedisShared {
 
   void opened(RedisConnection connection) {
     connections.add(connection);
+    counters.connections.incrementAndGet();
   }
 
   void closed(RedisConnection connection) {
-    connections.remove(connection);
+    if (connections.remove(connection)) {
+      counters.connections.decrementAndGet();
+    }
   }
 
   /// A connection holds more bytes, or fewer. Beyond the gateways' shared budget the one that holds
@@ -98,6 +109,15 @@ final class RedisShared {
       connections.stream()
           .max(Comparator.comparingLong(RedisConnection::held))
           .ifPresent(RedisConnection::evict);
+    }
+  }
+
+  /// A connection starts (1) or stops (-1) holding a large message, which counts once for all.
+  void holdMessage(Bytes payload, int change) {
+    Integer holders =
+        messages.merge(payload.array(), change, (old, more) -> old + more == 0 ? null : old + more);
+    if (holders == null || (change > 0 && holders == 1)) {
+      hold((long) change * payload.array().length);
     }
   }
 

@@ -19,15 +19,20 @@ import org.jspecify.annotations.Nullable;
 /// written to the socket.
 final class ReplyQueue {
   private static final int OUTPUT_SIZE_MAX = 64 << 10;
+  private static final int SHARED_SIZE_MIN = 16 << 10;
 
   /// A popped element counts as delivered after this time, even if its client sends nothing.
   private static final long CONFIRMATION_MILLIS = 1_000;
 
   private final Channel channel;
+  private final RedisShared shared;
   private final ArrayDeque<Slot> slots = new ArrayDeque<>();
 
   /// Of the replies that are not written yet.
   private long size;
+
+  /// The part of that which other connections share.
+  private long sharedSize;
 
   private long sentBytes;
   private int heldCount;
@@ -47,9 +52,13 @@ final class ReplyQueue {
 
     private long size;
     private JobRouter.@Nullable HeldReply held;
+
+    /// The payload of a large pub/sub message.
+    private @Nullable Bytes payload;
   }
 
-  ReplyQueue(Channel channel) {
+  ReplyQueue(Channel channel, RedisShared shared) {
+    this.shared = shared;
     this.channel = channel;
   }
 
@@ -63,6 +72,10 @@ final class ReplyQueue {
 
   long size() {
     return size;
+  }
+
+  long sharedSize() {
+    return sharedSize;
   }
 
   long sentBytes() {
@@ -111,6 +124,28 @@ final class ReplyQueue {
     size += slot.size;
   }
 
+  /// Stores a pub/sub message. Its subscribers share a large payload.
+  void fillMessage(Slot slot, List<Resp> head, Bytes payload, boolean isResp3) {
+    Bytes start = RespWriter.startOfPush(head, isResp3);
+    slot.parts = new ArrayDeque<>(List.of(start));
+    slot.parts.addAll(RespWriter.around(payload));
+    slot.size =
+        (long) RespReader.WORD_OVERHEAD * slot.parts.size() + start.length() + payload.length();
+    size += slot.size;
+    if (payload.length() >= SHARED_SIZE_MIN) {
+      slot.payload = payload;
+      sharedSize += payload.length();
+      shared.holdMessage(payload, 1);
+    }
+  }
+
+  private void releasePayload(Slot slot) {
+    if (slot.payload != null) {
+      sharedSize -= slot.payload.length();
+      shared.holdMessage(slot.payload, -1);
+    }
+  }
+
   /// Lets the executor continue although replies are not written, for a client that sends a whole
   /// pipeline before it reads.
   void releaseFlow() {
@@ -134,6 +169,7 @@ final class ReplyQueue {
     List<Slot> discarded = List.copyOf(slots);
     slots.clear();
     size = 0;
+    discarded.forEach(this::releasePayload);
     discarded.stream()
         .filter(slot -> slot.held != null)
         .forEach(slot -> take(slot).release().accept(false));
@@ -156,6 +192,7 @@ final class ReplyQueue {
         } else if (parts.isEmpty()) {
           Slot done = slots.removeFirst();
           size -= done.size;
+          releasePayload(done);
           if (done.held != null) {
             written.add(take(done));
           }

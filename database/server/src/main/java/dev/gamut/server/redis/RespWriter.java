@@ -12,6 +12,9 @@ import java.util.List;
 /// Writes answers in RESP2 or RESP3.
 final class RespWriter {
 
+  /// Takes the place of a reply that the client has turned off.
+  static final Resp NOTHING = new Resp.Aggregate(Resp.Shape.REPLIES, List.of());
+
   private final ByteWriter out = new ByteWriter(64);
   private final boolean isResp3;
 
@@ -27,6 +30,14 @@ final class RespWriter {
     } catch (RedisError tooLarge) {
       return encode(tooLarge.answer(), isResp3);
     }
+  }
+
+  /// Encodes a push message without its last part.
+  static Bytes startOfPush(List<Resp> parts, boolean isResp3) {
+    RespWriter writer = new RespWriter(isResp3);
+    writer.line(isResp3 ? '>' : '*', Integer.toString(parts.size() + 1));
+    parts.forEach(writer::write);
+    return writer.out.take();
   }
 
   /// The parts of an answer that is one string, which stays where it is.

@@ -14,11 +14,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -74,7 +78,9 @@ final class ServerCommands {
           "notify-keyspace-events",
           "",
           "timeout",
-          "0");
+          "0",
+          "cluster-enabled",
+          "no");
 
   private final RedisNode node;
   private final RedisSession session;
@@ -96,7 +102,7 @@ final class ServerCommands {
       case "command" -> done.accept(command(in));
       case "function" -> done.accept(function(in));
       case "role" -> done.accept(Resp.array(Resp.text("master"), Resp.of(0), Resp.array()));
-      default -> done.accept(otherReplicas());
+      default -> done.accept(otherReplicas(in));
     }
   }
 
@@ -178,24 +184,54 @@ final class ServerCommands {
         session.name = said.isEmpty() ? null : said;
         yield Resp.OK;
       }
+      case "reply" -> {
+        String mode = in.nextWord();
+        in.end();
+        RedisError.require(List.of("on", "off", "skip").contains(mode), "syntax error");
+        session.isReplyOff = mode.equals("off") || (mode.equals("skip") && session.isReplyOff);
+        session.skipsNextReply = mode.equals("skip");
+        yield mode.equals("on") ? Resp.OK : RespWriter.NOTHING;
+      }
       case "setinfo", "no-evict", "no-touch" -> Resp.OK;
       case "info" -> Resp.text(session.describe());
-      case "list" ->
-          Resp.text(
-              node.shared.connections().stream()
-                  .map(RedisConnection::session)
-                  .filter(each -> each.principal().equals(session.principal()))
-                  .sorted(Comparator.comparingLong(each -> each.id))
-                  .map(RedisSession::describe)
-                  .collect(Collectors.joining()));
+      case "list" -> listClients(in);
       default -> throw NotOffered.subcommand("client", subcommand);
     };
+  }
+
+  private Resp listClients(Arguments in) {
+    Predicate<RedisSession> filter = _ -> true;
+    if (in.take("type")) {
+      String type = in.nextWord();
+      RedisError.require(
+          List.of("normal", "pubsub", "master", "replica", "slave").contains(type),
+          "Unknown client type '" + Text.visible(type) + "'");
+      filter = each -> type.equals(each.isSubscribed ? "pubsub" : "normal");
+    } else if (in.take("id")) {
+      Set<Long> ids = new HashSet<>();
+      do {
+        ids.add(in.nextInteger("Invalid client ID"));
+      } while (in.hasNext());
+      filter = each -> ids.contains(each.id);
+    }
+    in.end();
+    return Resp.text(
+        node.shared.connections().stream()
+            .map(RedisConnection::session)
+            .filter(each -> each.principal().equals(session.principal()))
+            .filter(filter)
+            .sorted(Comparator.comparingLong(each -> each.id))
+            .map(RedisSession::describe)
+            .collect(Collectors.joining()));
   }
 
   private Resp config(Arguments in) {
     String subcommand = in.nextWord();
     if (subcommand.equals("get")) {
-      return settings(in.rest().stream().map(Glob::new).toList());
+      return settings(
+          in.rest().stream()
+              .map(each -> new Glob(Bytes.utf8(each.toUtf8().toLowerCase(Locale.ROOT))))
+              .toList());
     }
     if (subcommand.equals("resetstat")) {
       return Resp.OK;
@@ -232,7 +268,10 @@ final class ServerCommands {
     String subcommand = in.hasNext() ? in.nextWord() : "info";
     return switch (subcommand) {
       case "count" -> Resp.of(all.size());
-      case "list" -> Resp.array(all.stream().map(each -> Resp.text(each.name())).toList());
+      case "list" -> {
+        in.end();
+        yield Resp.array(all.stream().map(each -> Resp.text(each.name())).toList());
+      }
       case "info" -> {
         Stream<Resp> named =
             in.rest().stream()
@@ -273,7 +312,9 @@ final class ServerCommands {
   }
 
   /// `WAIT`: how many replicas beside the leader have each write that was answered, at least.
-  private Resp otherReplicas() {
+  private Resp otherReplicas(Arguments in) {
+    var _ = in.nextInteger();
+    RedisError.require(in.nextInteger() >= 0, "timeout is negative");
     Table table = node.tables.table(session.table());
     boolean isOnMajority =
         node.tables.hasTransactions(session.table())

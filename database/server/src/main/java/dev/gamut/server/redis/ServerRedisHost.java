@@ -46,8 +46,7 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerRedisHost.class);
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-  /// After this long without news, a member is presumed to be down rather than of an earlier
-  /// release.
+  /// For so long after the start, jobs wait for the members to report their releases.
   private static final long UNREPORTED_NANOS_MAX = 2_000_000_000L;
 
   private static final long STARTING_POLL_MILLIS = 20;
@@ -61,6 +60,7 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
   private final ThreadSteps steps;
   private final RandomSource entropy = RandomSource.seeded(new SecureRandom().nextLong());
   private final RepeatFilter reports = new RepeatFilter();
+  private final UpgradeMark upgraded;
 
   /// Opened for the first call: most nodes never make one.
   private @Nullable GatewayClient client;
@@ -77,6 +77,7 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
   ServerRedisHost(ServerNode node, EventLoop eventLoop) {
     this.node = node;
     this.eventLoop = eventLoop;
+    this.upgraded = new UpgradeMark(node.directory());
     this.loop = NettyLoop.sharing(eventLoop, "redis", new RealClock(0), node.fatalHandler());
     this.steps = new ThreadSteps(loop, work -> threads.execute(() -> runUntilClosed(work)));
   }
@@ -126,11 +127,18 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
               recoveringNanos =
                   next.mode() == Mode.RECOVERING ? System.nanoTime() : recoveringNanos;
               status = next;
-              long millis = support() == Support.UNKNOWN ? STARTING_POLL_MILLIS : POLL_MILLIS;
+              long millis =
+                  support() == Support.COMPLETE || next.anyLacks()
+                      ? POLL_MILLIS
+                      : STARTING_POLL_MILLIS;
               post(
-                  () ->
-                      loop.schedule(
-                          System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), this::poll));
+                  () -> {
+                    if (next.allSupport() && !isClosed) {
+                      upgraded.set(threads);
+                    }
+                    loop.schedule(
+                        System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), this::poll);
+                  });
             });
   }
 
@@ -180,10 +188,12 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
     if (now.anyLacks()) {
       return Support.PARTIAL;
     }
-    return now.allSupport()
-            || (now.mode() != Mode.RECOVERING
-                && System.nanoTime() - recoveringNanos > UNREPORTED_NANOS_MAX)
-        ? Support.COMPLETE
+    if (now.allSupport() || (upgraded.isSet() && now.mode() != Mode.RECOVERING)) {
+      return Support.COMPLETE;
+    }
+    return now.mode() != Mode.RECOVERING
+            && System.nanoTime() - recoveringNanos > UNREPORTED_NANOS_MAX
+        ? Support.PARTIAL
         : Support.UNKNOWN;
   }
 
@@ -244,6 +254,7 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
     node.gateways().listen((_, _) -> {});
     steps.end();
     threads.shutdown();
+    upgraded.awaitStored();
     if (client != null) {
       client.close();
     }

@@ -81,12 +81,16 @@ final class TableCommands {
         new SliceScan(new Call.Scan(table, range, page, terms), Slice.ALL, !needsValues),
         reply -> {
           if (reply instanceof Reply.Page read) {
+            Table known = tables.table(table);
+            boolean wantsInternal = range instanceof ScanRange.Sorted;
             Bytes resume =
-                tables.table(table) instanceof Table known
-                    ? InternalKeys.resume(known, range, read)
-                    : read.resume();
+                known == null || wantsInternal
+                    ? read.resume()
+                    : InternalKeys.resume(known, range, read);
             visitor.visit(
-                read.rows().stream().filter(row -> row.key().sortKey().isEmpty()).toList(),
+                read.rows().stream()
+                    .filter(row -> wantsInternal || row.key().sortKey().isEmpty())
+                    .toList(),
                 resume == null
                     ? atEnd
                     : () -> pages(table, range, page.after(resume), visitor, atEnd));
@@ -243,7 +247,23 @@ final class TableCommands {
     all(
         table,
         (rows, next) -> delete(table, rows, next),
-        () -> flush(left.subList(1, left.size())));
+        () -> flushElements(table, () -> flush(left.subList(1, left.size()))));
+  }
+
+  /// A table that has lost its executor still has the elements of its large collections.
+  private void flushElements(String table, Runnable next) {
+    if (!tables.lacksExecutor(table)) {
+      next.run();
+      return;
+    }
+    ScanRange range =
+        new ScanRange.Sorted(InternalKeys.PARTITION_KEY, Bytes.wrap(new byte[1]), null);
+    pages(
+        table,
+        range,
+        PageRequest.first(PAGE_COUNT),
+        (rows, more) -> delete(table, tables.lacksExecutor(table) ? rows : List.of(), more),
+        next);
   }
 
   private void delete(String table, List<Reply.Row> rows, Runnable next) {

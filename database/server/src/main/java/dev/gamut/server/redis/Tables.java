@@ -75,6 +75,12 @@ final class Tables implements AutoCloseable {
         shared.service.restriction(name), "the table has just changed: retry");
   }
 
+  /// Returns whether a table exists and its options rule out an executor.
+  boolean lacksExecutor(String name) {
+    Table table = table(name);
+    return table != null && RequestRules.onePartition(table.spec()) != null;
+  }
+
   CommandTable commands() {
     return shared.commands;
   }

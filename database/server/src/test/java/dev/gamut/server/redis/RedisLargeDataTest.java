@@ -4,14 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Acknowledgement;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
+import dev.gamut.redis.data.InternalKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,6 +71,13 @@ final class RedisLargeDataTest {
             PageRequest.first(10_000),
             ReadTerms.within(10_000_000_000L));
     return assertInstanceOf(Reply.Page.class, node.gamut().send(scan).join()).rows();
+  }
+
+  private void put(Key key, Value value) {
+    Call put =
+        new Call.Put(
+            "redis", key, value, new Condition.Always(), WriteTerms.within(10_000_000_000L));
+    assertInstanceOf(Reply.Written.class, node.gamut().send(put).join());
   }
 
   private void awaitItems(int count) {
@@ -181,5 +194,23 @@ final class RedisLargeDataTest {
             "msetnx" + tooMany)) {
       assertHas("gamut table alter redis --partitions 1", client.ask(command));
     }
+    put(InternalKeys.of("data/00/f00"), Value.bytes(Bytes.EMPTY));
+    assertEquals(2, rows().size());
+    assertEquals("+OK", client.ask("flushdb"));
+    assertEquals(List.of(), rows());
+  }
+
+  @Test
+  void deletingACopiedHeaderSparesTheCollection() throws IOException {
+    fill("a", 300);
+    Value header =
+        new Value(
+            Value.Kind.DOCUMENT,
+            Bytes.utf8(node.gamut().table("redis").get("a:h").text().orElseThrow()));
+    put(Key.of(Bytes.utf8("copy")), header);
+    assertEquals("+hash", client.ask("type copy"));
+    client.pipeline(List.of("del copy", "del a:s a:z a:l a:x"));
+    awaitItems(2 + 300);
+    assertEquals("\"300\"", client.ask("hget a:h 300"));
   }
 }

@@ -3,8 +3,10 @@ package dev.gamut.server.redis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -13,6 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Blocking commands and pub/sub between the connections of one node with two event loops.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -97,7 +102,7 @@ final class RedisQueuesTest {
       String entry = "[[\"events\" [[\"1-1\" [\"f\" \"v\"]]]]]";
       assertEquals(List.of(entry, entry), List.of(reader.next(), ann.next()));
       client.ask("del events");
-      assertTrue(bob.next().startsWith("-NOGROUP"));
+      assertTrue(bob.next().startsWith("-UNBLOCKED"));
     }
   }
 
@@ -158,5 +163,89 @@ final class RedisQueuesTest {
     assertEquals(address, client.ask("sentinel get-master-addr-by-name mymaster"));
     assertTrue(client.ask("sentinel masters").contains("\"name\" \"cache\""));
     assertEquals("[]", client.ask("sentinel sentinels mymaster"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"set brief 1 px 1", "set brief 1\r\nflushdb"})
+  void watchDetectsAKeyThatHasExpiredOrWasFlushed(String commands) throws IOException {
+    try (RespClient other = node.connect()) {
+      assertEquals("+OK", other.ask("watch brief"));
+      client.pipeline(commands.lines().toList());
+      await("exists brief", ":0");
+      assertEquals("*-1", other.pipeline(List.of("multi", "ping", "exec")).getLast());
+    }
+  }
+
+  @Test
+  void aClientThatHasLeftTakesNoMember() throws IOException {
+    for (int i = 1; i <= 50; i++) {
+      block(i % 2 == 0 ? "bzpopmin ranks 0" : "bzmpop 0 1 ranks max", 1).close();
+      assertEquals(":1", client.ask("zadd ranks 1.5 job"));
+      awaitBlocked(0);
+      assertEquals("[\"ranks\" \"job\" \"1.5\"]", client.ask("bzpopmin ranks 10"));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "xread block 0 streams wide $|'xadd', 'wide', '*', 'f'",
+        "subscribe wide|'publish', 'wide'"
+      })
+  void aLargeValueReachesManyWaitingClients(String wait, String send) throws IOException {
+    client.ask("del wide");
+    List<RespClient> readers = new ArrayList<>();
+    for (int i = 1; i <= 300; i++) {
+      readers.add(wait.startsWith("xread") ? block(wait, i) : node.connect());
+      if (!wait.startsWith("xread")) {
+        readers.getLast().ask(wait);
+      }
+    }
+    client.ask("eval \"return redis.call(" + send + ", ('x'):rep(900000))\" 0");
+    for (RespClient reader : readers) {
+      try (reader) {
+        assertTrue(reader.next().length() > 900_000);
+      }
+    }
+  }
+
+  @Test
+  void aBlockedCommandWaitsForItsTableWithoutCreatingIt() throws IOException {
+    try (RespClient waiter = node.connect();
+        RespClient writer = node.connect()) {
+      waiter.ask("select 2");
+      assertEquals("*-1", waiter.ask("blpop jobs 0.05"));
+      waiter.sendRaw("blpop jobs 0\r\n");
+      awaitBlocked(1);
+      node.gamut().createTable(TableSpec.consensus("carts").withPartitions(1));
+      writer.pipeline(List.of("select 2", "rpush jobs a"));
+      assertEquals("[\"jobs\" \"a\"]", waiter.next());
+    }
+  }
+
+  @Test
+  void aClientCanTurnItsRepliesOff() throws IOException {
+    client.sendRaw(
+        "client reply off\r\nincr quiet\r\nclient reply on\r\nclient reply skip\r\nincr quiet\r\n");
+    assertEquals(List.of("+OK", ":3"), List.of(client.next(), client.ask("incr quiet")));
+  }
+
+  @Test
+  void theMemoryLimitOfAScriptIgnoresTemporaryValues() throws IOException {
+    assertEquals(
+        ":200000",
+        client.ask(
+            "eval \"local s = '' for i = 1, 20000 do s = s .. '0123456789' end return #s\" 0"));
+    for (String kept :
+        List.of("text", "text:gmatch('x')", "function() return text end", "{[text] = 1}")) {
+      String reply =
+          client.ask(
+              "eval \"local t = {} for i = 1, 99 do local text = ('x'):rep(1e6) .. i t[i] = "
+                  + kept
+                  + " end\" 0");
+      assertTrue(reply.contains("more than 32 MiB"), reply);
+    }
   }
 }

@@ -189,7 +189,9 @@ public final class ImportCommand extends DataCommand.OfTable {
         SiteCounters sites = SiteCounters.open(client, connection, spec)) {
       ImportRun.Plan plan =
           new ImportRun.Plan(source.keyField(), sortField, PATIENCE_TIMES * timeout, ttlMillis());
-      ImportRun.Target writer = new TableWriter(client, tableName, timeout, sites);
+      RedisCollections writer =
+          new RedisCollections(
+              new TableWriter(client, tableName, timeout, sites), client, tableName, timeout);
       ImportRun run = new ImportRun(writer, plan, rejects, output::progress);
       try (Interruption _ = new Interruption(() -> sayInterrupted(run, rejects))) {
         copy(source, run);
@@ -205,6 +207,11 @@ public final class ImportCommand extends DataCommand.OfTable {
                     "%,d items had no expiration time and received the table's TTL, %s; import",
                     run.undated(), TimeToLive.text(spec.ttlMillis()))
                 + " them again with --ttl never to keep them");
+      }
+      if (writer.lacksElements() && rejects.count() == 0) {
+        throw CommandException.refused(
+            "the file has keys of large Redis collections without their elements, so those keys are damaged",
+            "Delete them, and import a complete export into a new table.");
       }
       return rejects.count() > 0 ? ExitCode.REFUSED : ExitCode.DONE;
     }

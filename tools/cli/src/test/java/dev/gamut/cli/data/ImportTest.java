@@ -9,6 +9,7 @@ import dev.gamut.cli.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -144,5 +145,36 @@ final class ImportTest {
         {"Nr":"Total","Preis":3737.00}
         """,
         node.run("get", "people", "1", "2", "3", "4", "Total").out());
+  }
+
+  @Test
+  void aLargeRedisCollectionIsImportedOnlyWholeAndIntoATableWithoutOthers() {
+    create("queues");
+    create("queues-copy");
+    node.run(
+        "put",
+        "queues",
+        "h",
+        "{\"@redis\":{\"format\":1,\"type\":\"hash\",\"id\":\"00000000000000aa\",\"count\":1,\"next\":0}}");
+    Run incomplete = load("queues-copy", node.run("export", "queues").out());
+    assertEquals(1, incomplete.exit());
+    assertTrue(incomplete.err().contains("without their elements"), incomplete.err());
+
+    node.run("put", "queues", "@redis", "element", "--sort", "data/00000000000000aa/f00");
+    node.run("put", "queues", "plain", "text");
+    String export = node.run("export", "queues").out();
+    assertEquals(0, load("queues-copy", export, "--ttl", "1d").exit());
+    assertEquals(
+        List.of(false),
+        node.run("export", "queues-copy")
+            .out()
+            .lines()
+            .filter(line -> line.contains("data/"))
+            .map(line -> line.matches(".*\"expires\\w*\":\"?\\d.*"))
+            .toList());
+    Run again = load("queues-copy", export);
+    assertEquals(1, again.exit());
+    assertTrue(
+        again.out().contains("2 lines rejected") && again.err().contains("new table"), again.err());
   }
 }
