@@ -12,7 +12,8 @@ public final class Privileges {
   public static RedisError denial(String user, Right right, String table) {
     return new RedisError(
         Text.format(
-            "NOPERM user '%s' may not %s table %s: an administrator can grant the privilege with `gamut user grant %1$s --%2$s %3$s`",
+            "NOPERM user '%s' may not %s table %s: an administrator can grant the privilege with"
+                + " `gamut user grant %1$s --%2$s %3$s`",
             user, Text.label(right), table));
   }
 }

@@ -8,12 +8,12 @@ import dev.gamut.base.NodeId;
 import dev.gamut.redis.RedisHost;
 import java.util.ArrayDeque;
 
-/// A reliable, ordered stream of messages to one other node, over frames that may be lost, duplicated
-/// or reordered. It uses go-back-N retransmission, within a window that leaves most of the peer
-/// connection to replication.
+/// A reliable, ordered stream of messages to one other node, over frames that may be lost,
+/// duplicated or reordered. It uses go-back-N retransmission, within a window that leaves most of
+/// the peer connection to replication.
 ///
-/// Each side has a random epoch, which it replaces whenever the link breaks. A stream belongs to one
-/// pair of epochs, so both sides notice every break, and no message crosses one.
+/// Each side has a random epoch, which it replaces whenever the link breaks. A stream belongs to
+/// one pair of epochs, so both sides notice every break, and no message crosses one.
 ///
 ///     format u8 = 1 · sender's epoch i64 · receiver's epoch i64, 0 if unknown
 ///     · chunks received varint · number of this chunk varint · chunk

@@ -27,11 +27,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The part of a node's Redis interface that works across the cluster. It runs on one event loop, in
-/// a server and in the simulator alike.
+/// The part of a node's Redis interface that works across the cluster. It runs on one event loop,
+/// in a server and in the simulator alike.
 ///
 ///     Forwarder   sends the jobs of this node's connections to the executor of their database
-///     Executor    runs them in order on the leader of the database's partition, and commits in groups
+///     Executor    runs them in order on the partition's leader, and commits them in groups
 ///     Broker      delivers pub/sub messages
 ///     Peers       connects the services of all nodes
 ///

@@ -59,7 +59,8 @@ record BitField(
       String type = in.nextWord();
       RedisError.require(
           TYPE.matcher(type).matches(),
-          "Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.");
+          "Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64"
+              + " is.");
       int width = Integer.parseInt(type.substring(1));
       fields.add(
           new BitField(

@@ -98,7 +98,8 @@ final class GroupCommands {
   private static StreamValue existing(@Nullable StreamValue stream) {
     if (stream == null) {
       throw RedisError.of(
-          "The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM option to create an empty stream automatically.");
+          "The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to"
+              + " use the MKSTREAM option to create an empty stream automatically.");
     }
     return stream;
   }

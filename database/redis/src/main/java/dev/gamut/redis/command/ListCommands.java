@@ -240,7 +240,8 @@ final class ListCommands {
         "value is out of range, value must between -9223372036854775807 and 9223372036854775807");
     RedisError.require(
         rank != 0,
-        "RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list");
+        "RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use"
+            + " negative to start from the end of the list");
     return rank;
   }
 }

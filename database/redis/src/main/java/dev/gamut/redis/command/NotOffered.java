@@ -17,7 +17,8 @@ public final class NotOffered {
       List.of(
           new Family(
               "monitor",
-              "read the table's change feed with `gamut watch` (docs/how-to/develop/change-feeds.md)"),
+              "read the table's change feed with `gamut watch`"
+                  + " (docs/how-to/develop/change-feeds.md)"),
           new Family(
               "pfadd pfcount pfmerge",
               "HyperLogLog is not supported. Use SADD and SCARD, which count exactly"),

@@ -110,13 +110,15 @@ final class StreamRead {
     if (text.equals("$")) {
       RedisError.require(
           !isOfGroup,
-          "The $ ID is meaningless in the context of XREADGROUP: use > for new entries, or an ID for this consumer's history");
+          "The $ ID is meaningless in the context of XREADGROUP: use > for new entries, or an ID"
+              + " for this consumer's history");
       return stream == null ? StreamId.MIN : stream.counters().last();
     }
     if (text.equals(">")) {
       RedisError.require(
           isOfGroup,
-          "The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.");
+          "The > ID can be specified only when calling XREADGROUP using the GROUP <group>"
+              + " <consumer> option.");
       return null;
     }
     return StreamId.parse(text, 0);

@@ -29,8 +29,8 @@ import tools.jackson.core.json.JsonFactory;
 ///
 ///     {"@hash":{"name":"Ann"}}   {"@set":["a"]}   {"@zset":{"a":1.5,"b":"inf"}}   {"@list":["a"]}
 ///
-/// A string in it that is not UTF-8, or starts with `base64:`, is `base64:` followed by its bytes in
-/// that encoding. A large collection has a [CollectionHeader]. Every other item is a string.
+/// A string in it that is not UTF-8, or starts with `base64:`, is `base64:` followed by its bytes
+/// in that encoding. A large collection has a [CollectionHeader]. Every other item is a string.
 public final class ItemFormat {
   private static final String LIST = "@list";
   private static final String HASH = "@hash";

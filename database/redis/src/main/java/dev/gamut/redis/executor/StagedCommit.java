@@ -25,8 +25,8 @@ import java.util.Map;
 ///     apply     write a slice at a time, and advance the marker with each
 ///     finish    delete the marker and the chunks
 ///
-/// The executor runs nothing else meanwhile, and its successor first finishes a pending commit. So the
-/// commit is atomic and isolated for Redis clients. Other interfaces can see it half applied.
+/// The executor runs nothing else meanwhile, and its successor first finishes a pending commit. So
+/// the commit is atomic and isolated for Redis clients. Other interfaces can see it half applied.
 final class StagedCommit {
   private static final int FORMAT = 1;
 

@@ -95,7 +95,8 @@ final class Dispatcher {
       throw RedisError.of(
           "Can't execute '"
               + Text.visible(name)
-              + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
+              + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in"
+              + " this context");
     }
   }
 

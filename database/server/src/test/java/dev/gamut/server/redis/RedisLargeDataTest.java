@@ -58,8 +58,10 @@ final class RedisLargeDataTest {
         "$-1",
         client.ask(
             Text.format(
-                "eval \"for i = 1, %d do redis.call('hset', KEYS[1], i, i) redis.call('sadd', KEYS[2], i)"
-                    + " redis.call('zadd', KEYS[3], i, i) redis.call('rpush', KEYS[4], i) redis.call('xadd', KEYS[5], i, 'f', i) end\" 5 %2$s:h %2$s:s %2$s:z %2$s:l %2$s:x",
+                "eval \"for i = 1, %d do redis.call('hset', KEYS[1], i, i) redis.call('sadd',"
+                    + " KEYS[2], i) redis.call('zadd', KEYS[3], i, i) redis.call('rpush', KEYS[4],"
+                    + " i) redis.call('xadd', KEYS[5], i, 'f', i) end\" 5 %2$s:h %2$s:s %2$s:z"
+                    + " %2$s:l %2$s:x",
                 count, key)));
   }
 
@@ -107,7 +109,8 @@ final class RedisLargeDataTest {
       strings = {
         "del a:h a:s a:z a:l a:x",
         "flushdb",
-        "eval \"for _, key in ipairs(redis.call('keys', '*')) do redis.call('pexpire', key, 1) end\" 0"
+        "eval \"for _, key in ipairs(redis.call('keys', '*')) do redis.call('pexpire', key, 1)"
+            + " end\" 0"
       })
   void aDeletedCollectionLeavesNothingBehind(String deletion) throws IOException {
     fill("a", 300);

@@ -210,7 +210,8 @@ public final class ImportCommand extends DataCommand.OfTable {
       }
       if (writer.lacksElements() && rejects.count() == 0) {
         throw CommandException.refused(
-            "the file has keys of large Redis collections without their elements, so those keys are damaged",
+            "the file has keys of large Redis collections without their elements, so those keys are"
+                + " damaged",
             "Delete them, and import a complete export into a new table.");
       }
       return rejects.count() > 0 ? ExitCode.REFUSED : ExitCode.DONE;

@@ -88,7 +88,8 @@ final class RedisCollections implements ImportRun.Target {
     Reply rejection =
         Reply.Failed.of(
             Failure.Reason.LIMIT,
-            "part of a large Redis collection, and the table already has such collections: import the file into a new table");
+            "part of a large Redis collection, and the table already has such collections: import"
+                + " the file into a new table");
     return writer
         .write(wanted.stream().filter(each -> !isPart(each)).toList())
         .thenApply(

@@ -155,7 +155,8 @@ final class ImportTest {
         "put",
         "queues",
         "h",
-        "{\"@redis\":{\"format\":1,\"type\":\"hash\",\"id\":\"00000000000000aa\",\"count\":1,\"next\":0}}");
+        "{\"@redis\":{\"format\":1,\"type\":\"hash\","
+            + "\"id\":\"00000000000000aa\",\"count\":1,\"next\":0}}");
     Run incomplete = load("queues-copy", node.run("export", "queues").out());
     assertEquals(1, incomplete.exit());
     assertTrue(incomplete.err().contains("without their elements"), incomplete.err());

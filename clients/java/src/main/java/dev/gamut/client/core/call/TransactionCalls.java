@@ -67,15 +67,7 @@ final class TransactionCalls {
       }
       Bytes place = table.place(part.key());
       partitions.add(table.table().locate(place));
-      steps.add(
-          new Step(
-              steps.size(),
-              table.table().id(),
-              place,
-              part.read() instanceof Condition.Absent && Defect.FORGET_ABSENCES.isPlanted()
-                  ? new Condition.Always()
-                  : part.read(),
-              write == null ? null : ItemCalls.operation(write, table)));
+      steps.add(step(steps.size(), part, table, place));
     }
     // One that its caller names may have been sent before, when other tables had more replicas.
     int home =
@@ -202,5 +194,17 @@ final class TransactionCalls {
     public void abandon() {
       asked.answer(reply);
     }
+  }
+
+  private static Step step(int number, Call.Part part, TableView table, Bytes place) {
+    Call.ItemWrite write = part.write();
+    return new Step(
+        number,
+        table.table().id(),
+        place,
+        part.read() instanceof Condition.Absent && Defect.FORGET_ABSENCES.isPlanted()
+            ? new Condition.Always()
+            : part.read(),
+        write == null ? null : ItemCalls.operation(write, table));
   }
 }
