@@ -3,7 +3,6 @@ package dev.gamut.world;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +28,7 @@ final class ThreadStepsTest {
     }
 
     @Override
-    public Timer schedule(long atNanos, Runnable task) {
+    public Loop.Timer schedule(long atNanos, Runnable task) {
       throw new UnsupportedOperationException("no timers");
     }
 
