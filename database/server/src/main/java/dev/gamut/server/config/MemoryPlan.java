@@ -172,9 +172,9 @@ public record MemoryPlan(int loops, long totalBytes) {
     return Math.min(RECENT_BYTES_MAX, heapBytes() / 8 / loops);
   }
 
-  /// Of the heap: the items that the Redis executors cache.
+  /// Of the heap: the items that the Redis executors cache. The smallest heaps leave less room.
   public long redisCacheBytes() {
-    return heapBytes() / 16;
+    return Math.clamp(heapBytes() - requiredHeapBytes(), 0, heapBytes() / 16);
   }
 
   /// Replicas for which the heap has room beside the rest.
@@ -191,10 +191,10 @@ public record MemoryPlan(int loops, long totalBytes) {
 
   /// What is bounded within the heap.
   long heapSumBytes() {
-    return doorBytes()
-        + requestBytes()
-        + redisCacheBytes()
-        + loops * recentBytes()
-        + replicasMax() * REPLICA_BYTES;
+    return requiredHeapBytes() + redisCacheBytes();
+  }
+
+  private long requiredHeapBytes() {
+    return doorBytes() + requestBytes() + loops * recentBytes() + replicasMax() * REPLICA_BYTES;
   }
 }
