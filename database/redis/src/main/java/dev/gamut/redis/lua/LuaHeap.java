@@ -40,6 +40,9 @@ final class LuaHeap {
   }
 
   void add(@Nullable LuaValue value) {
+    if (value == null) {
+      return;
+    }
     switch (value) {
       case LuaString text -> {
         int size = text.m_bytes.length;
@@ -52,7 +55,7 @@ final class LuaHeap {
           unvisited.push(value);
         }
       }
-      case null, default -> {}
+      default -> {}
     }
   }
 
