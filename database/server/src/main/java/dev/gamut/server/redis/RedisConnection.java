@@ -388,7 +388,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
           node.shared.counters.replied(reply);
           session.audit(name, reply);
           boolean isOff =
-              name.equals("client") || name.equals("reset") ? session.isReplyOff : wasOff;
+              (name.equals("client") || name.equals("reset")) ? session.isReplyOff : wasOff;
           boolean isSilent = (isOff || isSkipped) && !name.endsWith("subscribe");
           finish(
               slot,
