@@ -22,7 +22,7 @@ public final class ThreadSteps implements Steps {
     this(loop, Thread::startVirtualThread);
   }
 
-  /// @param threads must have a thread for each piece of work that is under way
+  /// @param threads must have a thread for each running task
   public ThreadSteps(Loop loop, Executor threads) {
     this.loop = loop;
     this.threads = threads;

@@ -57,7 +57,7 @@ public final class Ticket {
     NONE,
     /// It is large: release it once it is written, to let the connection's later jobs run.
     FLOW,
-    /// It has elements of a list: release it once its client has them, or is gone.
+    /// It has popped elements: release it once its client has them, or is gone.
     DELIVERY,
     /// The job has failed: the connection's jobs fail too until it is released.
     FAILURE

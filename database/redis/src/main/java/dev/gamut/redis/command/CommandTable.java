@@ -106,7 +106,7 @@ public final class CommandTable {
 
   /// Returns the job that runs these words.
   ///
-  /// @throws RedisError if there is no such command, or not with so many words
+  /// @throws RedisError if the command is unknown or has the wrong number of arguments
   public Job.Command job(List<Bytes> words) {
     String name = Arguments.word(words.getFirst());
     RedisCommand command = commands.get(name);

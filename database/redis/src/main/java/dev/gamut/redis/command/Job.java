@@ -137,7 +137,7 @@ public sealed interface Job {
           replies.add(execution.runNested(each.command(), each.words()));
           keys.charge(replies.getLast().weight());
         } catch (ItemSource.NotRead e) {
-          // The others go on, so that all missing items are fetched together.
+          // The other commands continue, so that all missing items are fetched together.
           missed = e;
         } catch (RuntimeException | Elements.Inconsistent | AttemptAborted e) {
           if (missed == null) {

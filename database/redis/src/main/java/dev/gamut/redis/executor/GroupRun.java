@@ -41,7 +41,7 @@ final class GroupRun {
   private int conflicts;
   private GroupSource source;
 
-  /// The attempt whose commit is under way.
+  /// The attempt that is being committed.
   @Nullable Attempt committing;
 
   /// @param reserve waits for the node's memory reserve

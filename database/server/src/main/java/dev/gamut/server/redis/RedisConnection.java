@@ -78,7 +78,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
   /// How long the client has read nothing while many replies wait.
   private long stalledMillis;
 
-  /// Bytes of the commands under way.
+  /// Bytes of the commands in progress.
   private long runningBytes;
 
   /// What the node counts for this connection. Other threads read it to choose one to evict.

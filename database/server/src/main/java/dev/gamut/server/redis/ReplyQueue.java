@@ -31,7 +31,7 @@ final class ReplyQueue {
   /// Of the replies that are not written yet.
   private long size;
 
-  /// The part of that which other connections share.
+  /// The bytes of those replies that other connections share.
   private long sharedSize;
 
   private long sentBytes;

@@ -46,7 +46,7 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerRedisHost.class);
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-  /// For so long after the start, jobs wait for the members to report their releases.
+  /// How long jobs wait after startup for the members to report their releases.
   private static final long UNREPORTED_NANOS_MAX = 2_000_000_000L;
 
   private static final long STARTING_POLL_MILLIS = 20;
