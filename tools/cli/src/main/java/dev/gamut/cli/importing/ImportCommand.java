@@ -51,7 +51,8 @@ import picocli.CommandLine.Parameters;
       "",
       "A record that cannot be written is reported with its line number and the reason, and saved"
           + " to a rejects file; the other records are imported. An import is idempotent, so it"
-          + " is safe to run again. It waits for a slow cluster, and aborts if nothing is written"
+          + " is safe to run again, but large Redis collections need a new table each time."
+          + " It waits for a slow cluster, and aborts if nothing is written"
           + " for six times --timeout.",
       "",
       "A CSV column is numeric if all its cells are numbers. Dates are imported as text, and"
