@@ -60,7 +60,7 @@ public final class ConnectionOptions {
 
   @Option(
       names = "--credentials",
-      paramLabel = "FOLDER",
+      paramLabel = "DIR",
       description =
           "Connect over TLS and authenticate with this directory, which contains ca.crt and"
               + " either a user's token or an administrator's tls.crt and tls.key. Default:"

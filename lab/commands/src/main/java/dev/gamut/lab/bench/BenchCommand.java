@@ -44,10 +44,10 @@ import picocli.CommandLine.Spec;
     description = {
       "Benchmark a table of a running cluster, or compare Gamut with another system.",
       "",
-      "Logical clients, each with one operation in flight, put and get benchmark items that"
-          + " are spread over all partitions. Existing items are not modified. Puts are durable"
-          + " and gets are linearizable. The benchmark items are removed at the end, even after"
-          + " Ctrl-C, which can take up to 20 seconds."
+      "Logical clients, each with one operation in flight, put and get benchmark items that are"
+          + " spread over all partitions. Existing items are not modified. Puts are durable, and"
+          + " gets use the table's default consistency level. The benchmark items are removed at"
+          + " the end, even after Ctrl-C, which can take up to 20 seconds."
     },
     synopsisSubcommandLabel = "[COMMAND]",
     subcommands = {PeersCommand.class, BenchCommand.CheckersCommand.class},
@@ -187,7 +187,7 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Option(
         names = "--keep",
-        paramLabel = "FOLDER",
+        paramLabel = "DIR",
         description =
             "Save the histories in this directory, for use with `gamut check`. Default:"
                 + " delete them at the end.")

@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
       "",
       "The run fails if data is wrong, a write takes over 2 s, a node exceeds its memory, a cost"
           + " per item grows by more than half, or disk space is not returned within two minutes."
-          + " It requires Linux and an otherwise idle machine, and takes about an hour per"
+          + " It requires Linux and an otherwise idle machine, and takes up to 90 minutes per"
           + " strategy on two cores."
     },
     footer = {

@@ -43,7 +43,7 @@ final class BackupCatCommand extends RepositoryCommand {
       names = "--backup",
       paramLabel = "ID",
       description =
-          "The backup's id, or a prefix of it. Default: the newest backup or restore point.")
+          "The backup's ID, or a prefix of it. Default: the newest backup or restore point.")
   private @Nullable String id;
 
   @Mixin private TimeOption at = new TimeOption();

@@ -55,7 +55,7 @@ final class BackupCheckCommand extends RepositoryCommand {
   @Option(
       names = "--backup",
       paramLabel = "ID",
-      description = "The backup to check: its id, or a prefix of it. Default: the newest.")
+      description = "The backup to check: its ID, or a prefix of it. Default: the newest.")
   private @Nullable String id;
 
   @Option(names = "--all", description = "Check all backups in the location.")

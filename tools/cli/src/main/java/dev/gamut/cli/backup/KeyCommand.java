@@ -87,7 +87,7 @@ final class KeyCommand implements Runnable {
       description = {
         "Replace the key of an encrypted location.",
         "",
-        "Afterwards only the new key opens the location, including its existing backups. Later data"
+        "Afterward, only the new key opens the location, including its existing backups. Later data"
             + " is encrypted with a new data key. Existing data is not encrypted again."
       },
       footer = {

@@ -77,8 +77,8 @@ public final class RestoreCommand extends DataCommand {
   @Parameters(
       index = "0",
       arity = "0..1",
-      paramLabel = "FOLDER",
-      description = "The directory or s3:// URL that contains the backups.")
+      paramLabel = "LOCATION",
+      description = "A directory, or s3://BUCKET/PREFIX.")
   private @Nullable String location;
 
   @Parameters(
@@ -95,7 +95,7 @@ public final class RestoreCommand extends DataCommand {
       names = "--backup",
       paramLabel = "ID",
       description =
-          "The backup's id or a prefix of it, or the id of a restore point."
+          "The backup's ID or a prefix of it, or the ID of a restore point."
               + " Default: the backup of an"
               + " interrupted restore of these tables, otherwise the newest backup or restore point"
               + " that is complete for them.")

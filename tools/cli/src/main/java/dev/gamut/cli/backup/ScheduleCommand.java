@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 /// `gamut backup schedule`.
 @Command(
     name = "schedule",
-    description = "Manage the backups that the cluster takes itself.",
+    description = "Manage scheduled backups and continuous archiving.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       ScheduleSetCommand.class,
@@ -112,7 +112,7 @@ public final class ScheduleCommand implements Runnable {
         "Example:",
         "  gamut backup schedule remove",
         "",
-        "Exit codes: 0 there is no schedule any more; 1 not permitted; 4 not applied."
+        "Exit codes: 0 removed, or no schedule was set; 1 not permitted; 4 not applied."
       })
   static final class Remove extends DataCommand {
     @Override

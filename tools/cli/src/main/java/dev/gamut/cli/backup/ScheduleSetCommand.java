@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "set",
     description = {
-      "Make the cluster back itself up, or replace its schedule.",
+      "Create or replace the cluster's backup schedule.",
       "",
       "One node runs the schedule, and another takes over if it fails. The nodes use their own AWS"
           + " credentials, and read the key file from their own disks."

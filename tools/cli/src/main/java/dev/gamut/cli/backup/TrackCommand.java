@@ -11,11 +11,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "track",
     description = {
-      "Turn change tracking on or off, for backups that no schedule takes.",
+      "Turn change tracking on or off, for incremental backups without a schedule.",
       "",
-      "While changes are tracked, each partition remembers for 8 days which keys have changed, in"
-          + " up to 128 MiB. From the second backup on, only those items of a large table are read."
-          + " A schedule tracks changes regardless of this setting."
+      "While changes are tracked, each partition records the keys that have changed in the last 8"
+          + " days, in up to 128 MiB. From the second backup on, only those items of a large table"
+          + " are read. A schedule tracks changes regardless of this setting."
     },
     footer = {
       "",

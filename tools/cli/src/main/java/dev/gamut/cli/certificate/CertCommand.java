@@ -98,7 +98,7 @@ public final class CertCommand implements Runnable {
 
     @Option(
         names = "--out",
-        paramLabel = "FOLDER",
+        paramLabel = "DIR",
         description = "The directory to create. Default: certificates.")
     private Path folder = Path.of(CertificateFolder.NAME);
 
@@ -140,7 +140,7 @@ public final class CertCommand implements Runnable {
 
     @Parameters(
         arity = "0..1",
-        paramLabel = "FOLDER",
+        paramLabel = "DIR",
         description =
             "The certificate directory. Default: ./certificates if it exists, otherwise"
                 + " that of the local cluster.")

@@ -42,8 +42,7 @@ import picocli.CommandLine.Parameters;
           + " lacks a final newline gets one, unless you specify --raw. On a terminal, or with"
           + " multiple keys, binary values are printed as base64:…, and text that starts that way"
           + " is prefixed with text:. Control characters are escaped on a terminal. --base64"
-          + " encodes every value; use it in scripts written for releases that printed base64:…"
-          + " to pipes."
+          + " encodes every value."
     },
     footer = {
       "",

@@ -20,12 +20,12 @@ import picocli.CommandLine.Parameters;
     description = {
       "Write multiple items atomically, across keys and tables.",
       "",
-      "FILE contains the same JSON as a POST /v1/transactions request. Each item has a table, a"
-          + " key and one of the following: a value (document, text or base64, with an optional"
-          + " ttl), a change, \"delete\": true, or only a condition to check. The conditions are"
-          + " ifAbsent, ifPresent and ifVersion; `gamut get --output json` shows an item's"
-          + " version. A transaction can contain up to 500 keys and 2 MiB, in consensus and"
-          + " single-leader tables."
+      "FILE contains the same JSON as a POST /v1/transactions request. Each item has a table, a key"
+          + " and one of the following: a value (document, text or base64, with an optional ttl), a"
+          + " change, \"delete\": true, or only a condition to check. The conditions are ifAbsent,"
+          + " ifPresent and ifVersion; `gamut get --output json` shows an item's version. A"
+          + " transaction can contain up to 500 keys and 2 MiB, in consensus tables and in"
+          + " single-leader tables that are not async."
     },
     footer = {
       "",

@@ -129,7 +129,7 @@ public abstract class NodesCommand implements Callable<Integer> {
   @Command(
       name = "kill",
       description = {
-        "Kill nodes of the local cluster, as a power failure would.",
+        "Kill nodes of the local cluster to simulate a crash.",
         "",
         "Sends SIGKILL (kill -9): the node flushes nothing and notifies no other node."
             + " Acknowledged writes survive. The node stays down until `gamut start`."

@@ -91,7 +91,7 @@ final class ServeOptions {
 
   @Option(
       names = "--tls",
-      paramLabel = "FOLDER",
+      paramLabel = "DIR",
       description =
           "The directory with ca.crt, tls.crt and tls.key. Enables encryption and"
               + " authentication.")

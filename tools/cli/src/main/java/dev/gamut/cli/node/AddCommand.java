@@ -53,10 +53,12 @@ import picocli.CommandLine.Option;
           + " configuration file already exists, the command only runs the node, so a service can"
           + " use the same command line for every start.",
       "",
-      "In a cluster with TLS, the node needs a certificate that contains its node ID, which"
-          + " is assigned at registration. Run the command with --no-start first; it prints how"
-          + " to create the certificate. To add nodes to a local cluster, use gamut up --nodes 5"
-          + " instead."
+      "In a cluster with TLS, the node needs the shared certificate of all nodes, or one that"
+          + " contains its node ID. The ID is assigned at registration, so run the command with"
+          + " --no-start first; it prints how to create the certificate.",
+      "",
+      "If the nodes run with --seeds, start the new one with `gamut serve` instead. To add nodes to"
+          + " a local cluster, use `gamut up --nodes N`."
     },
     footer = {
       "",
@@ -151,13 +153,13 @@ final class AddCommand implements Callable<Integer> {
 
   @Option(
       names = "--tls",
-      paramLabel = "FOLDER",
+      paramLabel = "DIR",
       description = "The directory with the node's certificate, if the cluster uses TLS.")
   private @Nullable Path tls;
 
   @Option(
       names = "--credentials",
-      paramLabel = "FOLDER",
+      paramLabel = "DIR",
       description =
           "An administrator's credentials, if the cluster uses TLS. Needed only to register"
               + " the node. Default: GAMUT_CREDENTIALS.")

@@ -237,9 +237,10 @@ public final class NodeCommand implements Runnable {
       description = {
         "Replace a node whose disk or host is permanently lost.",
         "",
-        "Rebuilds the node's replicas on other nodes from the remaining replicas, and then"
-            + " removes the node. In the local cluster, a new node is started in its place. In"
-            + " other clusters, first start a node on a new host with gamut node add --join."
+        "Rebuilds the node's replicas on other nodes from the remaining replicas, and then removes"
+            + " the node. In the local cluster, a new node is started in its place. In other"
+            + " clusters, first start a node on a new host with `gamut serve --seeds` or `gamut"
+            + " node add`."
       },
       footer = {
         "",

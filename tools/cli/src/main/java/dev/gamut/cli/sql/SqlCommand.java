@@ -67,7 +67,7 @@ public final class SqlCommand implements Callable<Integer> {
 
   @Option(
       names = "--backup",
-      paramLabel = "FOLDER",
+      paramLabel = "LOCATION",
       description =
           "Query the latest backup or restore point in this location instead of the cluster.")
   private @Nullable String backup;
@@ -75,7 +75,7 @@ public final class SqlCommand implements Callable<Integer> {
   @Option(
       names = "--id",
       paramLabel = "ID",
-      description = "With --backup: query the backup whose id starts with ID.")
+      description = "With --backup: the backup's ID, or a prefix of it.")
   private @Nullable String id;
 
   @Mixin private TimeOption at = new TimeOption();

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "repair",
     description = {
-      "Show the replication lag and repair status of a leaderless table.",
+      "Show the replication lag and repair status of a leaderless or multi-leader table.",
       "",
       "Repair is automatic: anti-entropy makes each replica fetch the writes that it missed, at"
           + " its own pace, as soon as it learns of them. While a replica lags, the others track"
@@ -49,8 +49,8 @@ import picocli.CommandLine.Option;
       "  gamut repair carts --output json",
       "",
       "Exit codes: 0 all replicas are up to date, apart from writes in flight; 1 a replica lags,"
-          + " differs or is unreachable, or the table was not found; 2 the table is not"
-          + " leaderless; 4 timed out."
+          + " differs or is unreachable, or the table was not found; 2 the table is neither"
+          + " leaderless nor multi-leader; 4 timed out."
     })
 public final class RepairCommand extends DataCommand.OfTable {
   @Option(

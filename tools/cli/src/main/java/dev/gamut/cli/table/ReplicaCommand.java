@@ -294,8 +294,8 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
   @Command(
       name = "rebuild",
       description = {
-        "Discard a node's replicas of a leaderless table and rebuild them from the remaining"
-            + " replicas.",
+        "Discard a node's replicas of a leaderless or multi-leader table and rebuild them from the"
+            + " remaining replicas.",
         "",
         "Use this command if a node lost its disk, returned with an outdated disk, or has data"
             + " that you do not trust. A node that detects a corrupt journal rebuilds"

@@ -68,7 +68,7 @@ public final class UserCommand implements Runnable {
 
     @Option(
         names = "--save",
-        paramLabel = "FOLDER",
+        paramLabel = "DIR",
         description =
             "Write the token and ca.crt to this directory instead of printing the token."
                 + " The directory can be used with --credentials and by clients.")
