@@ -41,7 +41,7 @@ const turnOn = (table) => `gamut table alter ${quoted(table.name)} --changes 1d`
 
 const Off = ({ table }) => html`<div class="board"><${Verdict} first=${`${table.name} has no change feed.`}
   lead="A change feed is enabled per table, with a retention period. It does not include earlier writes."
-  steps=${[{ title: "Enable it with one day of retention", text: "Each write then also stores the previous value, which reduces write throughput by 5–60%.", command: turnOn(table) }]} /></div>`;
+  steps=${[{ title: "Enable it with one day of retention", text: "Each write then also stores the previous value, which reduces write throughput.", command: turnOn(table) }]} /></div>`;
 
 /** Holds back what comes while somebody reads, so that no row moves away. */
 function useFeed(list) {

@@ -65,7 +65,7 @@ function consequence(tables) {
 }
 
 function backupStep({ lastBackup, backupSchedule }) {
-  if (backupSchedule) return { title: `Scheduled backups: ${backupSchedule.state}`, text: backupSchedule.error ?? "The cluster runs them itself.", command: "gamut backup schedule show" };
+  if (backupSchedule) return { title: `Scheduled backups: ${backupSchedule.state}`, text: backupSchedule.error ?? "The cluster runs the schedule automatically.", command: "gamut backup schedule show" };
   return lastBackup
     ? { title: `Last backup ${since(lastBackup.time)} ago`, text: "Back up at least once a day.", command: "gamut backup DIRECTORY" }
     : { title: "Create the first backup", text: "Tables stay online during a backup.", command: "gamut backup DIRECTORY" };

@@ -26,7 +26,7 @@ const OneSite = ({ name }) => html`<${Verdict} first=${name ? `All nodes are in 
   lead=${html`A site is a group of nodes in one zone, data center or region. <b>Multi-leader tables have replicas in every site</b>, and each site can read and write them during a network partition.`}
   steps=${[
     { title: "Try it on this machine", text: "Starts six nodes in two sites, with simulated transatlantic latency.", command: "gamut up --data sites --port 7500 --sites eu,us --site-latency eu-us=80ms" },
-    { title: "Configure sites for this cluster", text: html`Set <code>"site"</code> in each node’s node.json, then perform a rolling restart.` },
+    { title: "Configure sites for this cluster", text: html`Set each node’s site with <code>--site</code> or in its node.json, then perform a rolling restart.` },
   ]} />`;
 
 function verdictOf(cluster, sites, lags) {
