@@ -11,11 +11,14 @@ import dev.gamut.lab.faults.action.Repartition;
 import dev.gamut.lab.faults.action.Restore;
 import dev.gamut.lab.faults.action.WipeNode;
 import dev.gamut.lab.faults.client.Clients;
+import dev.gamut.lab.faults.workload.Attachments;
 import dev.gamut.lab.faults.workload.Bank;
 import dev.gamut.lab.faults.workload.Carts;
 import dev.gamut.lab.faults.workload.Findings;
+import dev.gamut.lab.faults.workload.Jobs;
 import dev.gamut.lab.faults.workload.Orders;
 import dev.gamut.lab.faults.workload.Prices;
+import dev.gamut.lab.faults.workload.Shipments;
 import dev.gamut.lab.faults.workload.Workload;
 import dev.gamut.real.program.Programs.Folders;
 import java.io.IOException;
@@ -46,6 +49,7 @@ final class FaultTest {
       List.of(
           NodeOutage.kill(),
           NodeOutage.pause(),
+          NodeOutage.partition(),
           new WipeNode(),
           new AddAndRemoveNode(),
           new Repartition("convert-bank", Bank.TABLES, List.of("consensus", "single-leader")),
@@ -57,32 +61,44 @@ final class FaultTest {
           new Restore());
 
   private static final List<String> REDIS_DATABASES =
-      Stream.concat(Bank.TABLES.stream(), Stream.of(Prices.TABLE)).toList();
+      Stream.concat(Bank.TABLES.stream(), Stream.of(Prices.TABLE, Jobs.TABLE)).toList();
+
+  /// @param dataMebibytes the size of the [Attachments]
+  /// @param isSecure whether the cluster uses TLS and access control
+  record Options(List<Action> actions, int dataMebibytes, boolean isSecure) {}
 
   private final Path directory;
-  private final List<Action> actions;
+  private final Options options;
+  private final ResourceUse resources = new ResourceUse();
   private final Consumer<String> progress;
   private final Findings findings;
   private int rounds;
 
   /// @param directory must be empty
-  FaultTest(Path directory, List<Action> actions, Consumer<String> progress) {
+  FaultTest(Path directory, Options options, Consumer<String> progress) {
     this.directory = directory;
-    this.actions = actions;
+    this.options = options;
     this.progress = progress;
     findings = new Findings(progress);
   }
 
-  static List<Workload> workloads(Clients clients, Findings findings) {
+  private List<Workload> workloads(Clients clients) {
     return List.of(
         new Bank(clients, findings),
         new Orders(clients, findings),
         new Prices(clients, findings),
-        new Carts(clients, findings));
+        new Carts(clients, findings),
+        new Jobs(clients, findings),
+        new Shipments(clients, findings),
+        new Attachments(clients, findings, options.dataMebibytes()));
   }
 
   Findings findings() {
     return findings;
+  }
+
+  ResourceUse resources() {
+    return resources;
   }
 
   int rounds() {
@@ -94,14 +110,21 @@ final class FaultTest {
     long deadline = System.nanoTime() + duration.toNanos();
     SplittableRandom random = new SplittableRandom(seed);
     Path nodes = directory.resolve("cluster");
-    try (TestCluster cluster = new TestCluster(nodes, firstPort, REDIS_DATABASES);
+    try (TestCluster cluster =
+            new TestCluster(nodes, firstPort, REDIS_DATABASES, duration.isPositive());
         Clients clients =
-            new Clients(cluster.addresses(), cluster::nextEndpoint, REDIS_DATABASES)) {
+            new Clients(
+                cluster.addresses(),
+                cluster::nextEndpoint,
+                REDIS_DATABASES,
+                options.isSecure() ? cluster.secure(directory) : null);
+        ResourceSampler _ = new ResourceSampler(cluster, resources)) {
       cluster.refresh();
       do {
         runRound(cluster, clients, random.split());
       } while (findings.violationCount() == 0 && System.nanoTime() - deadline < 0);
     }
+    resources.verify(findings);
   }
 
   private void runRound(TestCluster cluster, Clients clients, SplittableRandom random)
@@ -110,7 +133,8 @@ final class FaultTest {
     progress.accept("round " + rounds);
     Path files = Files.createDirectory(directory.resolve("round-" + rounds));
     try {
-      new Round(cluster, clients, findings, files, progress).run(actions, random);
+      new Round(cluster, clients, workloads(clients), findings, files, progress)
+          .run(options.actions(), random);
     } catch (IOException | HistoryFormatException | RuntimeException e) {
       findings.failure("round-failed", "round " + rounds, e);
     }
@@ -118,8 +142,8 @@ final class FaultTest {
       Folders.delete(files);
       progress.accept(
           Text.format(
-              "round %d passed; %,d writes acknowledged so far",
-              rounds, findings.countOf("writes acknowledged")));
+              "round %d passed; %,d writes acknowledged so far; a node used up to %s",
+              rounds, findings.countOf("writes acknowledged"), resources.endRound()));
     }
   }
 }

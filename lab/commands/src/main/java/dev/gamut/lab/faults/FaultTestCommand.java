@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
       "Run a bank and a shop on real nodes under faults, and verify the results.",
       "",
       "Starts a temporary three-node cluster and uses it through the Java client, HTTP, gRPC and"
-          + " the Redis protocol. Meanwhile nodes are killed, paused, wiped, added and removed, and"
+          + " the Redis protocol. Meanwhile nodes are killed, paused, partitioned, wiped, added and removed, and"
           + " tables are converted, backed up and restored. Acknowledged writes must be present"
           + " exactly once, rejected writes must be absent, histories must pass the checkers, and"
           + " restored backups must balance.",
@@ -49,7 +49,7 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  gamut fault-test                  one round",
-      "  gamut fault-test --minutes 60",
+      "  gamut fault-test --minutes 120 --secure --data-size 640",
       "  gamut fault-test --seed 7 --actions kill,convert-bank",
       "",
       "Exit codes: 0 passed; 1 a violation was found; 2 usage; 4 a port is taken, or the nodes did"
@@ -59,6 +59,7 @@ public final class FaultTestCommand implements Callable<Integer> {
   /// A logger keeps its level only while it is referenced.
   private static final Logger CLIENT_LOG = Logger.getLogger(Gamut.class.getName());
 
+  private static final int DATA_MEBIBYTES_MAX = 4_096;
   private static final int PORT_MAX = 65_535 - TestCluster.PORTS;
 
   @Option(
@@ -100,6 +101,18 @@ public final class FaultTestCommand implements Callable<Integer> {
               + " Default: all.")
   private List<String> chosen = List.of();
 
+  @Option(
+      names = "--data-size",
+      paramLabel = "MEBIBYTES",
+      description =
+          "The amount of bulk data that each round loads, of which every node stores a copy. A node has "
+              + TestCluster.MEMORY_MEBIBYTES
+              + " MiB of memory. Default: 2.")
+  private int dataMebibytes = 2;
+
+  @Option(names = "--secure", description = "Run the cluster with TLS and access control.")
+  private boolean secure;
+
   @Mixin private OutputOptions output = new OutputOptions();
 
   static final class ActionNames implements Iterable<String> {
@@ -118,6 +131,12 @@ public final class FaultTestCommand implements Callable<Integer> {
     if (minutes < 0) {
       throw CommandException.usage("--minutes is negative", "Use 0 for a single round.");
     }
+    if (dataMebibytes < 1 || dataMebibytes > DATA_MEBIBYTES_MAX) {
+      throw CommandException.usage(
+          Text.format(
+              "--data-size must be between 1 and %d, but is %d", DATA_MEBIBYTES_MAX, dataMebibytes),
+          "See `gamut fault-test --help`.");
+    }
     chosen.forEach(name -> CommandException.requireKnown("--actions", name, ActionNames.all()));
     List<Action> actions =
         FaultTest.ACTIONS.stream()
@@ -132,7 +151,9 @@ public final class FaultTestCommand implements Callable<Integer> {
     // The client would warn about every node that the test stops.
     CLIENT_LOG.setLevel(Level.SEVERE);
     progress(Text.format("seed %d; starting three nodes in %s", usedSeed, directory));
-    FaultTest test = new FaultTest(directory, actions, this::progress);
+    FaultTest test =
+        new FaultTest(
+            directory, new FaultTest.Options(actions, dataMebibytes, secure), this::progress);
     long began = System.nanoTime();
     try (Interruption _ = Interruption.ofThisThread()) {
       test.run(Duration.ofMinutes(minutes), usedSeed, firstPort);
@@ -183,6 +204,7 @@ public final class FaultTestCommand implements Callable<Integer> {
         JsonFields.of("passed", isPassed, "seed", usedSeed, "rounds", test.rounds());
     fields.put("seconds", elapsed.toSeconds());
     fields.put("counts", findings.counts());
+    fields.put("peaks", test.resources().peaks());
     fields.put("violationCount", findings.violationCount());
     fields.put(
         "violations",

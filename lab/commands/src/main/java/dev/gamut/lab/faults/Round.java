@@ -17,6 +17,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import tools.jackson.databind.JsonNode;
 
 /// One pass through all actions, on new tables, followed by all checks. Nothing of a round is
 /// needed afterwards, so the length of a run affects neither memory nor disk use.
@@ -47,6 +48,7 @@ public final class Round {
   Round(
       TestCluster cluster,
       Clients clients,
+      List<Workload> workloads,
       Findings findings,
       Path directory,
       Consumer<String> progress) {
@@ -55,7 +57,7 @@ public final class Round {
     this.findings = findings;
     this.directory = directory;
     this.progress = progress;
-    workloads = FaultTest.workloads(clients, findings);
+    this.workloads = workloads;
     tables = new Tables(clients.gamut());
     cli = new Cli(cluster.local().folder(), directory, Cli.TIMEOUT);
     backups = new BackupRepository(cli, directory.resolve("backups"));
@@ -85,6 +87,22 @@ public final class Round {
   /// two together would lose data by design.
   public Lock unreplicatedWrites() {
     return unreplicatedWrites;
+  }
+
+  /// Waits until the replicas of a node that was wiped earlier are complete again. A cluster of
+  /// three nodes does not survive the loss of two disks.
+  public void awaitRebuilt() throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + Cli.TIMEOUT.toNanos();
+    while (true) {
+      JsonNode health = cli.succeed("status").json().path("health");
+      if (health.path("state").asString().equals("healthy")) {
+        return;
+      }
+      if (System.nanoTime() - deadline >= 0) {
+        throw new IOException("the cluster does not become healthy: " + health);
+      }
+      Thread.sleep(Duration.ofSeconds(2));
+    }
   }
 
   public void report(String message) {

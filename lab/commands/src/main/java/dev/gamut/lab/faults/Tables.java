@@ -5,12 +5,12 @@ import dev.gamut.client.GamutException;
 import dev.gamut.client.Row;
 import dev.gamut.lab.faults.client.JavaApi;
 import dev.gamut.lab.faults.client.Response;
+import dev.gamut.lab.faults.workload.Contents;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +21,9 @@ import java.util.function.Supplier;
 /// Creates, reads and drops the test's tables, and retries while nodes fail. Thread-safe.
 public final class Tables {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+
+  /// A Redis executor stores recent replies here, and deletes them in the background.
+  private static final String REDIS_REPLIES = "@redis/replies/";
 
   private final Gamut gamut;
 
@@ -51,8 +54,15 @@ public final class Tables {
         () -> {
           Map<String, List<String>> items = new TreeMap<>();
           for (Row row : gamut.table(name).scan()) {
-            List<String> values = items.computeIfAbsent(row.keyText(), _ -> new ArrayList<>());
-            row.siblings().forEach(sibling -> values.add(sibling.value().asText()));
+            String key =
+                row.keyText() + (row.sortKeyText().isEmpty() ? "" : "/" + row.sortKeyText());
+            if (!key.startsWith(REDIS_REPLIES)) {
+              items.put(
+                  key,
+                  row.siblings().stream()
+                      .map(sibling -> Contents.textOf(sibling.value()))
+                      .toList());
+            }
           }
           return items;
         });

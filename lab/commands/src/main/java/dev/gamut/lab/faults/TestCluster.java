@@ -4,6 +4,7 @@ import dev.gamut.cli.local.LocalCluster;
 import dev.gamut.cli.local.LocalNode;
 import dev.gamut.cli.local.ScratchCluster;
 import dev.gamut.lab.faults.client.Endpoint;
+import dev.gamut.lab.faults.client.Login;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,17 +19,21 @@ public final class TestCluster implements AutoCloseable {
   static final int PORTS = 60;
 
   private static final List<String> SITES = List.of("east", "north", "west");
-  private static final int MEMORY_MEBIBYTES = 512;
+  static final int MEMORY_MEBIBYTES = 512;
 
   private final ScratchCluster scratch;
   private final int firstPort;
+  private final boolean sparesFirstNode;
   private final AtomicInteger turn = new AtomicInteger();
   private volatile List<Endpoint> endpoints = List.of();
 
   /// Starts the nodes, and returns when they serve.
-  TestCluster(Path directory, int firstPort, List<String> redisDatabases)
+  ///
+  /// @param sparesFirstNode whether the first node is never restarted, so that a leak accumulates
+  TestCluster(Path directory, int firstPort, List<String> redisDatabases, boolean sparesFirstNode)
       throws IOException, InterruptedException {
     this.firstPort = firstPort;
+    this.sparesFirstNode = sparesFirstNode;
     scratch =
         ScratchCluster.startSites(directory, SITES, firstPort, MEMORY_MEBIBYTES, redisDatabases);
   }
@@ -40,6 +45,22 @@ public final class TestCluster implements AutoCloseable {
   public LocalNode anyNode(RandomGenerator random) {
     List<LocalNode> nodes = local().nodes();
     return nodes.get(random.nextInt(nodes.size()));
+  }
+
+  /// Returns a node that may be killed or wiped.
+  public LocalNode restartableNode(RandomGenerator random) {
+    List<LocalNode> nodes = local().nodes();
+    return nodes.get(random.nextInt(sparesFirstNode ? 1 : 0, nodes.size()));
+  }
+
+  /// Enables TLS and access control with a rolling restart, and creates a user for the clients.
+  Login secure(Path directory) throws IOException, InterruptedException {
+    Cli cli = new Cli(local().folder(), directory, Cli.TIMEOUT);
+    Path credentials = directory.resolve("credentials");
+    cli.succeed("up", "--secure");
+    cli.succeed("user", "create", "shop", "--admin", "*", "--save", credentials.toString());
+    refresh();
+    return Login.read(credentials);
   }
 
   public void awaitServing(LocalNode node) throws IOException, InterruptedException {
@@ -56,9 +77,11 @@ public final class TestCluster implements AutoCloseable {
     endpoints = List.copyOf(found);
   }
 
-  /// Whether a node may stay in the cluster. Later nodes get higher ports than all current ones.
-  public boolean leavesPortsFree(LocalNode node) {
-    return node.member().framePort() < firstPort + PORTS / 2;
+  /// Whether an added node may stay instead of an older one. Later nodes get higher ports than all
+  /// current ones.
+  public boolean mayReplace(LocalNode older, LocalNode added) {
+    boolean isSpared = sparesFirstNode && older.name().equals(local().nodes().getFirst().name());
+    return !isSpared && added.member().framePort() < firstPort + PORTS / 2;
   }
 
   /// Chooses nodes in turn, including failed ones, like a load balancer without health checks.

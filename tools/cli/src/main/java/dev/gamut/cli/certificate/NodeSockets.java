@@ -31,6 +31,11 @@ public record NodeSockets(@Nullable SSLSocketFactory factory) {
 
   /// Believes the authorities of a credentials folder, and shows nothing.
   public static NodeSockets of(Path credentials) throws IOException {
+    return new NodeSockets(context(credentials).getSocketFactory());
+  }
+
+  /// Returns a client context that trusts the CAs in a credentials directory.
+  public static SSLContext context(Path credentials) throws IOException {
     try {
       KeyStore authorities = KeyStore.getInstance("PKCS12");
       authorities.load(null, null);
@@ -41,7 +46,7 @@ public record NodeSockets(@Nullable SSLSocketFactory factory) {
       trust.init(authorities);
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, trust.getTrustManagers(), null);
-      return new NodeSockets(context.getSocketFactory());
+      return context;
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot set up encrypted connections: " + e.getMessage(), e);
     }

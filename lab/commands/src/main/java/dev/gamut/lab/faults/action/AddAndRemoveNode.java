@@ -37,7 +37,7 @@ public final class AddAndRemoveNode implements Action {
             .orElseThrow();
     Thread.sleep(random.nextInt(OVERLAP_MILLIS_MAX));
     String leaving =
-        (random.nextBoolean() && cluster.leavesPortsFree(added) ? older : added).name();
+        (random.nextBoolean() && cluster.mayReplace(older, added) ? older : added).name();
     round.report("removing " + leaving);
     remove(round.cli(), leaving);
     cluster.refresh();

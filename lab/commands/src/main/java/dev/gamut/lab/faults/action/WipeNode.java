@@ -21,7 +21,8 @@ public final class WipeNode implements Action {
   @Override
   public void perform(Round round, RandomGenerator random)
       throws IOException, InterruptedException {
-    LocalNode node = round.cluster().anyNode(random);
+    LocalNode node = round.cluster().restartableNode(random);
+    round.awaitRebuilt();
     round.unreplicatedWrites().lockInterruptibly();
     try {
       round.report("wiping " + node.name());

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A client for each interface, and the retry policy that they share. Thread-safe.
 public final class Clients implements AutoCloseable {
@@ -23,24 +24,29 @@ public final class Clients implements AutoCloseable {
   private volatile String clientId = "";
 
   /// One attempt of a request.
-  interface Attempt {
+  public interface Attempt {
     Response make() throws InterruptedException;
   }
 
   /// @param addresses of the nodes, for the Java client
   /// @param nodes chooses the node for each attempt of the other clients
   /// @param redisDatabases the tables that `SELECT` chooses from
-  public Clients(List<String> addresses, Supplier<Endpoint> nodes, List<String> redisDatabases) {
-    gamut =
-        Gamut.connect(
-            ClientOptions.of(addresses.toArray(String[]::new))
-                .withDeadline(Api.TIMEOUT)
-                .withLoopNotices(false)
-                .withCallListener(new CallHook()));
+  /// @param login null for an open cluster
+  public Clients(
+      List<String> addresses,
+      Supplier<Endpoint> nodes,
+      List<String> redisDatabases,
+      @Nullable Login login) {
+    ClientOptions options =
+        ClientOptions.of(addresses.toArray(String[]::new))
+            .withDeadline(Api.TIMEOUT)
+            .withLoopNotices(false)
+            .withCallListener(new CallHook());
+    gamut = Gamut.connect(login == null ? options : options.withCredentials(login.directory()));
     java = new JavaApi(gamut);
-    http = new HttpApi(nodes);
-    grpc = new GrpcApi(nodes);
-    redis = new RedisApi(nodes, redisDatabases);
+    http = new HttpApi(nodes, login);
+    grpc = new GrpcApi(nodes, login);
+    redis = new RedisApi(nodes, redisDatabases, login);
   }
 
   public Gamut gamut() {
@@ -61,6 +67,11 @@ public final class Clients implements AutoCloseable {
 
   public Api redis() {
     return redis;
+  }
+
+  /// Sends one Redis command, without a retry, to the database of a table.
+  public Response redisCommand(String table, String... command) {
+    return redis.send(table, List.of(command));
   }
 
   /// Obtains a new client id for the following requests. It is valid for an hour.
@@ -84,7 +95,7 @@ public final class Clients implements AutoCloseable {
 
   /// Returns the outcome of all attempts together: once one of them may have been applied, a
   /// transient error of a later one no longer proves that nothing was written.
-  static Response retry(Attempt attempt, Duration timeout) throws InterruptedException {
+  public static Response retry(Attempt attempt, Duration timeout) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     boolean mayBeApplied = false;
     while (true) {

@@ -2,6 +2,8 @@ package dev.gamut.lab.faults.client;
 
 import com.google.protobuf.ByteString;
 import com.linecorp.armeria.client.ClientFactory;
+import com.linecorp.armeria.client.ClientFactoryBuilder;
+import com.linecorp.armeria.client.grpc.GrpcClientBuilder;
 import com.linecorp.armeria.client.grpc.GrpcClients;
 import dev.gamut.api.v1.Addition;
 import dev.gamut.api.v1.GamutGrpc.GamutBlockingStub;
@@ -15,6 +17,7 @@ import dev.gamut.api.v1.UpdateRequest;
 import dev.gamut.api.v1.Value;
 import dev.gamut.base.Json;
 import dev.gamut.lab.faults.client.Response.Outcome;
+import dev.gamut.world.Credentials;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import java.util.Map;
@@ -22,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// gRPC through the generated stubs, with the `operation_id` field.
 final class GrpcApi implements Api, AutoCloseable {
@@ -29,12 +33,20 @@ final class GrpcApi implements Api, AutoCloseable {
   private static final Metadata.Key<String> CODE = trailer("gamut-code");
 
   private final Supplier<Endpoint> nodes;
-  private final ClientFactory connections = ClientFactory.builder().workerGroup(1).build();
+  private final @Nullable Login login;
+  private final ClientFactory connections;
   private final Map<String, GamutBlockingStub> stubs = new ConcurrentHashMap<>();
 
   /// @param nodes chooses the node for each attempt
-  GrpcApi(Supplier<Endpoint> nodes) {
+  GrpcApi(Supplier<Endpoint> nodes, @Nullable Login login) {
     this.nodes = nodes;
+    this.login = login;
+    ClientFactoryBuilder builder = ClientFactory.builder().workerGroup(1);
+    if (login != null) {
+      builder.tlsCustomizer(
+          tls -> tls.trustManager(login.directory().resolve(Credentials.AUTHORITIES).toFile()));
+    }
+    connections = builder.build();
   }
 
   private static Metadata.Key<String> trailer(String name) {
@@ -113,7 +125,7 @@ final class GrpcApi implements Api, AutoCloseable {
 
   /// Only the trailers prove that a call had no effect; the library creates statuses without them.
   private Response call(Function<GamutBlockingStub, Response> call) throws InterruptedException {
-    GamutBlockingStub stub = stubs.computeIfAbsent(nodes.get().httpUrl(), this::connect);
+    GamutBlockingStub stub = stubs.computeIfAbsent(nodes.get().httpUrl(login), this::connect);
     try {
       return call.apply(stub.withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
     } catch (StatusRuntimeException e) {
@@ -131,7 +143,11 @@ final class GrpcApi implements Api, AutoCloseable {
   }
 
   private GamutBlockingStub connect(String url) {
-    return GrpcClients.builder(url + "/").factory(connections).build(GamutBlockingStub.class);
+    GrpcClientBuilder builder = GrpcClients.builder(url + "/").factory(connections);
+    if (login != null) {
+      builder.addHeader("authorization", "Bearer " + login.token());
+    }
+    return builder.build(GamutBlockingStub.class);
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -21,12 +22,15 @@ final class HttpApi implements Api, AutoCloseable {
   private static final long CLIENT_LIFETIME_MILLIS = 3_600_000;
 
   private final Supplier<Endpoint> nodes;
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final @Nullable Login login;
+  private final HttpClient http;
 
   /// @param nodes chooses the node for each attempt
-  HttpApi(Supplier<Endpoint> nodes) {
+  HttpApi(Supplier<Endpoint> nodes, @Nullable Login login) {
     this.nodes = nodes;
+    this.login = login;
+    HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    http = (login == null ? builder : builder.sslContext(login.tls())).build();
   }
 
   @Override
@@ -83,9 +87,11 @@ final class HttpApi implements Api, AutoCloseable {
   }
 
   private HttpRequest.Builder to(String path) {
-    return HttpRequest.newBuilder(URI.create(nodes.get().httpUrl() + "/v1" + path))
-        .timeout(SOCKET_TIMEOUT)
-        .header("Gamut-Timeout-Millis", Long.toString(TIMEOUT.toMillis()));
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(nodes.get().httpUrl(login) + "/v1" + path))
+            .timeout(SOCKET_TIMEOUT)
+            .header("Gamut-Timeout-Millis", Long.toString(TIMEOUT.toMillis()));
+    return login == null ? request : request.header("Authorization", "Bearer " + login.token());
   }
 
   private Response send(HttpRequest.Builder request) throws InterruptedException {

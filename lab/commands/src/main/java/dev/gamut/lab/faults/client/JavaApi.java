@@ -45,7 +45,12 @@ public final class JavaApi implements Api {
   }
 
   private Response put(Step.Put put) {
-    return switch (gamut.table(put.table()).put(put.key(), put.text())) {
+    return response(gamut.table(put.table()).put(put.key(), put.text()));
+  }
+
+  /// Converts the result of a write without a condition.
+  public static Response response(WriteResult result) {
+    return switch (result) {
       case WriteResult.Applied _ -> Response.OK;
       case WriteResult.Rejected rejected ->
           Response.rejected("rejected", "a put without a condition returned " + rejected);

@@ -13,6 +13,8 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /// The Redis protocol (RESP2), with a connection for each command. A transaction is a Lua script,
 /// and is limited to one table and to [Step.Add] and [Step.Put].
@@ -40,11 +42,13 @@ final class RedisApi implements Api {
 
   private final Supplier<Endpoint> nodes;
   private final List<String> databases;
+  private final @Nullable Login login;
 
   /// @param nodes chooses the node for each attempt
   /// @param databases the tables that `SELECT` chooses from
-  RedisApi(Supplier<Endpoint> nodes, List<String> databases) {
+  RedisApi(Supplier<Endpoint> nodes, List<String> databases, @Nullable Login login) {
     this.nodes = nodes;
+    this.login = login;
     this.databases = databases;
   }
 
@@ -90,15 +94,25 @@ final class RedisApi implements Api {
     return send(table, List.of("GET", key));
   }
 
-  private Response send(String table, List<String> command) {
+  Response send(String table, List<String> command) {
+    List<List<String>> commands = new ArrayList<>();
+    if (login != null) {
+      commands.add(List.of("AUTH", login.token()));
+    }
+    commands.add(List.of("SELECT", Integer.toString(databases.indexOf(table))));
+    commands.add(command);
     Endpoint node = nodes.get();
-    try (Socket socket = new Socket(node.host(), node.redisPort())) {
+    SocketFactory sockets =
+        login == null ? SocketFactory.getDefault() : login.tls().getSocketFactory();
+    try (Socket socket = sockets.createSocket(node.host(), node.redisPort())) {
       socket.setSoTimeout((int) SOCKET_TIMEOUT.toMillis());
-      List<String> select = List.of("SELECT", Integer.toString(databases.indexOf(table)));
-      socket.getOutputStream().write((encode(select) + encode(command)).getBytes(UTF_8));
       InputStream in = new BufferedInputStream(socket.getInputStream());
-      Response selected = decode(in);
-      return selected.isAcknowledged() ? decode(in) : selected;
+      Response response = Response.OK;
+      for (int i = 0; i < commands.size() && response.isAcknowledged(); i++) {
+        socket.getOutputStream().write(encode(commands.get(i)).getBytes(UTF_8));
+        response = decode(in);
+      }
+      return response;
     } catch (ConnectException e) {
       return Response.rejected("unavailable", e.toString());
     } catch (IOException e) {
@@ -123,6 +137,12 @@ final class RedisApi implements Api {
     }
     if (line.startsWith("-UNKNOWN")) {
       return Response.unknown(line);
+    }
+    if (line.equals("*-1")) {
+      return Response.found(null);
+    }
+    if (line.startsWith(":")) {
+      return Response.found(line.substring(1));
     }
     if (line.startsWith("$")) {
       return Response.found(line.equals("$-1") ? null : line(in));

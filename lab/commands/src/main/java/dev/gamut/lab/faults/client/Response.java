@@ -23,7 +23,8 @@ public record Response(Outcome outcome, String code, @Nullable String text) {
       Set.of("unavailable", "overloaded", "body_timeout", "unknown_outcome");
 
   /// Errors that the workloads cause on purpose. A retry with the same id gets them again.
-  private static final Set<String> DECIDED = Set.of("condition_not_met", "transaction_conflict");
+  private static final Set<String> DECIDED =
+      Set.of("condition_not_met", "transaction_conflict", "lock_held", "fenced");
 
   public static Response found(@Nullable String value) {
     return new Response(Outcome.ACKNOWLEDGED, "", value);

@@ -1,7 +1,9 @@
 package dev.gamut.lab.faults.workload;
 
+import dev.gamut.model.Value;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.CRC32C;
 
 /// The items of all tables, as the cluster or a restored backup holds them.
 ///
@@ -11,6 +13,18 @@ import java.util.Map;
 /// @param toNanos no write that began after this time may be present
 public record Contents(
     String source, Map<String, Map<String, List<String>>> tables, long fromNanos, long toNanos) {
+
+  private static final int TEXT_BYTES_MAX = 12 << 10;
+
+  /// Returns a value as text, or the checksum of a large one, so that any table fits in memory.
+  public static String textOf(Value value) {
+    if (value.bytes().length() <= TEXT_BYTES_MAX) {
+      return value.asText();
+    }
+    CRC32C checksum = new CRC32C();
+    checksum.update(value.bytes().toByteArray());
+    return value.bytes().length() + " bytes with checksum " + checksum.getValue();
+  }
 
   Map<String, List<String>> table(String name) {
     return tables.getOrDefault(name, Map.of());

@@ -35,7 +35,7 @@ public interface Workload {
   }
 
   /// Writes the initial items.
-  default void load() {}
+  default void load() throws IOException, InterruptedException {}
 
   List<User> users();
 
@@ -49,5 +49,6 @@ public interface Workload {
   void verify(Contents contents);
 
   /// Saves the history in a directory and runs the checker on it, after all users have stopped.
-  void checkHistory(Path directory) throws IOException, HistoryFormatException;
+  void checkHistory(Path directory)
+      throws IOException, InterruptedException, HistoryFormatException;
 }
