@@ -127,8 +127,8 @@ final class CommandsPage {
         | 0 | The command succeeded. |
         | 1 | The request was rejected, the object was not found, or a check failed. |
         | 2 | The command line or the input is invalid. |
-        | 3 | The outcome of a write is unknown, or a check was inconclusive. |
-        | 4 | A required node or resource is unavailable, or the result is incomplete. |
+        | 3 | The outcome is unknown, a check was inconclusive, or the result was not printed. |
+        | 4 | A node or resource is unavailable, or the result or output is incomplete. |
 
         ## Commands
 

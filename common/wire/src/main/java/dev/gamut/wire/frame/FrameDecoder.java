@@ -116,7 +116,7 @@ public final class FrameDecoder {
   private int checkedSize(int length) throws MalformedException {
     if (length == HTTP_1_1) {
       throw new MalformedException(
-          "the remote end uses HTTP: this is a node's HTTP port, not its binary protocol port");
+          "the remote end uses HTTP: this is a node's HTTP port, not its native port");
     }
     if (length < 0 || length > payloadSizeMax) {
       throw new MalformedException(

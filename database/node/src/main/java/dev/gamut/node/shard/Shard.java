@@ -9,7 +9,6 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
@@ -242,11 +241,6 @@ public final class Shard implements ConnectionHost {
 
   long trackingMillis(TableId table) {
     return tracked.contains(table) ? trackingMillis : 0;
-  }
-
-  public PartitionBy orderOf(TableId table) {
-    TableSpec spec = specOf(table);
-    return spec == null ? PartitionBy.HASH : spec.partitionBy();
   }
 
   /// Null for a table that is gone, or that this node does not know yet.

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// @param isIndexed whether the table has secondary indexes
 public record Database(
     TableSpec table, @Nullable String restriction, boolean isIndexed, Layout layout) {
+  /// The restriction of a table that is about to get an executor.
+  public static final String CHANGING = "the table has just changed: retry";
+
   /// When collections are split into items, and how.
   ///
   /// @param inlineCount the most elements of a collection that is one document

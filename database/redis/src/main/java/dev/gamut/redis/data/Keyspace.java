@@ -122,6 +122,9 @@ public final class Keyspace {
 
   /// Rejects a feature on a database without an ordered executor.
   public void requireExecutor(String feature) {
+    if (Database.CHANGING.equals(database.restriction())) {
+      throw AttemptAborted.tryAgain("the table has just changed");
+    }
     if (database.restriction() != null) {
       throw RedisError.of(feature + " is not available: " + database.restriction());
     }

@@ -4,7 +4,16 @@ package dev.gamut.redis.protocol;
 /// `pcall` in a script does not catch it.
 public final class AttemptAborted extends Error {
   public AttemptAborted(String what) {
-    super("ERR the command was aborted without changes: it " + what, null, false, false);
+    this("ERR", "the command was aborted without changes: it " + what);
+  }
+
+  private AttemptAborted(String code, String message) {
+    super(code + " " + message, null, false, false);
+  }
+
+  /// Returns an abort after which the same command can succeed.
+  public static AttemptAborted tryAgain(String reason) {
+    return new AttemptAborted("TRYAGAIN", "not executed: " + reason);
   }
 
   public Resp answer() {

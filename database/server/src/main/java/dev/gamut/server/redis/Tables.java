@@ -71,8 +71,7 @@ final class Tables implements AutoCloseable {
 
   /// Returns why a table has no executor, with the remedy.
   String restriction(String name) {
-    return Objects.requireNonNullElse(
-        shared.service.restriction(name), "the table has just changed: retry");
+    return Objects.requireNonNullElse(shared.service.restriction(name), Database.CHANGING);
   }
 
   /// Returns whether a table exists and its options rule out an executor.

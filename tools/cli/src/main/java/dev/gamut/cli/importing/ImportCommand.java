@@ -194,10 +194,10 @@ public final class ImportCommand extends DataCommand.OfTable {
           new RedisCollections(
               new TableWriter(client, tableName, timeout, sites), client, tableName, timeout);
       ImportRun run = new ImportRun(writer, plan, rejects, output::progress);
-      try (Interruption _ = new Interruption(() -> sayInterrupted(run, rejects))) {
+      try (Interruption _ = new Interruption(() -> sayInterrupted(run, writer, rejects))) {
         copy(source, run);
       } catch (CommandException stopped) {
-        throw stopped.adding(soFar(run));
+        throw stopped.adding(soFar(run, writer));
       } finally {
         output.endProgress();
       }
@@ -225,7 +225,12 @@ public final class ImportCommand extends DataCommand.OfTable {
         : Value.bytes(Bytes.EMPTY).expiringAfter(TypedValues.ttl(ttl)).ttlMillis();
   }
 
-  private static String soFar(ImportRun run) {
+  private static String soFar(ImportRun run, RedisCollections writer) {
+    if (writer.hasCollections()) {
+      return Text.format(
+          "%,d records were written, so large Redis collections may be incomplete. Import the file again into a new table.",
+          run.written());
+    }
     return Text.format(
         "%,d records were written. Import the file again to write the rest; this does not change"
             + " the records already written.",
@@ -233,8 +238,8 @@ public final class ImportCommand extends DataCommand.OfTable {
   }
 
   /// When the process is told to end, as by Ctrl-C.
-  private void sayInterrupted(ImportRun run, Rejects rejects) {
-    output.progress("interrupted: " + soFar(run));
+  private void sayInterrupted(ImportRun run, RedisCollections writer, Rejects rejects) {
+    output.progress("interrupted: " + soFar(run, writer));
     try {
       rejects.close();
     } catch (IOException broken) {

@@ -26,8 +26,8 @@ final class RedisCollections implements ImportRun.Target {
   /// The table's first internal item before the import; null until the file has such an item.
   private @Nullable CompletableFuture<Reply> existing;
 
-  private boolean hasHeaders;
-  private boolean hasElements;
+  private volatile boolean hasHeaders;
+  private volatile boolean hasElements;
 
   RedisCollections(ImportRun.Target writer, TcpClient client, String table, long timeoutNanos) {
     this.writer = writer;
@@ -39,6 +39,11 @@ final class RedisCollections implements ImportRun.Target {
     Call scan =
         new Call.Scan(table, collections, PageRequest.first(1), ReadTerms.within(timeoutNanos));
     this.probe = () -> client.submit(scan);
+  }
+
+  /// Returns whether the file has had a part of a large collection so far.
+  boolean hasCollections() {
+    return hasHeaders || hasElements;
   }
 
   /// Returns whether the file had the key of a collection, but no elements.
