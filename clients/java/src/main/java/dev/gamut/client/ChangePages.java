@@ -35,7 +35,8 @@ public final class ChangePages implements AutoCloseable {
   }
 
   /// Requests the next page like [#next(Duration)], but returns an empty page only if every
-  /// partition has confirmed that it has no more changes. See [ChangeReader#nextOrNone].
+  /// partition has confirmed that it has no more changes. The page covers all partitions that
+  /// respond, so a caller may open a new reader for each page. See [ChangeReader#nextOrNone].
   public CompletableFuture<Reply> nextOrNone(Duration wait) {
     return next(wait, reader::nextOrNone);
   }

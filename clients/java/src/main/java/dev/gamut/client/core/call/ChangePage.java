@@ -52,9 +52,7 @@ final class ChangePage {
   }
 
   /// Takes as many records of a partition as there is room for.
-  ///
-  /// @return whether there was room for any
-  boolean take(FollowedPartition partition) throws MalformedException {
+  void take(FollowedPartition partition) throws MalformedException {
     List<Result.EncodedChange> records = partition.page;
     ChangePosition before = position;
     int taken = 0;
@@ -72,7 +70,6 @@ final class ChangePage {
     }
     partition.page = records.subList(taken, records.size());
     position = position();
-    return taken > 0;
   }
 
   private boolean hasRoom(int recordSize, int changeCount) {

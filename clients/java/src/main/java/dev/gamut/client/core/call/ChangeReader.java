@@ -3,7 +3,6 @@ package dev.gamut.client.core.call;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.MalformedException;
-import dev.gamut.base.Text;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
@@ -39,9 +38,8 @@ public final class ChangeReader {
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
   private static final long PAUSE_NANOS = 100_000_000L;
 
-  private static final int PAGES_SIZE_MAX = 8 << 20;
-  private static final int PAGE_SIZE_MIN = 16 << 10;
-  private static final int PAGE_SIZE_MAX = 256 << 10;
+  /// How long changes wait for the partitions that have not responded, see [#nextOrNone].
+  private static final long GATHER_NANOS = 1_000_000_000L;
 
   private final BiConsumer<Call, Consumer<Reply>> client;
   private final Loop loop;
@@ -77,6 +75,9 @@ public final class ChangeReader {
   /// See [#nextOrNone].
   private boolean isExact;
 
+  /// Whether there are changes for the reader, and the timer limits the wait for other partitions.
+  private boolean isGathering;
+
   private boolean isClosed;
   private int pageSizeMax = ChangePage.SIZE_MAX;
 
@@ -111,6 +112,9 @@ public final class ChangeReader {
   /// The same for who takes an empty page for the end, or begins anew at its position: there are
   /// none only once each partition has said where it begins and that it has nothing more. If one
   /// does not, the reply is that it is unavailable, after up to five seconds more.
+  ///
+  /// A page is returned only after every partition has responded, or a second has passed. Otherwise
+  /// a caller that opens a reader for each page would only ever see the fastest partitions.
   public void nextOrNone(long waitNanos, Consumer<Reply> done) {
     isExact = true;
     begin(waitNanos, done);
@@ -119,6 +123,7 @@ public final class ChangeReader {
   private void begin(long waitNanos, Consumer<Reply> done) {
     reader = done;
     isPatient = waitNanos > 0;
+    isGathering = false;
     sources.wake();
     untilNanos = clock.monotonicNanos() + (isPatient ? waitNanos : TIMEOUT_NANOS);
     timer = loop.schedule(untilNanos, this::timeIsUp);
@@ -131,7 +136,13 @@ public final class ChangeReader {
   }
 
   private void timeIsUp() {
-    if (!isExact || isUncut || hasNone() || Defect.ANSWER_BEFORE_ALL_HAVE_BEGUN.isPlanted()) {
+    if (isGathering && isBegun() && sources.havePages()) {
+      isExact = false;
+      proceed();
+    } else if (!isExact
+        || isUncut
+        || hasNone()
+        || Defect.ANSWER_BEFORE_ALL_HAVE_BEGUN.isPlanted()) {
       answer(List.of());
     } else if (isPatient) {
       // Whoever waits for a change is content with the time that it takes to ask.
@@ -139,13 +150,7 @@ public final class ChangeReader {
       timer = loop.schedule(clock.monotonicNanos() + TIMEOUT_NANOS, this::timeIsUp);
       proceed();
     } else {
-      String trouble = sources.trouble();
-      end(
-          Reply.Failed.of(
-              Failure.Reason.UNAVAILABLE,
-              Text.format(
-                  "some partitions of table %s did not report whether they have changes%s",
-                  name, trouble.isEmpty() ? "" : ": " + trouble)));
+      end(ChangeErrors.unresponsive(name, sources.trouble()));
     }
   }
 
@@ -167,9 +172,7 @@ public final class ChangeReader {
   public void close() {
     isClosed = true;
     reader = null;
-    if (timer != null) {
-      timer.cancel();
-    }
+    cancelTimer();
   }
 
   private void open() {
@@ -203,11 +206,7 @@ public final class ChangeReader {
     table = found;
     List<PartitionDescriptor> partitions = found.partitions();
     if (only >= partitions.size()) {
-      fail(
-          Failure.Reason.BAD_REQUEST,
-          Text.format(
-              "table %s has no partition %d: it has %d, numbered from 0",
-              name, only, partitions.size()));
+      fail(ChangeErrors.noSuchPartition(name, only, partitions.size()));
       return;
     }
     sources.add(found, only < 0 ? partitions : List.of(partitions.get(only)), begin, position);
@@ -230,10 +229,7 @@ public final class ChangeReader {
       return;
     }
     if (sources.areRestored()) {
-      gone(
-          " was restored from a backup after this position; read the table again;"
-              + " changes since the restore start at ",
-          position);
+      fail(ChangeErrors.restored(name, position));
       return;
     }
     if (reader != null && isBegun()) {
@@ -287,16 +283,7 @@ public final class ChangeReader {
     }
     ChangePosition start = ChangePosition.of(next);
     if (only >= 0) {
-      fail(
-          new Reply.ChangesGone(
-              new Failure(
-                  Failure.Reason.CHANGES_GONE,
-                  Text.format(
-                      "partition %d of table %s has been read to its end, and the table has"
-                          + " been repartitioned; finish reading all old partitions, then read each"
-                          + " new partition from its start, at %s",
-                      only, name, start)),
-              start));
+      fail(ChangeErrors.repartitioned(name, only, start));
       return;
     }
     openAt(start);
@@ -305,6 +292,14 @@ public final class ChangeReader {
   private void takePages() {
     Table of = table;
     if (of == null || !sources.havePages()) {
+      return;
+    }
+    if (isExact && !sources.haveResponded()) {
+      if (!isGathering) {
+        isGathering = true;
+        cancelTimer();
+        timer = loop.schedule(clock.monotonicNanos() + GATHER_NANOS, this::timeIsUp);
+      }
       return;
     }
     ChangePage page = new ChangePage(of.spec().partitionBy(), position, pageSizeMax);
@@ -320,12 +315,12 @@ public final class ChangeReader {
 
   private void ask(FollowedPartition source) {
     source.isAsking = true;
-    int sizeMax = Math.clamp(PAGES_SIZE_MAX / sources.count(), PAGE_SIZE_MIN, PAGE_SIZE_MAX);
-    read(source, source.after(), sizeMax, reply -> answered(source, reply));
+    read(source, source.after(), sources.pageSizeMax(), reply -> answered(source, reply));
   }
 
   private void read(FollowedPartition source, Bytes after, int sizeMax, Consumer<Reply> done) {
-    int waitMillis = sizeMax == 1 ? 0 : waitMillis();
+    // A partition that waited for its first change would delay the changes of the others.
+    int waitMillis = sizeMax == 1 || (isExact && !source.isIdle) ? 0 : waitMillis();
     client.accept(
         new Call.ReadChanges(
             table == null ? name : table.name(),
@@ -375,10 +370,7 @@ public final class ChangeReader {
     source.isAsking = false;
     source.trouble = "";
     if (isLost) {
-      gone(
-          " no longer retains the changes after this position; the oldest retained"
-              + " position is ",
-          position.with(source.id, page.next(), null));
+      fail(ChangeErrors.expired(name, position.with(source.id, page.next(), null)));
       return;
     }
     try {
@@ -402,11 +394,6 @@ public final class ChangeReader {
   private void askAgain(FollowedPartition source) {
     source.isAsking = false;
     proceed();
-  }
-
-  private void gone(String why, ChangePosition oldest) {
-    Failure failed = new Failure(Failure.Reason.CHANGES_GONE, "table " + name + why + oldest);
-    fail(new Reply.ChangesGone(failed, oldest));
   }
 
   /// Tries again what may go better, and ends with what cannot.
@@ -488,12 +475,16 @@ public final class ChangeReader {
   private void end(Reply reply) {
     Consumer<Reply> done = reader;
     reader = null;
+    cancelTimer();
+    if (done != null) {
+      done.accept(reply);
+    }
+  }
+
+  private void cancelTimer() {
     if (timer != null) {
       timer.cancel();
       timer = null;
-    }
-    if (done != null) {
-      done.accept(reply);
     }
   }
 }

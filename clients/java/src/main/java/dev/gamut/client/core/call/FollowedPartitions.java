@@ -1,13 +1,16 @@
 package dev.gamut.client.core.call;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.ChangePosition;
+import dev.gamut.model.ChangeRecord;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.wire.Operation.ReadChanges;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -15,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The partitions whose changes a reader follows together: all of a table, or one of them.
 final class FollowedPartitions {
+  private static final int PAGES_SIZE_MAX = 8 << 20;
+  private static final int PAGE_SIZE_MIN = 16 << 10;
+  private static final int PAGE_SIZE_MAX = 256 << 10;
+
   private final List<FollowedPartition> partitions = new ArrayList<>();
 
   /// The search for their ends that is under way; null for none.
@@ -55,8 +62,9 @@ final class FollowedPartitions {
     return partitions.contains(partition);
   }
 
-  int count() {
-    return partitions.size();
+  /// Returns how many bytes each partition may read ahead.
+  int pageSizeMax() {
+    return Math.clamp(PAGES_SIZE_MAX / partitions.size(), PAGE_SIZE_MIN, PAGE_SIZE_MAX);
   }
 
   void clear() {
@@ -99,14 +107,25 @@ final class FollowedPartitions {
     return partitions.stream().anyMatch(partition -> !partition.page.isEmpty());
   }
 
-  /// Hands over as many changes as the page has room for.
+  /// Returns whether each has changes, has reported that it has none, or has failed.
+  boolean haveResponded() {
+    return partitions.stream()
+        .allMatch(each -> !each.page.isEmpty() || each.isIdle || !each.trouble.isEmpty());
+  }
+
+  /// Hands over as many changes as the page has room for. The partition with the oldest change
+  /// comes first, so that none is left behind, even if each page is read by a new reader.
   void fill(ChangePage page) throws MalformedException {
-    for (FollowedPartition partition : all()) {
-      if (!partition.page.isEmpty() && page.take(partition)) {
-        // The others come first the next time.
-        partitions.remove(partition);
-        partitions.add(partition);
+    record Waiting(HybridTime since, FollowedPartition partition) {}
+    List<Waiting> waiting = new ArrayList<>();
+    for (FollowedPartition each : partitions) {
+      if (!each.page.isEmpty()) {
+        waiting.add(new Waiting(ChangeRecord.decode(each.page.getFirst().record()).time(), each));
       }
+    }
+    waiting.sort(Comparator.comparing(Waiting::since));
+    for (Waiting each : waiting) {
+      page.take(each.partition());
     }
   }
 

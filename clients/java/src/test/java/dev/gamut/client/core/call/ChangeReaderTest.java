@@ -56,6 +56,9 @@ final class ChangeReaderTest {
 
   private boolean isSilent;
 
+  /// How much later than the first partition the second one responds.
+  private long delayNanos;
+
   private ChangeReader from(ChangePosition position) {
     return new ChangeReader(this::answer, world, world, "orders", position, -1);
   }
@@ -80,7 +83,8 @@ final class ChangeReaderTest {
           case Call.ReadChanges of -> changes(of);
           default -> throw new AssertionError(call);
         };
-    world.after(MILLI, () -> done.accept(reply));
+    boolean isLate = call instanceof Call.ReadChanges of && of.partition().value() == 2;
+    world.after(MILLI + (isLate ? delayNanos : 0), () -> done.accept(reply));
   }
 
   private Reply.PartitionChanges changes(Call.ReadChanges asked) {
@@ -251,5 +255,51 @@ final class ChangeReaderTest {
     readAll(none);
     log.set(3, 50L);
     assertInstanceOf(Reply.ChangesGone.class, next(none), "where there was none");
+  }
+
+  /// Returns the position at the end of both partitions, and then adds changes after it.
+  private ChangePosition beforeChangesAt(Long... millis) {
+    ChangePosition position = readAll(ChangePosition.NOW);
+    log.addAll(List.of(millis));
+    return position;
+  }
+
+  private static List<Long> partitions(Reply page) {
+    return assertInstanceOf(Reply.Changes.class, page).changes().stream()
+        .map(change -> change.partition().value())
+        .toList();
+  }
+
+  @Test
+  void theOnlyPageOfAReaderIncludesPartitionsThatRespondLater() {
+    ChangePosition position = beforeChangesAt(40L);
+    delayNanos = 200 * MILLI;
+    assertEquals(List.of(1L, 2L), partitions(next(position)));
+  }
+
+  @Test
+  void aPartitionThatDoesNotRespondDelaysAPageByOneSecond() {
+    ChangeReader reader = from(beforeChangesAt(40L));
+    delayNanos = 60_000 * MILLI;
+    replies.clear();
+    reader.nextOrNone(30_000 * MILLI, replies::add);
+    world.runMillis(1_100);
+    assertEquals(List.of(1L), partitions(replies.getFirst()));
+  }
+
+  @Test
+  void fullPagesOfNewReadersStartWithTheOldestChange() {
+    ChangePosition position = beforeChangesAt(40L, 50L, 60L);
+    List<Long> read = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      ChangeReader reader = from(position);
+      reader.limitPages(1);
+      reader.nextOrNone(0, replies::add);
+      world.runMillis(100);
+      reader.close();
+      read.addAll(partitions(replies.getLast()));
+      position = ((Reply.Changes) replies.getLast()).position();
+    }
+    assertEquals(List.of(1L, 2L, 1L, 2L), read);
   }
 }
