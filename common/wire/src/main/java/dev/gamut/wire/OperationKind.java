@@ -5,6 +5,8 @@ import static dev.gamut.wire.OperationKind.Disk.NEEDS_SPACE;
 import static dev.gamut.wire.OperationKind.Repetition.IDEMPOTENT;
 import static dev.gamut.wire.OperationKind.Repetition.ONCE;
 
+import java.util.List;
+
 /// The kinds of [Operation]s, and what holds for all of a kind. Nodes count requests by them: the
 /// names are labels of metrics.
 public enum OperationKind {
@@ -70,7 +72,7 @@ public enum OperationKind {
 
   enum Disk {
     ANY_DISK,
-    /// It is refused by a node whose disk is full.
+    /// It is refused by a node whose disk is full; see [OperationKind#needsDiskSpace].
     NEEDS_SPACE
   }
 
@@ -87,7 +89,21 @@ public enum OperationKind {
     return repetition == ONCE;
   }
 
-  public boolean needsDiskSpace() {
-    return disk == NEEDS_SPACE;
+  /// Returns whether a node with a full disk rejects an operation. It accepts a transaction that
+  /// only reads and deletes.
+  public static boolean needsDiskSpace(Operation operation) {
+    return switch (operation) {
+      case Operation.OfTransaction(TransactionRequest.Submitted all) -> storesAny(all.steps());
+      case Operation.OfTransaction(TransactionRequest.Prepare prepare) ->
+          storesAny(prepare.steps());
+      case Operation.OfTransaction(TransactionRequest.Decide decide) -> storesAny(decide.steps());
+      default -> operation.kind().disk == NEEDS_SPACE;
+    };
+  }
+
+  private static boolean storesAny(List<TransactionRequest.Step> steps) {
+    return steps.stream()
+        .map(TransactionRequest.Step::write)
+        .anyMatch(write -> write != null && needsDiskSpace(write));
   }
 }

@@ -13,6 +13,7 @@ import dev.gamut.node.admission.RefusalCounters;
 import dev.gamut.resilience.SharedCapacity;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
@@ -330,14 +331,14 @@ public final class RequestChain {
     return switch (arrival.mode()) {
       case NORMAL, CATCHING_UP -> null;
       case FULL ->
-          request.operation().kind().needsDiskSpace()
+          OperationKind.needsDiskSpace(request.operation())
               ? later(
                   Result.Reason.READ_ONLY,
                   "the node's disk is full: it accepts only reads and deletes until space"
                       + " is freed")
               : null;
       case UNWRITABLE ->
-          request.operation().kind().needsDiskSpace()
+          OperationKind.needsDiskSpace(request.operation())
               ? later(
                   Result.Reason.READ_ONLY,
                   "the node cannot write its journal, and accepts only reads and deletes until"

@@ -126,6 +126,26 @@ final class RequestChainTest {
   }
 
   @Test
+  void aFullDiskAcceptsTransactionsThatOnlyReadAndDelete() {
+    Step read = new Step(0, new TableId(1), Key.of("r").place(PartitionBy.HASH), ALWAYS, null);
+    for (Operation write : List.of(DELETE, PUT)) {
+      List<Step> steps =
+          List.of(read, new Step(1, new TableId(1), PLACE, ALWAYS, (Operation.Write) write));
+      for (TransactionRequest each :
+          List.of(
+              new TransactionRequest.Commit(steps),
+              new TransactionRequest.Prepare(new PartitionId(2), 0, steps),
+              new TransactionRequest.Decide(steps))) {
+        Result.Refused refused =
+            admit(Mode.FULL, request().asks(new Operation.OfTransaction(each)));
+        assertEquals(
+            write.equals(PUT) ? Result.Reason.READ_ONLY : null,
+            refused == null ? null : refused.reason());
+      }
+    }
+  }
+
+  @Test
   void aRefusalByModeNamesItAndSaysWhenToComeBack() {
     for (Mode mode : List.of(Mode.FULL, Mode.RECOVERING, Mode.DRAINING)) {
       Result.Reason reason =
