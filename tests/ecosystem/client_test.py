@@ -1,0 +1,94 @@
+"""Tests of the Python, TypeScript and Go clients against scripted nodes. They need no cluster."""
+
+import time
+import unittest
+from functools import wraps
+
+import gamutdb
+
+from driver import Driver, key
+from scripted import ScriptedCluster
+from testbed import wait_for
+
+CLIENTS = ["python", "python-async", "typescript", "go"]
+ITEM = {"table": "t", "key": "k"}
+BATCH = {"table": "t", "keys": [key(str(i)) for i in range(1000)], "value": 1}
+
+
+def each_client(*, without=None):
+    """Runs a test for each client, with a new cluster."""
+
+    def decorate(test):
+        @wraps(test)
+        def run(self):
+            for self.client in (each for each in CLIENTS if each != without):
+                with self.subTest(self.client), ScriptedCluster() as self.cluster:
+                    test(self)
+
+        return run
+
+    return decorate
+
+
+class SharedTest(unittest.TestCase):
+    def driver(self, *addresses, timeout_ms=60_000):
+        addresses = addresses or [self.cluster.node()]
+        driver = Driver(self.cluster, self.client, addresses, timeout_ms=timeout_ms)
+        return self.cluster.enter_context(driver)
+
+    def calls(self, part):
+        return [call for call in self.cluster.calls if part in call.path]
+
+    def hold(self, part):
+        """Delays the responses to paths that contain `part`, until the returned event is set."""
+        gate, others = self.cluster.gate(), self.cluster.script
+
+        def script(call):
+            if part in call.path:
+                gate.wait()
+            return others(call)
+
+        self.cluster.script = script
+        return gate
+
+    @each_client(without="python")
+    def test_calls_beyond_the_limit_wait_but_locks_do_not(self):
+        def arrived():
+            return len({call.path for call in self.calls("/items/")})
+
+        d, gate = self.driver(), self.hold("/items/")
+        reads = [d.submit("get", table="t", key=f"k{i}") for i in range(160)]
+        wait_for("the first calls", lambda: arrived() >= 128, 30)
+        d.ok("lock", name="report", leaseMs=600_000, waitMs=0)
+        time.sleep(0.5)
+        self.assertEqual(arrived(), 128)
+        gate.set()
+        self.assertEqual({each.result(60)["outcome"] for each in reads}, {"ok"})
+
+    @each_client()
+    def test_the_client_id_is_renewed_behind_a_stuck_write(self):
+        d, gate = self.driver(), self.hold("/items/")
+        stuck = d.submit("put", **ITEM, value=1)
+        wait_for("the write", lambda: self.calls("/items/"), 30)
+        for _ in range(24):
+            d.ok("putMany", **BATCH)
+        gate.set()
+        self.assertEqual(stuck.result(60)["outcome"], "ok")
+        self.assertEqual({call.operation for call in self.calls("/items/")}, {("1-1", 1)})
+        clients = [call.operation[0] for call in self.calls("/batch/")]
+        self.assertEqual((clients[15], clients[-1]), ("1-1", "2-1"))
+        self.assertEqual(len(self.calls("/clients")), 2)
+
+
+class PythonTest(unittest.TestCase):
+    def setUp(self):
+        self.cluster = self.enterContext(ScriptedCluster())
+        self.address = self.cluster.node()
+        self.db = self.enterContext(self.connect(gamutdb.connect))
+
+    def connect(self, connect, **options):
+        return connect(self.address, credentials=self.cluster.credentials, **options)
+
+
+if __name__ == "__main__":
+    unittest.main()
