@@ -21,6 +21,15 @@ export class ExactNumber {
   toString(): string {
     return this.text;
   }
+
+  /** Prevents `+` from concatenating the digits, and other operators from rounding them. */
+  [Symbol.toPrimitive](hint: string): string {
+    if (hint === "string") return this.text;
+    throw new TypeError(
+      `a number cannot represent ${this.text} exactly; use a field change,` +
+        " or pass the text of this ExactNumber to a decimal library or to Number()",
+    );
+  }
 }
 
 /** Returns a form in which equal numbers have equal text. */
