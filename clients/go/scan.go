@@ -60,6 +60,9 @@ func (t *Table) Query(ctx context.Context, index string, values IndexRange) iter
 			if fields == nil {
 				continue
 			}
+			if len(fields) == 0 {
+				return Page{}, invalid("Equal, Start and End must not be empty; use nil to select without one", nil)
+			}
 			encoded, err := marshal(fields)
 			if err != nil {
 				return Page{}, err

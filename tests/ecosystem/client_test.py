@@ -7,7 +7,7 @@ from functools import wraps
 import gamutdb
 
 from driver import Driver, key
-from scripted import ScriptedCluster
+from scripted import ScriptedCluster, error
 from testbed import wait_for
 
 CLIENTS = ["python", "python-async", "typescript", "go"]
@@ -88,6 +88,19 @@ class PythonTest(unittest.TestCase):
 
     def connect(self, connect, **options):
         return connect(self.address, credentials=self.cluster.credentials, **options)
+
+    def test_a_filter_or_position_that_nodes_would_ignore_is_rejected(self):
+        table = self.db.table("t")
+        scans = [{"sort_prefix": "2025"}, {"prefix": "a", "sort_prefix": "2025"}, {"end": ""}]
+        scans += [{"prefix": None}, {"start": None}, {"within": "a", "sort_prefix": None}]
+        queries = [{}, {"equal": []}, {"start": ()}, {"start": 1, "end": None}]
+        iterators = [table.changes(None), table.changes("")]
+        iterators += [table.scan(**each) for each in scans]
+        iterators += [table.query("by-n", **each) for each in queries]
+        self.cluster.script = lambda _: error(404, "no_such_table", "the request was sent")
+        for each in iterators:
+            self.assertRaises(ValueError, next, each)
+        self.assertRaises(gamutdb.RejectedError, next, table.query("by-n", equal=0))
 
 
 if __name__ == "__main__":

@@ -213,6 +213,12 @@ export class Table<T = unknown> {
 
   async scanPage(options: PageOptions = {}): Promise<Page<T>> {
     checkOptions(options, PAGE_OPTIONS);
+    if (options.sortPrefix !== undefined && options.within === undefined) {
+      throw new TypeError("sortPrefix applies to one partition key; specify it with within");
+    }
+    if (options.end?.length === 0) {
+      throw new TypeError("end must not be empty; omit it to scan to the last key");
+    }
     const { level, limit, token } = options;
     return await this.page(`${this.path}/items`, {
       prefix: base64url(options.prefix),

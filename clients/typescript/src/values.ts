@@ -145,6 +145,7 @@ export interface ItemJson extends KeyJson {
 }
 
 export const CONDITIONS = ["ifAbsent", "ifPresent", "ifVersion"];
+const FILTERS = ["prefix", "sortPrefix", "equal", "start", "end"];
 
 /** Rejects options that would otherwise drop the condition of a write or scan. */
 export function checkOptions(options: object, allowed: readonly string[]): void {
@@ -154,6 +155,12 @@ export function checkOptions(options: object, allowed: readonly string[]): void 
     }
     if (!value && (name === "ifVersion" || name === "fencedBy" || name === "within")) {
       throw new TypeError(`${name} must not be empty or undefined`);
+    }
+    if (
+      FILTERS.includes(name) &&
+      (value === undefined || (Array.isArray(value) && !value.length))
+    ) {
+      throw new TypeError(`${name} must not be undefined or []; omit it to select without it`);
     }
   }
 }

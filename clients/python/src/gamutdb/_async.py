@@ -23,6 +23,7 @@ from ._values import (
     Key,
     Number,
     Page,
+    QueryOptions,
     ScanOptions,
     WriteOptions,
 )
@@ -180,13 +181,12 @@ class AsyncTable:
     ) -> Page:
         return await self._client._run(self._operations.scan_page(limit, token, options))
 
-    def query(
-        self, index: str, *, equal: Any = None, start: Any = None, end: Any = None
-    ) -> AsyncIterator[Item]:
+    def query(self, index: str, **options: Unpack[QueryOptions]) -> AsyncIterator[Item]:
         """Iterates over the items that an index finds. Use a tuple for several fields."""
-        values = {"equal": equal, "from": start, "to": end}
         return _items(
-            lambda token: self._client._run(self._operations.query_page(index, values, 1000, token))
+            lambda token: self._client._run(
+                self._operations.query_page(index, options, 1000, token)
+            )
         )
 
     async def read_changes(

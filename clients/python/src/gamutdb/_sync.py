@@ -25,6 +25,7 @@ from ._values import (
     Key,
     Number,
     Page,
+    QueryOptions,
     ScanOptions,
     WriteOptions,
 )
@@ -182,13 +183,12 @@ class Table:
     ) -> Page:
         return self._client._run(self._operations.scan_page(limit, token, options))
 
-    def query(
-        self, index: str, *, equal: Any = None, start: Any = None, end: Any = None
-    ) -> Iterator[Item]:
+    def query(self, index: str, **options: Unpack[QueryOptions]) -> Iterator[Item]:
         """Iterates over the items that an index finds. Use a tuple for several fields."""
-        values = {"equal": equal, "from": start, "to": end}
         return _items(
-            lambda token: self._client._run(self._operations.query_page(index, values, 1000, token))
+            lambda token: self._client._run(
+                self._operations.query_page(index, options, 1000, token)
+            )
         )
 
     def read_changes(

@@ -26,6 +26,7 @@ from ._values import (
     Key,
     Number,
     Page,
+    QueryOptions,
     ScanOptions,
     Sibling,
     WriteOptions,
@@ -54,6 +55,7 @@ _SCAN_PARAMETERS = {
     "within": "within",
     "sort_prefix": "sort",
 }
+_QUERY_PARAMETERS = {"equal": "equal", "start": "from", "end": "to"}
 
 
 def _base64url(part: str | bytes) -> str:
@@ -214,24 +216,28 @@ class TableOperations:
     def scan_page(self, limit: int, token: str | None, options: ScanOptions) -> Operation[Page]:
         check_options(options, ScanOptions.__optional_keys__)
         given: Mapping[str, Any] = options
+        if "sort_prefix" in given and "within" not in given:
+            raise ValueError("sort_prefix applies to one partition key; specify it with within")
+        if given.get("end") in ("", b""):
+            raise ValueError("end must not be empty; omit it to scan to the last key")
         query = {
             parameter: _base64url(given[name])
             for name, parameter in _SCAN_PARAMETERS.items()
-            if given.get(name) is not None
+            if name in given
         }
         query.update(present(limit=limit, token=token, level=options.get("level")))
         return self._page(_target(f"{self._path}/items", {**query, "encoding": "base64url"}))
 
     def query_page(
-        self, index: str, values: Mapping[str, Any], limit: int, token: str | None
+        self, index: str, options: QueryOptions, limit: int, token: str | None
     ) -> Operation[Page]:
+        check_options(options, QueryOptions.__optional_keys__)
         query = {
-            name: _json.dumps(value if isinstance(value, list | tuple) else [value])
-            for name, value in values.items()
-            if value is not None
+            _QUERY_PARAMETERS[name]: _json.dumps(each if isinstance(each, list | tuple) else [each])
+            for name, each in options.items()
         }
         if not query:
-            raise ValueError("specify equal, start or end; None matches nothing")
+            raise ValueError("specify equal, start or end")
         path = f"{self._path}/indexes/{quote(index, safe='')}/items"
         return self._page(_target(path, present(**query, limit=limit, token=token)))
 
@@ -241,6 +247,8 @@ class TableOperations:
         return Page([parse_item(parse_key(each), each) for each in page["items"]], page["token"])
 
     def read_changes(self, start: str, wait: float, partition: int | None) -> Operation[ChangePage]:
+        if not start:
+            raise ValueError(f'cannot start at {start!r}; specify "start", "now" or a position')
         # A retry from "now" would skip the changes that were made during the lost attempt.
         wait = 0 if start == "now" else min(wait, 60)
         query = present(**{"from": start}, waitMillis=int(wait * 1000), partition=partition)

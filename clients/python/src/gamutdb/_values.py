@@ -47,6 +47,14 @@ class ScanOptions(TypedDict, total=False):
     level: str
 
 
+class QueryOptions(TypedDict, total=False):
+    """Values of the indexed fields. Use a tuple for several fields."""
+
+    equal: Any
+    start: Any
+    end: Any
+
+
 @dataclass(frozen=True, slots=True)
 class Sibling:
     """One value of an item: `bytes`, or a decoded JSON document."""
@@ -174,6 +182,8 @@ def check_options(options: Mapping[str, Any], allowed: frozenset[str]) -> None:
             raise TypeError(f"unknown option {name!r}; expected one of {sorted(allowed)}")
         if name in ("if_version", "fenced_by", "within") and not value:
             raise ValueError(f"{name} must not be {value!r}")
+        if name in ("prefix", "sort_prefix", "equal", "start", "end") and value in (None, [], ()):
+            raise ValueError(f"{name} must not be {value!r}; omit it to select without it")
 
 
 def ttl_text(ttl: Ttl | None) -> str | None:

@@ -1,7 +1,16 @@
 // Tests of what only the TypeScript client has. See ../../client_test.py for the shared behavior.
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:net";
 import { test } from "node:test";
-import { ExactNumber } from "gamutdb";
+import { connect, ExactNumber } from "gamutdb";
+
+// A closed client sends nothing, and rejects valid calls with a RejectedError.
+const server = createServer().listen(0, "127.0.0.1").unref();
+await once(server, "listening");
+const db = connect(`127.0.0.1:${server.address().port}`);
+await db.close();
+const table = db.table("t");
 
 test("arithmetic with an exact number throws instead of concatenating or rounding", () => {
   const balance = new ExactNumber("100.30000000000000004");
@@ -9,4 +18,15 @@ test("arithmetic with an exact number throws instead of concatenating or roundin
   assert.throws(() => balance - 10, TypeError);
   assert.throws(() => balance < 10, TypeError);
   assert.equal(`${balance}`, "100.30000000000000004");
+});
+
+test("a filter that nodes would ignore is rejected", async () => {
+  const scans = [{ sortPrefix: "2025" }, { prefix: "a", sortPrefix: "2025" }, { end: "" }];
+  for (const each of [...scans, { prefix: undefined }, { within: "a", sortPrefix: undefined }]) {
+    await assert.rejects(table.scan(each).next(), TypeError);
+  }
+  for (const each of [{}, { equal: [] }, { start: [] }, { start: 1, end: undefined }]) {
+    assert.throws(() => table.query("by-n", each), TypeError);
+  }
+  await assert.rejects(table.query("by-n", { equal: 0 }).next(), { code: "unavailable" });
 });
