@@ -57,6 +57,7 @@ func Connect(config Config) (*Client, error) {
 		return nil, errors.New("gamut: timeouts must not be negative")
 	}
 	c := &cluster{
+		config:         config,
 		timeout:        cmp.Or(config.Timeout, 10*time.Second),
 		attemptTimeout: cmp.Or(config.AttemptTimeout, 2*time.Second),
 		granting:       make(chan struct{}, 1),
@@ -75,11 +76,11 @@ func Connect(config Config) (*Client, error) {
 	}
 	c.credentials.Store(&credentials{token: strings.TrimSpace(config.Token)})
 	if config.Credentials != "" {
-		if err := c.load(config); err != nil {
+		if err := c.load(); err != nil {
 			return nil, fmt.Errorf("gamut: cannot load the credentials: %w", err)
 		}
 		c.transport.DialTLSContext = func(ctx context.Context, network, address string) (net.Conn, error) {
-			_ = c.load(config) // The files may have been rotated. While one is replaced, the old ones apply.
+			_ = c.load() // The files may have been rotated. While one is replaced, the old ones apply.
 			dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: 10 * time.Second}, Config: c.credentials.Load().tls}
 			return dialer.DialContext(ctx, network, address)
 		}
@@ -114,8 +115,18 @@ type credentials struct {
 	token string
 }
 
-func (c *cluster) load(config Config) error {
-	settings, token, err := loadCredentials(config.Credentials, config.Token)
+// refreshCredentials reads the credentials again, and closes the idle connections because each of
+// them is bound to a client certificate. It reports whether it has read them.
+func (c *cluster) refreshCredentials() bool {
+	if c.config.Credentials == "" || c.load() != nil {
+		return false
+	}
+	c.transport.CloseIdleConnections()
+	return true
+}
+
+func (c *cluster) load() error {
+	settings, token, err := loadCredentials(c.config.Credentials, c.config.Token)
 	if err == nil {
 		c.credentials.Store(&credentials{settings, strings.TrimSpace(strings.TrimPrefix(token, "\ufeff"))})
 	}

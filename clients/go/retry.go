@@ -35,6 +35,7 @@ const (
 
 // cluster is the state that the operations of one client share.
 type cluster struct {
+	config                  Config
 	bases                   []string
 	transport               *http.Transport
 	credentials             atomic.Pointer[credentials]
@@ -204,6 +205,7 @@ func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*r
 	start := time.Now()
 	limit := cmp.Or(r.attemptTimeout, c.attemptTimeout)
 	node, untrusted, isLost := int(c.node.Load()), 0, false
+	isRefreshed := false
 	for failures, now := 1, start; ; failures, now = failures+1, time.Now() {
 		if c.isClosed.Load() {
 			return nil, invalid("the client is closed", nil).final(isLost)
@@ -225,7 +227,11 @@ func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*r
 		if untrusted >= len(c.bases) {
 			failure.Code, failure.Advice = "untrusted_certificate", "check ca.crt"
 		}
-		if !failure.isRetryable() || errors.Is(ctx.Err(), context.Canceled) {
+		isRetried := failure.isRetryable()
+		if failure.Code == "unauthenticated" && !isRefreshed {
+			isRetried, isRefreshed = c.refreshCredentials(), true
+		}
+		if !isRetried || errors.Is(ctx.Err(), context.Canceled) {
 			return nil, failure.final(isLost)
 		}
 		node = (node + 1) % len(c.bases)

@@ -79,6 +79,27 @@ class SharedTest(unittest.TestCase):
         self.assertEqual((clients[15], clients[-1]), ("1-1", "2-1"))
         self.assertEqual(len(self.calls("/clients")), 2)
 
+    @each_client()
+    def test_rotated_credentials_are_read_after_a_rejection(self):
+        d = self.driver()
+        d.ok("put", **ITEM, value=1)
+        # A connection stays bound to the client certificate with which it was opened.
+        old = {call.connection for call in self.cluster.calls}
+
+        def authenticate(call):
+            is_valid = call.headers["Authorization"] == "Bearer second"
+            if not is_valid or call.connection in old:
+                return error(401, "unauthenticated", "the token is unknown")
+
+        self.cluster.script = authenticate
+        (self.cluster.credentials / "token").write_text("second")
+        d.ok("put", **ITEM, value=2)
+        (self.cluster.credentials / "token").write_text("third")
+        old.update(call.connection for call in self.cluster.calls)
+        self.cluster.calls.clear()
+        d.rejected("unauthenticated", "put", **ITEM, value=3)
+        self.assertEqual(len(self.cluster.calls), 2)
+
 
 class PythonTest(unittest.TestCase):
     def setUp(self):

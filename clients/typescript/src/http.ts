@@ -73,6 +73,8 @@ export class Pool {
   private readonly agent: http.Agent;
   private readonly isSecure: boolean;
   private token?: string;
+  /** Reads the credentials again. Undefined without a directory. */
+  private reload?: () => void;
 
   constructor(addresses: string | readonly string[], { credentials, token }: ConnectOptions) {
     const texts = [addresses].flat().flatMap((each) => each.split(/[\s,]+/).filter(Boolean));
@@ -97,15 +99,29 @@ export class Pool {
       createConnection(options: object, ...rest: unknown[]): unknown;
     };
     const connect = agent.createConnection.bind(agent);
-    agent.createConnection = (options, ...rest) => {
+    const reload = (this.reload = () => {
       try {
         current = load();
         this.token = current.token;
       } catch {
         // A file is being replaced.
       }
+    });
+    agent.createConnection = (options, ...rest) => {
+      reload();
       return connect({ ...options, ...current.tls }, ...rest);
     };
+  }
+
+  /**
+   * Reads the credentials again, and closes the idle connections because each of them is bound to
+   * a client certificate. Returns false if there is no directory to read.
+   */
+  refreshCredentials(): boolean {
+    if (this.reload === undefined) return false;
+    this.reload();
+    for (const socket of Object.values(this.agent.freeSockets).flat()) socket?.destroy();
+    return true;
   }
 
   send(address: Address, attempt: Attempt, timeoutMs: number): Promise<Response | NoResponse> {

@@ -145,6 +145,7 @@ export class Cluster {
       Math.max(start, request.waitUntil ?? 0) + (request.timeoutMs ?? this.timeoutMs);
     let limit = request.attemptTimeoutMs ?? this.attemptTimeoutMs;
     let [now, node, untrusted, isLost] = [start, this.node, 0, false];
+    let isRefreshed = false;
     for (let failures = 1; ; failures++) {
       if (this.isClosed)
         throw final(new RejectedError("the client is closed", "unavailable"), isLost);
@@ -166,7 +167,10 @@ export class Cluster {
           isLost,
         );
       }
-      if (!isRetryable(error)) throw final(error, isLost);
+      if (error.code === "unauthenticated" && !isRefreshed) {
+        isRefreshed = this.pool.refreshCredentials();
+        if (!isRefreshed) throw final(error, isLost);
+      } else if (!isRetryable(error)) throw final(error, isLost);
       this.node = node = (node + 1) % addresses.length;
       if (performance.now() + pause >= deadline) throw final(error, isLost);
       if (performance.now() - now >= wait + budget * 0.9) limit *= 2;

@@ -47,9 +47,9 @@ class Config:
         self.decimals = options.get("decimals", False)
         self.token = self._given_token = options.get("token")
         self.tls: ssl.SSLContext | None = None
-        self._credentials = options.get("credentials")
-        if self._credentials is not None:
-            self._load(Path(self._credentials))
+        self.credentials = options.get("credentials")
+        if self.credentials is not None:
+            self._load(Path(self.credentials))
         elif self.token is not None or any(text.startswith("https://") for text in texts):
             self.tls = ssl.create_default_context()
         if self.tls and any(text.startswith("http://") for text in texts):
@@ -58,9 +58,9 @@ class Config:
 
     def reload(self) -> None:
         """Reads the credentials again, which may have been rotated."""
-        if self._credentials is not None:
+        if self.credentials is not None:
             with suppress(OSError, ValueError):  # A file is being replaced.
-                self._load(Path(self._credentials))
+                self._load(Path(self.credentials))
 
     def _load(self, directory: Path) -> None:
         tls = ssl.create_default_context(cadata=(directory / "ca.crt").read_text("utf-8-sig"))

@@ -5,6 +5,7 @@ import os
 import select
 import socket
 from collections import defaultdict
+from contextlib import suppress
 from dataclasses import dataclass, field
 from time import monotonic
 from typing import cast
@@ -18,6 +19,9 @@ _IDLE_SECONDS = 30
 # Each call in progress occupies a connection. Further calls of the asyncio client wait.
 _CALLS_MAX = 128
 _FAILURES = (OSError, HttpParserError, HttpParserUpgrade)
+# After this status, the pools read the credentials again, and close the idle connections because
+# each of them is bound to a client certificate.
+UNAUTHENTICATED = 401
 
 
 @dataclass(slots=True)
@@ -112,6 +116,9 @@ class Pool:
                 self._idle[attempt.address].append((connection, reader))
             else:
                 connection.close()
+            if response is not None and response.status == UNAUTHENTICATED:
+                self._config.reload()
+                self._close_idle()
 
     def _reuse(self, address: Address) -> tuple[socket.socket, _Reader] | None:
         if self._pid != os.getpid():
@@ -136,10 +143,10 @@ class Pool:
         return connection, _Reader()
 
     def _close_idle(self) -> None:
-        idle, self._idle = self._idle, defaultdict(list)
-        for connections in list(idle.values()):
-            for connection, _ in connections:
-                connection.close()
+        for connections in list(self._idle.values()):
+            with suppress(IndexError):  # Other threads also take connections.
+                while True:
+                    connections.pop()[0].close()
 
     def close(self) -> None:
         self.is_closed = True
@@ -218,7 +225,7 @@ class AsyncPool:
         timer = loop.call_at(deadline, connection.fail, TimeoutError("timed out"))
         try:
             connection.transport.write(attempt.data)
-            return await waiter
+            result = await waiter
         finally:
             timer.cancel()
             is_complete = waiter.done() and not waiter.cancelled()
@@ -226,6 +233,10 @@ class AsyncPool:
                 self._idle[address].append(connection)
             else:
                 connection.transport.abort()
+        if isinstance(result, Response) and result.status == UNAUTHENTICATED:
+            self._config.reload()
+            self._close_idle()
+        return result
 
     def _reuse(self, address: Address) -> _AsyncConnection | None:
         idle = self._idle[address]
@@ -238,6 +249,9 @@ class AsyncPool:
 
     def close(self) -> None:
         self.is_closed = True
+        self._close_idle()
+
+    def _close_idle(self) -> None:
         if self._loop is not None and not self._loop.is_closed():
             for connections in self._idle.values():
                 for connection in connections:

@@ -155,6 +155,7 @@ class Cluster:
         deadline = max(start, request.wait_until) + (request.timeout or self.config.timeout)
         limit = request.attempt_timeout or self.config.attempt_timeout
         node, failures, untrusted, is_lost = self._node, 0, 0, False
+        may_reload = self.config.credentials is not None
         while True:
             budget = min(limit, deadline - now)
             age = now - start if failures else 0
@@ -176,6 +177,8 @@ class Cluster:
             if untrusted >= len(addresses):
                 error = RejectedError(f"{error}; check ca.crt", "untrusted_certificate")
             is_retried = is_retryable(error)
+            if error.code == "unauthenticated" and may_reload:
+                is_retried, may_reload = True, False
             if is_retried:
                 self._node = node = (node + 1) % len(addresses)
             if not is_retried or monotonic() + pause >= deadline:
