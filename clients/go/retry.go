@@ -204,8 +204,8 @@ func (r *request) wait() time.Duration {
 func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*response, error) {
 	start := time.Now()
 	limit := cmp.Or(r.attemptTimeout, c.attemptTimeout)
-	node, untrusted, isLost := int(c.node.Load()), 0, false
-	isRefreshed := false
+	node, isLost, isRefreshed := int(c.node.Load()), false, false
+	untrusted := map[int]bool{}
 	for failures, now := 1, start; ; failures, now = failures+1, time.Now() {
 		if c.isClosed.Load() {
 			return nil, invalid("the client is closed", nil).final(isLost)
@@ -222,9 +222,9 @@ func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*r
 		isLost = isLost || (r.writeCount > 0 && failure.isUnknown())
 		var verification *tls.CertificateVerificationError
 		if errors.As(failure.cause, &verification) {
-			untrusted++
+			untrusted[node] = true
 		}
-		if untrusted >= len(c.bases) {
+		if len(untrusted) == len(c.bases) {
 			failure.Code, failure.Advice = "untrusted_certificate", "check ca.crt"
 		}
 		isRetried := failure.isRetryable()

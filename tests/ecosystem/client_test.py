@@ -100,6 +100,14 @@ class SharedTest(unittest.TestCase):
         d.rejected("unauthenticated", "put", **ITEM, value=3)
         self.assertEqual(len(self.cluster.calls), 2)
 
+    @each_client()
+    def test_certificates_end_a_call_only_if_no_node_has_a_trusted_one(self):
+        self.cluster.node()
+        untrusted = [self.cluster.node("other"), self.cluster.node("other")]
+        self.driver(*untrusted).rejected("untrusted_certificate", "get", **ITEM)
+        d = self.driver(untrusted[0], self.cluster.stopped_node(), timeout_ms=1000)
+        d.rejected("unavailable", "get", **ITEM)
+
 
 class PythonTest(unittest.TestCase):
     def setUp(self):

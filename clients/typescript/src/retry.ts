@@ -144,8 +144,8 @@ export class Cluster {
     const deadline =
       Math.max(start, request.waitUntil ?? 0) + (request.timeoutMs ?? this.timeoutMs);
     let limit = request.attemptTimeoutMs ?? this.attemptTimeoutMs;
-    let [now, node, untrusted, isLost] = [start, this.node, 0, false];
-    let isRefreshed = false;
+    let [now, node, isLost, isRefreshed] = [start, this.node, false, false];
+    const untrusted = new Set<number>();
     for (let failures = 1; ; failures++) {
       if (this.isClosed)
         throw final(new RejectedError("the client is closed", "unavailable"), isLost);
@@ -159,9 +159,9 @@ export class Cluster {
       if (error === undefined) return result as Response;
       isLost ||= request.isWrite === true && error instanceof UnknownOutcomeError;
       let pause = failures < addresses.length ? 0 : backoff(failures);
-      if ("cause" in result) untrusted += Number(result.isUntrusted);
-      else if (result.status === 429) pause += retryAfterMs(result);
-      if (untrusted >= addresses.length) {
+      if ("status" in result && result.status === 429) pause += retryAfterMs(result);
+      if ("cause" in result && result.isUntrusted) untrusted.add(node);
+      if (untrusted.size === addresses.length) {
         throw final(
           new RejectedError(`${error.message}; check ca.crt`, "untrusted_certificate"),
           isLost,

@@ -154,7 +154,8 @@ class Cluster:
         start = now = monotonic()
         deadline = max(start, request.wait_until) + (request.timeout or self.config.timeout)
         limit = request.attempt_timeout or self.config.attempt_timeout
-        node, failures, untrusted, is_lost = self._node, 0, 0, False
+        node, failures, is_lost = self._node, 0, False
+        untrusted: set[int] = set()
         may_reload = self.config.credentials is not None
         while True:
             budget = min(limit, deadline - now)
@@ -171,10 +172,11 @@ class Cluster:
             failures += 1
             pause = 0.0 if failures < len(addresses) else backoff(failures)
             if isinstance(result, NoResponse):
-                untrusted += isinstance(result.cause, ssl.SSLCertVerificationError)
+                if isinstance(result.cause, ssl.SSLCertVerificationError):
+                    untrusted.add(node)
             elif result.status == 429 and result.headers.get("retry-after", "").isdigit():
                 pause += int(result.headers["retry-after"]) * random.uniform(0.5, 1)
-            if untrusted >= len(addresses):
+            if len(untrusted) == len(addresses):
                 error = RejectedError(f"{error}; check ca.crt", "untrusted_certificate")
             is_retried = is_retryable(error)
             if error.code == "unauthenticated" and may_reload:
