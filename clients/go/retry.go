@@ -26,6 +26,8 @@ const (
 	// grace is the time for a node's own timeout response to arrive.
 	grace      = 250 * time.Millisecond
 	attemptMax = 5 * time.Minute
+	// slow is the time without a response after which a canceled call suspects a frozen node.
+	slow = 50 * time.Millisecond
 	// callsMax limits the calls in progress, each of which occupies a connection. Further calls wait.
 	callsMax = 128
 	// spreadMax ends a client ID whose lowest unfinished write is stuck, because partitions keep
@@ -231,7 +233,11 @@ func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*r
 		if failure.Code == "unauthenticated" && !isRefreshed {
 			isRetried, isRefreshed = c.refreshCredentials(), true
 		}
-		if !isRetried || errors.Is(ctx.Err(), context.Canceled) {
+		isCanceled := errors.Is(ctx.Err(), context.Canceled)
+		if isCanceled && received == nil && time.Since(now) >= wait+slow {
+			c.node.CompareAndSwap(int32(node), int32((node+1)%len(c.bases)))
+		}
+		if !isRetried || isCanceled {
 			return nil, failure.final(isLost)
 		}
 		node = (node + 1) % len(c.bases)

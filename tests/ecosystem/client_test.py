@@ -108,6 +108,22 @@ class SharedTest(unittest.TestCase):
         d = self.driver(untrusted[0], self.cluster.stopped_node(), timeout_ms=1000)
         d.rejected("unavailable", "get", **ITEM)
 
+    @each_client(without="python")
+    def test_a_cancelled_call_leaves_a_frozen_node(self):
+        d, gate = self.driver(self.cluster.node(), self.cluster.node()), self.cluster.gate()
+        self.assertTrue(d.ok("poll", table="t", waitMs=30_000))
+        frozen = self.cluster.calls[-1].port
+
+        def freeze(call):
+            if call.port == frozen:
+                gate.wait()
+
+        self.cluster.script = freeze
+        self.assertFalse(d.ok("poll", table="t", waitMs=300))
+        self.cluster.calls.clear()
+        self.assertTrue(d.ok("poll", table="t", waitMs=30_000))
+        self.assertNotEqual(self.cluster.calls[0].port, frozen)
+
 
 class PythonTest(unittest.TestCase):
     def setUp(self):

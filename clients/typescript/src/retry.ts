@@ -19,6 +19,8 @@ const CLIENT_ID_MS = 3_600_000;
 const SPREAD_MAX = 16_384;
 // The time for a node's own timeout response to arrive.
 const GRACE_MS = 250;
+// A node that has not responded for this long when its caller gives up may be frozen.
+const SLOW_MS = 50;
 // Each call in progress occupies a connection. Further calls wait.
 const CALLS_MAX = 128;
 
@@ -154,7 +156,11 @@ export class Cluster {
       const wait = Math.max(0, (request.waitUntil ?? 0) - now);
       prepare(request, budget, now - start);
       const result = await this.pool.send(address, request, wait + budget + GRACE_MS);
-      request.signal?.throwIfAborted();
+      if (request.signal?.aborted) {
+        const isSlow = performance.now() - now >= wait + SLOW_MS;
+        if (isSlow && this.node === node) this.node = (node + 1) % addresses.length;
+        throw request.signal.reason;
+      }
       const error = failure(request, address, result, isLost);
       if (error === undefined) return result as Response;
       isLost ||= request.isWrite === true && error instanceof UnknownOutcomeError;

@@ -165,6 +165,13 @@ class Operations:
             if len(found) == self.r.get("count") or values[1] == self.r.get("until", ""):
                 return found
 
+    async def poll(self):
+        """Reads a page of changes. Returns False if it cancels the call after `waitMs`."""
+        with suppress(TimeoutError):
+            await asyncio.wait_for(self.table.read_changes("start"), self.r["waitMs"] / 1000)
+            return True
+        return False
+
     async def lock(self):
         r = self.r
         lock = self.db.lock(r["name"], lease=r["leaseMs"] / 1000, wait=r["waitMs"] / 1000)

@@ -36,6 +36,8 @@ _CLIENT_ID_SECONDS = 3600
 _SPREAD_MAX = 16_384
 # The time for a node's own timeout response to arrive.
 _GRACE_SECONDS = 0.25
+# A node that has not responded for this long when its caller gives up may be frozen.
+_SLOW_SECONDS = 0.05
 
 
 @dataclass(slots=True)
@@ -162,7 +164,12 @@ class Cluster:
             age = now - start if failures else 0
             data = self._encode(request, addresses[node], budget, age)
             wait = max(0, request.wait_until - now)
-            result = yield Attempt(addresses[node], data, wait + budget + _GRACE_SECONDS)
+            try:
+                result = yield Attempt(addresses[node], data, wait + budget + _GRACE_SECONDS)
+            except GeneratorExit:  # The call was cancelled or interrupted.
+                if monotonic() - now >= wait + _SLOW_SECONDS and self._node == node:
+                    self._node = (node + 1) % len(addresses)
+                raise
             assert result is not None
             error = self._failure(request, addresses[node], result, is_lost)
             if error is None:

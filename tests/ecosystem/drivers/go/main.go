@@ -128,7 +128,7 @@ func lock(token int64) *gamutdb.Lock {
 
 var operations = map[string]func(*request) (any, error){
 	"get": get, "put": put, "rewrite": rewrite, "merge": merge, "putMany": putMany, "getMany": getMany,
-	"txn": txn, "buy": buy, "changes": changes, "lock": acquire, "bench": bench,
+	"txn": txn, "buy": buy, "changes": changes, "poll": poll, "lock": acquire, "bench": bench,
 	"delete":    func(r *request) (any, error) { return r.table.Delete(ctx, r.key) },
 	"increment": func(r *request) (any, error) { _, err := r.table.Increment(ctx, r.key, 1); return nil, err },
 	"take": func(r *request) (any, error) {
@@ -279,6 +279,16 @@ func changes(r *request) (any, error) {
 		}
 	}
 	return found, nil
+}
+
+func poll(r *request) (any, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer time.AfterFunc(millis(r.WaitMs), cancel).Stop()
+	_, err := r.table.ReadChanges(ctx, gamutdb.Start, 0)
+	if errors.Is(err, context.Canceled) {
+		return false, nil
+	}
+	return true, err
 }
 
 func acquire(r *request) (any, error) {

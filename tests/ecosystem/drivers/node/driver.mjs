@@ -90,6 +90,15 @@ const operations = {
       if (found.length === count || after?.value === until) return found;
     }
   },
+  async poll({ table, waitMs }) {
+    const signal = AbortSignal.timeout(waitMs);
+    try {
+      return Boolean(await table.readChanges("start", { signal }));
+    } catch (error) {
+      if (!signal.aborted) throw error;
+      return false;
+    }
+  },
   async lock({ db, name, leaseMs, waitMs }) {
     const lock = await db.lock(name, { leaseMs, waitMs });
     locks.set(lock.token, lock);
