@@ -12,17 +12,14 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptrace"
-	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 	"unicode"
 )
 
 const (
-	clientIDLifetime = time.Hour
 	// grace is the time for a node's own timeout response to arrive.
 	grace      = 250 * time.Millisecond
 	attemptMax = 5 * time.Minute
@@ -30,9 +27,6 @@ const (
 	slow = 50 * time.Millisecond
 	// callsMax limits the calls in progress, each of which occupies a connection. Further calls wait.
 	callsMax = 128
-	// spreadMax ends a client ID whose lowest unfinished write is stuck, because partitions keep
-	// every outcome after that write.
-	spreadMax = 16_384
 )
 
 // cluster is the state that the operations of one client share.
@@ -57,6 +51,7 @@ type request struct {
 	isUrgent bool
 	// writeCount is the number of items that the request writes, each with an operation ID.
 	writeCount              int
+	id                      *clientID
 	timeout, attemptTimeout time.Duration
 	// waitUntil is the time until which the node may deliberately delay its response.
 	waitUntil time.Time
@@ -70,78 +65,6 @@ type response struct {
 	status int
 	header http.Header
 	body   []byte
-}
-
-// clientID is a client ID with the numbers of its writes that may still be retried. Its times are
-// wall clock seconds, which also advance while the machine is suspended.
-type clientID struct {
-	text        string
-	usableUntil int64
-	renewAt     atomic.Int64
-	mutex       sync.Mutex
-	last        int64
-	unfinished  []int64
-	isSpread    bool
-}
-
-func (id *clientID) begin(count int) (first, lowest int64) {
-	id.mutex.Lock()
-	defer id.mutex.Unlock()
-	first = id.last + 1
-	id.last += int64(count)
-	id.unfinished = append(id.unfinished, first)
-	if id.last-id.unfinished[0] > spreadMax && !id.isSpread {
-		id.isSpread = true
-		id.renewAt.Store(0)
-	}
-	return first, id.unfinished[0]
-}
-
-func (id *clientID) finish(first int64) {
-	id.mutex.Lock()
-	defer id.mutex.Unlock()
-	i, _ := slices.BinarySearch(id.unfinished, first)
-	id.unfinished = slices.Delete(id.unfinished, i, i+1)
-}
-
-func (c *cluster) usableID() *clientID {
-	if id := c.id.Load(); id != nil && time.Now().Unix() < id.usableUntil {
-		return id
-	}
-	return nil
-}
-
-func (c *cluster) clientID(ctx context.Context, deadline time.Time) (*clientID, error) {
-	if id := c.usableID(); id != nil {
-		if due, now := id.renewAt.Load(), time.Now().Unix(); now > due && id.renewAt.CompareAndSwap(due, now+30) {
-			// If this fails, leaderless tables remain writable with the current ID.
-			go func() { _, _ = c.grant(context.Background()) }()
-		}
-		return id, nil
-	}
-	ctx, cancel := context.WithDeadline(ctx, deadline)
-	defer cancel()
-	if err := enter(ctx, c.granting); err != nil {
-		return nil, err
-	}
-	defer func() { <-c.granting }()
-	if id := c.usableID(); id != nil {
-		return id, nil
-	}
-	return c.grant(ctx)
-}
-
-func (c *cluster) grant(ctx context.Context) (*clientID, error) {
-	requestedAt := time.Now()
-	target := "/v1/clients?lifetimeMillis=" + millis(clientIDLifetime)
-	var granted struct{ Client string }
-	if err := c.call(ctx, &request{method: http.MethodPost, target: target, isUrgent: true}, &granted); err != nil {
-		return nil, err
-	}
-	id := &clientID{text: granted.Client, usableUntil: requestedAt.Add(clientIDLifetime / 10 * 9).Unix()}
-	id.renewAt.Store(requestedAt.Add(clientIDLifetime / 2).Unix())
-	c.id.Store(id)
-	return id, nil
 }
 
 // call sends a request and decodes its JSON response.
@@ -179,14 +102,13 @@ func (c *cluster) send(ctx context.Context, r *request) (*response, error) {
 		r.header = make(http.Header, 4)
 	}
 	if r.writeCount > 0 {
-		id, err := c.clientID(ctx, deadline)
+		id, first, err := c.number(ctx, r.writeCount, deadline)
 		if err != nil {
 			return nil, err
 		}
-		first, lowest := id.begin(r.writeCount)
 		defer id.finish(first)
+		r.id = id
 		r.header["Gamut-Operation-Id"] = []string{id.text + "." + strconv.FormatInt(first, 10)}
-		r.header["Gamut-Lowest-Unfinished"] = []string{strconv.FormatInt(lowest, 10)}
 		// The client ID must outlive the retries.
 		if latest := time.Now().Add(attemptMax); latest.Before(deadline) {
 			deadline = latest
@@ -266,6 +188,7 @@ func (c *cluster) prepare(r *request, budget, age time.Duration) {
 	}
 	r.header["Gamut-Timeout-Millis"] = []string{millis(max(budget, time.Millisecond))}
 	if r.writeCount > 0 {
+		r.header["Gamut-Lowest-Unfinished"] = []string{strconv.FormatInt(r.id.lowestUnfinished(), 10)}
 		r.header["Gamut-Attempt-Age-Millis"] = []string{millis(age)}
 	}
 	if r.session != nil {

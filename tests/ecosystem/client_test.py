@@ -124,6 +124,49 @@ class SharedTest(unittest.TestCase):
         self.assertTrue(d.ok("poll", table="t", waitMs=30_000))
         self.assertNotEqual(self.cluster.calls[0].port, frozen)
 
+    def overfill_the_client_id(self):
+        """Starts more batches than one ID has room for, while batches and new IDs are delayed."""
+        d = self.driver()
+        d.ok("put", **ITEM, value=1)
+        batches, grants = self.hold("/batch/"), self.hold("/clients")
+        writes = [d.submit("putMany", **BATCH) for _ in range(40)]
+        wait_for("a full client ID", lambda: len(self.batches()) >= 33, 30)
+        time.sleep(0.5)
+        self.assertEqual(len(self.batches()), 33)
+        return writes, batches, grants
+
+    def batches(self):
+        return {call.operation for call in self.calls("/batch/")}
+
+    @each_client()
+    def test_writes_beyond_the_room_of_a_client_id_wait_for_the_next(self):
+        writes, batches, grants = self.overfill_the_client_id()
+        grants.set()
+        wait_for("the other batches", lambda: len(self.batches()) == 40, 30)
+        batches.set()
+        self.assertEqual({code for each in writes for code in each.result(60)["result"]}, {"ok"})
+
+    @each_client()
+    def test_without_a_new_client_id_writes_continue_when_earlier_ones_finish(self):
+        writes, batches, _ = self.overfill_the_client_id()
+        batches.set()
+        self.assertEqual({code for each in writes for code in each.result(60)["result"]}, {"ok"})
+
+    @each_client()
+    def test_a_retry_reports_the_writes_that_have_finished_since_its_first_attempt(self):
+        def is_reported():
+            return self.calls("/second")[-1].headers["Gamut-Lowest-Unfinished"] == "2"
+
+        busy = error(503, "unavailable", "the partition has no leader")
+        self.cluster.script = lambda call: busy if "/second" in call.path else None
+        d, gate = self.driver(), self.hold("/first")
+        for name in ("first", "second"):
+            d.submit("put", table="t", key=name, value=1)
+            wait_for("the write", lambda name=name: self.calls(name), 30)
+        self.assertFalse(is_reported())
+        gate.set()
+        wait_for("a retry with the new number", is_reported, 10)
+
 
 class PythonTest(unittest.TestCase):
     def setUp(self):

@@ -16,7 +16,10 @@ import { Semaphore } from "./semaphore.js";
 
 const CLIENT_ID_MS = 3_600_000;
 // Partitions keep every outcome after the lowest unfinished write, so a stuck write ends the ID.
-const SPREAD_MAX = 16_384;
+const SPREAD_RENEWED = 16_384;
+// Further writes wait for the next ID. This is half of what a partition keeps for one client.
+const SPREAD_MAX = 32_768;
+const POLL_MS = 5;
 // The time for a node's own timeout response to arrive.
 const GRACE_MS = 250;
 // A node that has not responded for this long when its caller gives up may be frozen.
@@ -49,8 +52,19 @@ interface ClientId {
   text: string;
   /** By the wall clock, which also advances while the machine is suspended. */
   requestedAt: number;
+  /** When the next ID was last requested, by the monotonic clock. */
+  renewedAt: number;
   next: number;
   unfinished: Set<number>;
+}
+
+function lowestUnfinished({ unfinished, next }: ClientId): number {
+  const [lowest = next] = unfinished;
+  return lowest;
+}
+
+function spread(id: ClientId): number {
+  return id.next - lowestUnfinished(id);
 }
 
 export function backoff(failures: number): number {
@@ -69,7 +83,6 @@ export class Cluster {
   private node: number;
   private id?: ClientId;
   private granting?: Promise<ClientId>;
-  private renewAt = 0;
   private isClosed = false;
 
   constructor(
@@ -91,16 +104,13 @@ export class Cluster {
   /** Sends a write of `count` items with an operation ID, so that it is applied once. */
   write(request: Request, count = 1): Promise<Response> {
     return this.inTurn(request, async () => {
-      const start = performance.now();
-      const id = this.currentId() ?? (await this.grant());
-      const first = id.next;
-      id.next += count;
-      const [lowest = first] = id.unfinished.add(first);
-      if (id.next - lowest > SPREAD_MAX && id === this.id) this.renew();
-      request.headers["gamut-operation-id"] = `${id.text}.${first}`;
-      request.headers["gamut-lowest-unfinished"] = String(lowest);
+      const deadline = performance.now() + this.timeoutMs;
+      const [id, first] = await this.number(count, deadline);
+      const { headers } = request;
+      headers["gamut-operation-id"] = `${id.text}.${first}`;
+      request.prepare = () => (headers["gamut-lowest-unfinished"] = String(lowestUnfinished(id)));
       request.isWrite = true;
-      request.timeoutMs = Math.max(1, this.timeoutMs - (performance.now() - start));
+      request.timeoutMs = Math.max(1, deadline - performance.now());
       try {
         return await this.send(request);
       } finally {
@@ -113,17 +123,33 @@ export class Cluster {
     return session ? session.turn.run(() => this.calls.run(call)) : this.calls.run(call);
   }
 
-  private currentId(): ClientId | undefined {
-    const now = Date.now();
-    if (this.id === undefined || now > this.id.requestedAt + CLIENT_ID_MS * 0.9) return undefined;
-    if (now > this.renewAt) this.renew();
-    return this.id;
+  /** Waits for a client ID with room, and returns it with the first of `count` numbers. */
+  private async number(count: number, deadline: number): Promise<[ClientId, number]> {
+    for (;;) {
+      const id = this.usableId() ?? (await this.grant());
+      const isFull = spread(id) >= SPREAD_MAX;
+      const isDue = spread(id) > SPREAD_RENEWED || Date.now() > id.requestedAt + CLIENT_ID_MS / 2;
+      if (isDue && performance.now() >= id.renewedAt + (isFull ? 1_000 : 30_000)) {
+        id.renewedAt = performance.now();
+        // If this fails, leaderless tables remain writable with the current ID.
+        this.grant().catch(() => undefined);
+      }
+      if (!isFull) {
+        const first = id.next;
+        id.next += count;
+        id.unfinished.add(first);
+        return [id, first];
+      }
+      if (performance.now() >= deadline) {
+        const message = "not sent: too many writes are unfinished, and no new client ID arrived";
+        throw new UnavailableError(message, "unavailable");
+      }
+      await sleep(POLL_MS);
+    }
   }
 
-  /** If this fails, leaderless tables remain writable with the current ID. */
-  private renew(): void {
-    this.renewAt = Date.now() + 30_000;
-    this.grant().catch(() => undefined);
+  private usableId(): ClientId | undefined {
+    return this.id && Date.now() < this.id.requestedAt + CLIENT_ID_MS * 0.9 ? this.id : undefined;
   }
 
   private grant(): Promise<ClientId> {
@@ -132,8 +158,8 @@ export class Cluster {
     this.granting ??= this.send({ method: "POST", path, headers: {} })
       .then((response) => {
         const text = json<{ client: string }>(response).client;
-        this.renewAt = requestedAt + CLIENT_ID_MS / 2;
-        return (this.id = { text, requestedAt, next: 1, unfinished: new Set<number>() });
+        const unfinished = new Set<number>();
+        return (this.id = { text, requestedAt, renewedAt: -Infinity, next: 1, unfinished });
       })
       .finally(() => (this.granting = undefined));
     return this.granting;

@@ -9,7 +9,9 @@ import random
 import ssl
 import threading
 from collections.abc import Callable, Generator
+from contextlib import suppress
 from dataclasses import dataclass, field
+from math import inf
 from time import monotonic, time
 from typing import Any, TypeVar
 
@@ -33,7 +35,10 @@ Operation = Generator[Attempt | float, Response | NoResponse | None, T]
 
 _CLIENT_ID_SECONDS = 3600
 # Partitions keep every outcome after the lowest unfinished write, so a stuck write ends the ID.
-_SPREAD_MAX = 16_384
+_SPREAD_RENEWED = 16_384
+# Further writes wait for the next ID. This is half of what a partition keeps for one client.
+_SPREAD_MAX = 32_768
+_POLL_SECONDS = 0.005
 # The time for a node's own timeout response to arrive.
 _GRACE_SECONDS = 0.25
 # A node that has not responded for this long when its caller gives up may be frozen.
@@ -70,22 +75,39 @@ class _ClientId:
         self.text = text
         self.pid = os.getpid()
         # Unlike the monotonic clock, the wall clock advances while the machine is suspended.
-        self.renew_at = requested_at + _CLIENT_ID_SECONDS / 2
+        self._renew_at = requested_at + _CLIENT_ID_SECONDS / 2
         self.usable_until = requested_at + _CLIENT_ID_SECONDS * 0.9
+        self._renewed_at = -inf
         self._lock = threading.Lock()
         self._next = 1
         self._unfinished: dict[int, None] = {}
 
-    def begin(self, count: int) -> tuple[int, int]:
-        """Returns the first of `count` new numbers, and the lowest unfinished number."""
+    def _spread(self) -> int:
+        return self._next - next(iter(self._unfinished), self._next)
+
+    def starts_renewal(self) -> bool:
+        """Returns whether the caller must request the next ID."""
         with self._lock:
+            spread = self._spread()
+            is_due = spread > _SPREAD_RENEWED or time() > self._renew_at
+            if not is_due or monotonic() < self._renewed_at + (30 if spread < _SPREAD_MAX else 1):
+                return False
+            self._renewed_at = monotonic()
+            return True
+
+    def begin(self, count: int) -> int | None:
+        """Returns the first of `count` new numbers, or None if the ID has no room for them."""
+        with self._lock:
+            if self._spread() >= _SPREAD_MAX:
+                return None
             first = self._next
             self._next += count
             self._unfinished[first] = None
-            lowest = next(iter(self._unfinished))
-            if self._next - lowest > _SPREAD_MAX:
-                self.renew_at = 0
-            return first, lowest
+            return first
+
+    def lowest_unfinished(self) -> int:
+        with self._lock:
+            return next(iter(self._unfinished))
 
     def finish(self, first: int) -> None:
         with self._lock:
@@ -110,12 +132,13 @@ class Cluster:
         """Sends a write of `count` items with an operation ID, so that it is applied once."""
         timeout = request.timeout or self.config.timeout
         deadline = monotonic() + timeout
-        client = self._id
-        if client is None or time() > client.renew_at or client.pid != os.getpid():
-            client = yield from self._client_id(deadline)
-        first, lowest = client.begin(count)
+        client, first = yield from self._number(count, deadline)
+
+        def prepare(request: Request) -> None:
+            request.headers["Gamut-Lowest-Unfinished"] = str(client.lowest_unfinished())
+
         request.headers["Gamut-Operation-Id"] = f"{client.text}.{first}"
-        request.headers["Gamut-Lowest-Unfinished"] = str(lowest)
+        request.prepare = prepare
         request.is_write = True
         request.timeout = max(0.001, deadline - monotonic())
         try:
@@ -123,32 +146,35 @@ class Cluster:
         finally:
             client.finish(first)
 
-    def _client_id(self, deadline: float) -> Operation[_ClientId]:
+    def _number(self, count: int, deadline: float) -> Operation[tuple[_ClientId, int]]:
+        """Waits for a client ID with room, and returns it with the first of `count` numbers."""
         while True:
-            old = self._id
-            if old is not None and (old.pid != os.getpid() or time() >= old.usable_until):
-                old = None
-            is_granting = monotonic() < self._granting_until
-            if old is not None and (is_granting or time() <= old.renew_at):
-                return old
-            if not is_granting or monotonic() >= deadline:
-                return (yield from self._grant(old, deadline))
-            yield 0.005
+            client, now = self._id, monotonic()
+            if client is None or client.pid != os.getpid() or time() >= client.usable_until:
+                if now < min(self._granting_until, deadline):
+                    yield _POLL_SECONDS
+                    continue
+                self._granting_until = now + 1
+                yield from self._grant(deadline - now)
+            elif client.starts_renewal():
+                # Leaderless tables remain writable with the current ID.
+                with suppress(UnavailableError):
+                    yield from self._grant((deadline - now) / 10)
+            elif first := client.begin(count):
+                return client, first
+            elif now < deadline:
+                yield _POLL_SECONDS
+            else:
+                message = "not sent: too many writes are unfinished, and no new client ID arrived"
+                raise UnavailableError(message, "unavailable")
 
-    def _grant(self, old: _ClientId | None, deadline: float) -> Operation[_ClientId]:
+    def _grant(self, timeout: float) -> Operation[None]:
         requested_at = time()
         request = Request("POST", f"/v1/clients?lifetimeMillis={_CLIENT_ID_SECONDS * 1000}")
-        request.timeout = max(0.001, deadline - monotonic()) / (1 if old is None else 10)
-        self._granting_until = monotonic() + (1 if old is None else 30)
-        try:
-            response = yield from self.send(request)
-        except UnavailableError:
-            if old is None:
-                raise
-            return old  # Leaderless tables remain writable without a majority.
-        self._id = granted = _ClientId(self.loads(response.body)["client"], requested_at)
+        request.timeout = max(0.001, timeout)
+        response = yield from self.send(request)
+        self._id = _ClientId(self.loads(response.body)["client"], requested_at)
         self._granting_until = 0
-        return granted
 
     def send(self, request: Request) -> Operation[Response]:
         """Sends a request to one node after another until it has a conclusive response."""
