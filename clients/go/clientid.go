@@ -3,6 +3,7 @@ package gamutdb
 import (
 	"cmp"
 	"context"
+	"errors"
 	"net/http"
 	"slices"
 	"sync"
@@ -18,6 +19,7 @@ const (
 	// one client.
 	spreadMax    = 32_768
 	pollInterval = 5 * time.Millisecond
+	noClientID   = "not sent: writes need a client ID, which only a majority of the catalog's replicas can grant; the request for one failed"
 )
 
 // clientID is a client ID with the numbers of its writes that may still be retried.
@@ -71,6 +73,9 @@ func (id *clientID) finish(first int64) {
 func (c *cluster) number(ctx context.Context, count int, deadline time.Time) (*clientID, int64, error) {
 	for {
 		id, err := c.clientID(ctx, deadline)
+		if failure := new(Error); errors.Is(err, ErrUnavailable) && errors.As(err, &failure) {
+			failure.Reason = noClientID + ": " + failure.Reason
+		}
 		if err != nil {
 			return nil, 0, err
 		}

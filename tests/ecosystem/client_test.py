@@ -167,6 +167,13 @@ class SharedTest(unittest.TestCase):
         gate.set()
         wait_for("a retry with the new number", is_reported, 10)
 
+    @each_client()
+    def test_a_write_without_a_client_id_reports_what_is_missing(self):
+        self.cluster.script = lambda _: error(503, "unavailable", "the partition has no leader")
+        response = self.driver(timeout_ms=500).call("put", **ITEM, value=1)
+        self.assertEqual((response["outcome"], response["code"]), ("rejected", "unavailable"))
+        self.assertIn("client ID, which only a majority of the catalog's", response["message"])
+
 
 class PythonTest(unittest.TestCase):
     def setUp(self):

@@ -20,6 +20,9 @@ const SPREAD_RENEWED = 16_384;
 // Further writes wait for the next ID. This is half of what a partition keeps for one client.
 const SPREAD_MAX = 32_768;
 const POLL_MS = 5;
+const NO_CLIENT_ID =
+  "not sent: writes need a client ID, which only a majority of the catalog's replicas can grant;" +
+  " the request for one failed";
 // The time for a node's own timeout response to arrive.
 const GRACE_MS = 250;
 // A node that has not responded for this long when its caller gives up may be frozen.
@@ -160,6 +163,10 @@ export class Cluster {
         const text = json<{ client: string }>(response).client;
         const unfinished = new Set<number>();
         return (this.id = { text, requestedAt, renewedAt: -Infinity, next: 1, unfinished });
+      })
+      .catch((error: unknown) => {
+        if (!(error instanceof UnavailableError)) throw error;
+        throw new UnavailableError(`${NO_CLIENT_ID}: ${error.message}`, error.code, error.details);
       })
       .finally(() => (this.granting = undefined));
     return this.granting;

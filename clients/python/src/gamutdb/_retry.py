@@ -39,6 +39,10 @@ _SPREAD_RENEWED = 16_384
 # Further writes wait for the next ID. This is half of what a partition keeps for one client.
 _SPREAD_MAX = 32_768
 _POLL_SECONDS = 0.005
+_NO_CLIENT_ID = (
+    "not sent: writes need a client ID, which only a majority of the catalog's replicas can grant;"
+    " the request for one failed"
+)
 # The time for a node's own timeout response to arrive.
 _GRACE_SECONDS = 0.25
 # A node that has not responded for this long when its caller gives up may be frozen.
@@ -172,7 +176,10 @@ class Cluster:
         requested_at = time()
         request = Request("POST", f"/v1/clients?lifetimeMillis={_CLIENT_ID_SECONDS * 1000}")
         request.timeout = max(0.001, timeout)
-        response = yield from self.send(request)
+        try:
+            response = yield from self.send(request)
+        except UnavailableError as error:
+            raise UnavailableError(f"{_NO_CLIENT_ID}: {error}", error.code, error.details) from None
         self._id = _ClientId(self.loads(response.body)["client"], requested_at)
         self._granting_until = 0
 
