@@ -80,6 +80,11 @@ func (e *Error) isRetryable() bool {
 	return e.isUnknown() || (sentinels[e.Code] == ErrUnavailable && e.Code != "transaction_conflict")
 }
 
+// isClientIDExpired reads the reason, because no error code identifies this case.
+func (e *Error) isClientIDExpired() bool {
+	return strings.Contains(e.Reason, "its client id has expired")
+}
+
 // final returns the outcome of a request whose last attempt failed with e. isLost says whether an
 // attempt of a write may have been applied.
 func (e *Error) final(isLost bool) *Error {

@@ -155,6 +155,10 @@ func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*r
 		if failure.Code == "unauthenticated" && !isRefreshed {
 			isRetried, isRefreshed = c.refreshCredentials(), true
 		}
+		if r.id != nil && failure.isClientIDExpired() {
+			c.id.CompareAndSwap(r.id, nil) // A clock has jumped.
+			isRetried = false
+		}
 		isCanceled := errors.Is(ctx.Err(), context.Canceled)
 		if isCanceled && received == nil && time.Since(now) >= wait+slow {
 			c.node.CompareAndSwap(int32(node), int32((node+1)%len(c.bases)))

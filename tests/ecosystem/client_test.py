@@ -174,6 +174,19 @@ class SharedTest(unittest.TestCase):
         self.assertEqual((response["outcome"], response["code"]), ("rejected", "unavailable"))
         self.assertIn("client ID, which only a majority of the catalog's", response["message"])
 
+    @each_client()
+    def test_a_client_id_that_nodes_consider_expired_is_replaced(self):
+        def expire(call):
+            if "/items/" in call.path and call.operation[0] == "1-1":
+                reason = "the outcome is unknown: its client id has expired"
+                return error(504, "unknown_outcome", reason)
+
+        self.cluster.script = expire
+        d = self.driver(timeout_ms=5000)
+        self.assertEqual(d.call("put", **ITEM, value=1)["outcome"], "unknown")
+        d.ok("put", **ITEM, value=2)
+        self.assertEqual([call.operation[0] for call in self.calls("/items/")], ["1-1", "2-1"])
+
 
 class PythonTest(unittest.TestCase):
     def setUp(self):

@@ -5,7 +5,7 @@ import shutil
 import statistics
 import subprocess
 import sys
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from pathlib import Path
 
 import gamutdb
@@ -40,6 +40,24 @@ def detect_injected_bug(testbed, db, proxy):
     raise AssertionError("the injected bug was not detected")
 
 
+def replace_expired_client_id(db):
+    """The HTTP clients recognize an expired ID by the wording of the node's error."""
+    table = db.create_table("expired", partitions=2)
+    items = {f"k{i}": i for i in range(16)}
+
+    def transact():
+        db.transaction(lambda tx: [tx.put(table, *each) for each in items.items()])
+
+    for write in (lambda: table.put("k", 1), lambda: table.put_many(items), transact):
+        table.put_many(items)
+        expired = db._cluster._id
+        expired.text = expired.text.split("-")[0] + "-10000"
+        with suppress(gamutdb.GamutError):
+            write()
+        table.put("k", 2)
+        assert db._cluster._id is not expired
+
+
 def run_examples(testbed):
     installed = Path(os.environ["GAMUT_DRIVERS"])
     for command in (
@@ -54,6 +72,7 @@ def run_examples(testbed):
 
 def check(testbed, db, clients):
     run_examples(testbed)
+    replace_expired_client_id(db)
     create_credentials(testbed)
     http, native = Proxy(testbed.http), Proxy(testbed.native)
     proxies = {client: native if client == "java" else http for client in clients}

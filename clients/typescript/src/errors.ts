@@ -86,6 +86,11 @@ export function isRetryable(error: GamutError): boolean {
   return error instanceof UnknownOutcomeError || error instanceof UnavailableError;
 }
 
+/** No error code identifies this case. */
+export function isClientIdExpired(error: unknown): boolean {
+  return error instanceof GamutError && error.message.includes("its client id has expired");
+}
+
 /** Returns the outcome of a write of which an earlier attempt may have been applied. */
 export function afterLostAttempt(error: GamutError): GamutError {
   if (CONCLUSIVE.has(error.code)) return error;

@@ -5,6 +5,7 @@ import {
   type ErrorDetails,
   fromJson,
   type GamutError,
+  isClientIdExpired,
   isRetryable,
   RejectedError,
   UnavailableError,
@@ -116,6 +117,9 @@ export class Cluster {
       request.timeoutMs = Math.max(1, deadline - performance.now());
       try {
         return await this.send(request);
+      } catch (error) {
+        if (isClientIdExpired(error) && this.id === id) this.id = undefined; // A clock has jumped.
+        throw error;
       } finally {
         id.unfinished.delete(first);
       }
@@ -209,7 +213,8 @@ export class Cluster {
       if (error.code === "unauthenticated" && !isRefreshed) {
         isRefreshed = this.pool.refreshCredentials();
         if (!isRefreshed) throw final(error, isLost);
-      } else if (!isRetryable(error)) throw final(error, isLost);
+      } else if (!isRetryable(error) || (request.isWrite && isClientIdExpired(error)))
+        throw final(error, isLost);
       this.node = node = (node + 1) % addresses.length;
       if (performance.now() + pause >= deadline) throw final(error, isLost);
       if (performance.now() - now >= wait + budget * 0.9) limit *= 2;

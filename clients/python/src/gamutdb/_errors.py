@@ -87,6 +87,11 @@ def is_retryable(error: GamutError) -> bool:
     return isinstance(error, UnknownOutcomeError | UnavailableError)
 
 
+def is_client_id_expired(error: GamutError) -> bool:
+    """No error code identifies this case."""
+    return "its client id has expired" in str(error)
+
+
 def after_lost_attempt(error: GamutError) -> GamutError:
     """Returns the outcome of a write of which an earlier attempt may have been applied."""
     if error.code in _CONCLUSIVE:

@@ -26,6 +26,7 @@ from ._errors import (
     UnknownOutcomeError,
     after_lost_attempt,
     from_json,
+    is_client_id_expired,
     is_retryable,
 )
 from ._http import Attempt, NoResponse, Response
@@ -147,6 +148,10 @@ class Cluster:
         request.timeout = max(0.001, deadline - monotonic())
         try:
             return (yield from self.send(request))
+        except GamutError as error:
+            if is_client_id_expired(error):
+                client.usable_until = 0  # A clock has jumped.
+            raise
         finally:
             client.finish(first)
 
@@ -218,7 +223,8 @@ class Cluster:
                 pause += int(result.headers["retry-after"]) * random.uniform(0.5, 1)
             if len(untrusted) == len(addresses):
                 error = RejectedError(f"{error}; check ca.crt", "untrusted_certificate")
-            is_retried = is_retryable(error)
+            is_expired = request.is_write and is_client_id_expired(error)
+            is_retried = is_retryable(error) and not is_expired
             if error.code == "unauthenticated" and may_reload:
                 is_retried, may_reload = True, False
             if is_retried:
