@@ -202,10 +202,12 @@ func (c *Client) SessionToken() string {
 	return c.session.token.Load().(string)
 }
 
-// Close closes the idle connections, and makes further calls fail. Closing a session has no effect.
+// Close releases this client's locks, closes the idle connections, and makes further calls fail.
+// Closing a session has no effect.
 func (c *Client) Close() {
 	if c.session == nil {
 		c.cluster.isClosed.Store(true)
+		c.cluster.revokeLocks()
 		c.cluster.transport.CloseIdleConnections()
 	}
 }

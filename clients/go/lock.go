@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -34,7 +35,8 @@ const waitMax = 4 * time.Minute
 type Lock struct {
 	cluster    *cluster
 	name, path string
-	claim      string
+	claim      atomic.Pointer[string]
+	released   sync.Once
 	lease      time.Duration
 	token      int64
 	validUntil atomic.Pointer[time.Time]
@@ -56,24 +58,31 @@ func (c *Client) Lock(ctx context.Context, name string, options LockOptions) (*L
 	owner := cmp.Or(options.Owner, fmt.Sprintf("%s/%d", host, os.Getpid()))
 	l := &Lock{cluster: c.cluster, name: name, path: "/v1/locks/" + url.PathEscape(name)}
 	l.lease = cmp.Or(options.Lease, 10*time.Second)
-	waitUntil := time.Now().Add(cmp.Or(options.Wait, time.Minute))
-	for time.Since(waitUntil) < c.cluster.timeout {
+	l.held, l.end = context.WithCancelCause(context.WithoutCancel(ctx))
+	c.cluster.locks.Store(l, nil)
+	if err := l.acquire(ctx, owner, time.Now().Add(cmp.Or(options.Wait, time.Minute))); err != nil {
+		c.cluster.locks.Delete(l)
+		return nil, err
+	}
+	go l.keep()
+	return l, nil
+}
+
+func (l *Lock) acquire(ctx context.Context, owner string, waitUntil time.Time) error {
+	for time.Since(waitUntil) < l.cluster.timeout {
 		validUntil, err := l.request(ctx, owner, time.Now().Add(min(time.Until(waitUntil), waitMax)))
-		if err == nil && time.Now().Before(validUntil) {
-			l.validUntil.Store(&validUntil)
-			l.held, l.end = context.WithCancelCause(context.WithoutCancel(ctx))
-			go l.keep()
-			return l, nil
+		if l.validUntil.Store(&validUntil); err == nil && l.IsHeld() {
+			return nil
 		}
 		if errors.Is(err, ErrUnavailable) {
 			l.abandon(ctx)
 		}
 		isWaiting := errors.Is(err, ErrLockHeld) && time.Until(waitUntil) > 10*time.Millisecond
 		if err != nil && !hasCode(err, "claim_gone") && !isWaiting {
-			return nil, err
+			return err
 		}
 	}
-	return nil, unavailable("the lease of lock "+name+" expired", nil)
+	return unavailable("the lease of lock "+l.name+" expired", nil)
 }
 
 // Token returns the fencing token, which is higher than that of every earlier holder.
@@ -92,24 +101,45 @@ func (l *Lock) Release(ctx context.Context) error {
 		l.end(ErrLockLost)
 	}
 	l.end(nil)
-	l.abandon(ctx)
+	l.release(ctx)
 	if errors.Is(context.Cause(l.held), ErrLockLost) {
 		return ErrLockLost
 	}
 	return nil
 }
 
+func (l *Lock) release(ctx context.Context) {
+	l.released.Do(func() { l.abandon(ctx) })
+	l.cluster.locks.Delete(l)
+}
+
+// revokeLocks signals the loss of each lock and then releases it, because the client is closed.
+func (c *cluster) revokeLocks() {
+	var releases sync.WaitGroup
+	for each := range c.locks.Range {
+		l := each.(*Lock)
+		l.end(ErrLockLost)
+		releases.Add(1)
+		go func() {
+			defer releases.Done()
+			l.release(context.Background())
+		}()
+	}
+	releases.Wait()
+}
+
 // request makes a new claim, and returns the time until which it holds the lock.
 func (l *Lock) request(ctx context.Context, owner string, waitUntil time.Time) (time.Time, error) {
 	random := make([]byte, 16)
 	_, _ = rand.Read(random) // It never fails.
-	l.claim = hex.EncodeToString(random)
+	claim := hex.EncodeToString(random)
+	l.claim.Store(&claim)
 	var sentAt time.Time
 	r := &request{method: http.MethodPost, target: l.path, waitUntil: waitUntil, isUrgent: true}
 	r.prepare = func() {
 		sentAt = time.Now()
 		r.body, _ = marshal(map[string]any{ // Strings and integers can always be encoded.
-			"claim": l.claim, "owner": owner, "leaseMillis": l.lease.Milliseconds(), "waitMillis": r.wait().Milliseconds(),
+			"claim": claim, "owner": owner, "leaseMillis": l.lease.Milliseconds(), "waitMillis": r.wait().Milliseconds(),
 		})
 	}
 	var held struct{ FencingToken, ValidMillis int64 }
@@ -132,7 +162,7 @@ func (l *Lock) extend(ctx context.Context, timeout time.Duration) (time.Time, er
 	var sentAt time.Time
 	_, err := l.cluster.send(ctx, &request{
 		method:         http.MethodPut,
-		target:         l.path + "/" + l.claim,
+		target:         l.path + "/" + *l.claim.Load(),
 		isUrgent:       true,
 		attemptTimeout: min(l.lease/8, l.cluster.attemptTimeout),
 		prepare:        func() { sentAt = time.Now() },
@@ -141,7 +171,12 @@ func (l *Lock) extend(ctx context.Context, timeout time.Duration) (time.Time, er
 }
 
 func (l *Lock) keep() {
-	defer l.end(ErrLockLost)
+	defer func() {
+		if l.held.Err() == nil {
+			l.end(ErrLockLost)
+			l.cluster.locks.Delete(l)
+		}
+	}()
 	for sleep(l.held, time.Until(*l.validUntil.Load())-l.lease/8*5) && l.IsHeld() {
 		validUntil, err := l.extend(l.held, time.Until(*l.validUntil.Load()))
 		// A lock that was reported as lost stays lost.
@@ -153,6 +188,11 @@ func (l *Lock) keep() {
 }
 
 func (l *Lock) abandon(ctx context.Context) {
-	r := &request{method: http.MethodDelete, target: l.path + "/" + l.claim, timeout: min(l.lease, l.cluster.timeout), isUrgent: true}
+	claim := l.claim.Load()
+	if claim == nil {
+		return
+	}
+	r := &request{method: http.MethodDelete, target: l.path + "/" + *claim, isUrgent: true, isRelease: true}
+	r.timeout = min(l.lease, l.cluster.timeout)
 	_, _ = l.cluster.send(context.WithoutCancel(ctx), r) // The lease ends by itself.
 }

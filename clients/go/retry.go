@@ -14,6 +14,7 @@ import (
 	"net/http/httptrace"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 	"unicode"
@@ -39,7 +40,9 @@ type cluster struct {
 	node                    atomic.Int32
 	isClosed                atomic.Bool
 	id                      atomic.Pointer[clientID]
-	granting, calls         chan struct{}
+	// locks has a key for each *Lock that is held or awaited.
+	locks           sync.Map
+	granting, calls chan struct{}
 }
 
 type request struct {
@@ -49,6 +52,8 @@ type request struct {
 	session        *session
 	// isUrgent exempts a request from callsMax: it is long-running, or other calls depend on it.
 	isUrgent bool
+	// isRelease marks the release of a lock, which a closed client still sends.
+	isRelease bool
 	// writeCount is the number of items that the request writes, each with an operation ID.
 	writeCount              int
 	id                      *clientID
@@ -131,7 +136,7 @@ func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*r
 	node, isLost, isRefreshed := int(c.node.Load()), false, false
 	untrusted := map[int]bool{}
 	for failures, now := 1, start; ; failures, now = failures+1, time.Now() {
-		if c.isClosed.Load() {
+		if c.isClosed.Load() && !r.isRelease {
 			return nil, invalid("the client is closed", nil).final(isLost)
 		}
 		budget, wait := min(limit, deadline.Sub(now), attemptMax), r.wait()

@@ -19,4 +19,4 @@ for (const buyer of ["ann", "bob"]) {
     console.log(`sold out for ${buyer}`);
   }
 }
-db.close();
+await db.close();

@@ -187,6 +187,32 @@ class SharedTest(unittest.TestCase):
         d.ok("put", **ITEM, value=2)
         self.assertEqual([call.operation[0] for call in self.calls("/items/")], ["1-1", "2-1"])
 
+    @each_client()
+    def test_close_releases_held_and_awaited_locks_and_signals_their_loss(self):
+        def released():
+            calls = [call for call in self.cluster.calls if call.method == "DELETE"]
+            return {call.path.split("/")[3] for call in calls}
+
+        d, gate = self.driver(), self.cluster.gate()
+        token = d.ok("lock", name="held", leaseMs=600_000, waitMs=0)
+
+        def queue(call):
+            if call.path.endswith("/awaited"):
+                gate.wait()
+
+        self.cluster.script = queue
+        awaited = d.submit("lock", name="awaited", leaseMs=600_000, waitMs=60_000)
+        wait_for("the request", lambda: self.calls("/awaited"), 30)
+        d.ok("close")
+        self.assertEqual(released(), {"held", "awaited"})
+        self.assertEqual([d.ok(op, token=token) for op in ("isHeld", "isLost")], [False, True])
+        gate.set()
+        self.assertEqual(awaited.result(30)["outcome"], "rejected")
+        self.cluster.calls.clear()
+        self.assertNotEqual(d.call("unlock", token=token)["outcome"], "rejected")
+        self.assertEqual(d.call("get", **ITEM)["outcome"], "rejected")
+        self.assertEqual(self.cluster.calls, [])
+
 
 class PythonTest(unittest.TestCase):
     def setUp(self):

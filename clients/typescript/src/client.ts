@@ -128,8 +128,11 @@ export class Client {
     }
   }
 
-  /** Closes the connections, which ends the calls in progress. Closing a session has no effect. */
-  close(): void {
-    if (this.currentSession === undefined) this.cluster.close();
+  /**
+   * Releases this client's locks and closes its connections, which ends the calls in progress.
+   * Closing a session has no effect.
+   */
+  async close(): Promise<void> {
+    if (this.currentSession === undefined) await this.cluster.close();
   }
 }

@@ -24,6 +24,7 @@ export class Lock {
   private readonly leaseMs: number;
   private readonly lost = new AbortController();
   private readonly released = new AbortController();
+  private releasing?: Promise<void>;
   private claim = "";
   private validUntil = 0;
   private fencingToken: number | bigint = 0;
@@ -45,7 +46,7 @@ export class Lock {
 
   /** Whether the lease is still certain. Use `fencedBy` to protect writes. */
   get isHeld(): boolean {
-    return performance.now() < this.validUntil;
+    return !this.released.signal.aborted && performance.now() < this.validUntil;
   }
 
   /** Aborts with a LockLostError when the lock is lost. */
@@ -56,11 +57,32 @@ export class Lock {
   /** Releases the lock. If the cluster is unreachable, the lock expires with its lease. */
   async release(): Promise<void> {
     this.released.abort();
-    await this.abandon();
+    await (this.releasing ??= this.abandon());
+    this.cluster.locks.delete(this);
+  }
+
+  /**
+   * Signals the loss of the lock and then releases it, because the client is closed.
+   * @internal
+   */
+  async revoke(): Promise<void> {
+    this.validUntil = 0;
+    if (!this.released.signal.aborted) this.lost.abort(this.lostError());
+    await this.release();
   }
 
   /** @internal */
   async acquire(): Promise<this> {
+    this.cluster.locks.add(this);
+    try {
+      return await this.waitForClaim();
+    } catch (error) {
+      this.cluster.locks.delete(this);
+      throw error;
+    }
+  }
+
+  private async waitForClaim(): Promise<this> {
     const waitUntil = performance.now() + (this.options.waitMs ?? 60_000);
     do {
       this.claim = randomBytes(16).toString("hex");
@@ -112,7 +134,7 @@ export class Lock {
     this.validUntil = isShort ? await this.extend(this.leaseMs * GUARANTEED) : validUntil;
   }
 
-  private async extend(timeoutMs: number): Promise<number> {
+  private async extend(timeoutMs: number, signal?: AbortSignal): Promise<number> {
     let sentAt = 0;
     await this.cluster.send({
       method: "PUT",
@@ -120,7 +142,7 @@ export class Lock {
       headers: {},
       timeoutMs,
       attemptTimeoutMs: Math.min(this.leaseMs / 8, this.cluster.attemptTimeoutMs),
-      signal: this.released.signal,
+      signal,
       prepare: () => (sentAt = performance.now()),
     });
     return sentAt + this.leaseMs * GUARANTEED;
@@ -133,14 +155,16 @@ export class Lock {
         const pause = this.validUntil - performance.now() - (this.leaseMs * 5) / 8;
         await sleep(Math.max(0, pause), undefined, { signal, ref: false });
         if (!this.isHeld) break;
-        const validUntil = await this.extend(this.validUntil - performance.now());
+        const validUntil = await this.extend(this.validUntil - performance.now(), signal);
         // A lock that was reported as lost stays lost.
         if (this.isHeld) this.validUntil = validUntil;
       }
     } catch {
       this.validUntil = 0;
     }
-    if (!signal.aborted) this.lost.abort(this.lostError());
+    if (signal.aborted) return;
+    this.cluster.locks.delete(this);
+    this.lost.abort(this.lostError());
   }
 
   private async abandon(): Promise<void> {
@@ -148,7 +172,7 @@ export class Lock {
     const timeoutMs = Math.min(this.leaseMs, this.cluster.timeoutMs);
     const path = `${this.path}/${this.claim}`;
     await this.cluster
-      .send({ method: "DELETE", path, headers: {}, timeoutMs })
+      .send({ method: "DELETE", path, headers: {}, timeoutMs, isRelease: true })
       .catch(() => undefined);
   }
 }

@@ -41,6 +41,8 @@ export class Session {
 export interface Request extends Attempt {
   session?: Session;
   isWrite?: boolean;
+  /** Whether the request releases a lock, which a closed client still does. */
+  isRelease?: boolean;
   timeoutMs?: number;
   attemptTimeoutMs?: number;
   /** The time until which the node may deliberately delay its response. */
@@ -83,6 +85,8 @@ export function json<T>(response: Response): T {
 export class Cluster {
   readonly timeoutMs: number;
   readonly attemptTimeoutMs: number;
+  /** The locks that are held or awaited. */
+  readonly locks = new Set<{ revoke(): Promise<void> }>();
   private readonly calls = new Semaphore(CALLS_MAX);
   private node: number;
   private id?: ClientId;
@@ -186,7 +190,7 @@ export class Cluster {
     let [now, node, isLost, isRefreshed] = [start, this.node, false, false];
     const untrusted = new Set<number>();
     for (let failures = 1; ; failures++) {
-      if (this.isClosed)
+      if (this.isClosed && !request.isRelease)
         throw final(new RejectedError("the client is closed", "unavailable"), isLost);
       const address = addresses[node] as Address;
       const budget = Math.min(limit, deadline - now);
@@ -224,8 +228,9 @@ export class Cluster {
     }
   }
 
-  close(): void {
+  async close(): Promise<void> {
     this.isClosed = true;
+    await Promise.all([...this.locks].map((lock) => lock.revoke()));
     this.pool.close();
   }
 }

@@ -189,6 +189,9 @@ class Operations:
         lock = LOCKS.pop(self.r["token"])
         await done(lock.__aexit__(None) if IS_ASYNC else lock.__exit__(None))
 
+    async def close(self):
+        await done(self.db.close())
+
     async def bench(self):
         method, value = self.r["method"], {"text": "x" * 245}
         plain = self.r["plain"] and PlainHttp.of(self.r["plain"])

@@ -3,12 +3,12 @@
 import asyncio
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
-from contextlib import AbstractAsyncContextManager, closing, nullcontext, suppress
+from contextlib import AbstractAsyncContextManager, closing, nullcontext
 from itertools import count
 from typing import Any, Self, TypeVar, Unpack
 
 from ._config import Config, ConnectOptions
-from ._errors import GamutError, RejectedError, UnavailableError
+from ._errors import GamutError, UnavailableError
 from ._http import AsyncPool, Attempt, NoResponse, Response
 from ._locks import Lease
 from ._retry import Cluster, Operation, Session
@@ -93,9 +93,15 @@ class AsyncClient:
         return AsyncLock(self, name, lease, wait, owner)
 
     async def close(self) -> None:
-        """Closes the connections of this client. Closing a session has no effect."""
+        """Releases this client's locks and closes its connections. Has no effect on a session."""
         if self._session is None:
-            self._pool.close()
+            self._cluster.is_closed = True
+            deadline = time.monotonic() + self._cluster.config.timeout
+            releases = [lease._revoke(deadline) for lease in self._cluster.leases]
+            try:
+                await asyncio.gather(*map(self._run_concurrently, releases))
+            finally:
+                self._pool.close()
 
     async def __aenter__(self) -> Self:
         return self
@@ -108,8 +114,6 @@ class AsyncClient:
             return await self._run_concurrently(operation)
 
     async def _run_concurrently(self, operation: Operation[T]) -> T:
-        if self._pool.is_closed:
-            raise RejectedError("the client is closed", "unavailable")
         result: Response | NoResponse | None = None
         with closing(operation):
             while True:
@@ -245,7 +249,7 @@ class AsyncLock(Lease):
         self, client: AsyncClient, name: str, lease: float, wait: float, owner: str | None
     ):
         super().__init__(client._cluster, name, lease, wait, owner)
-        self.lost = asyncio.Event()
+        self.lost: asyncio.Event = asyncio.Event()
         """Set when the lock is lost."""
         self._run = client._run_concurrently
 
@@ -259,10 +263,9 @@ class AsyncLock(Lease):
         return self
 
     async def _keep(self) -> None:
-        with suppress(RejectedError):  # The client is closed.
-            while self.is_held:
-                await asyncio.sleep(self._until_renewal())
-                await self._run(self._renew())
+        while self.is_held:
+            await asyncio.sleep(self._until_renewal())
+            await self._run(self._renew())
         self.lost.set()
 
     async def __aexit__(self, error: type[BaseException] | None, *_: object) -> None:

@@ -1,9 +1,12 @@
 """The lease of a distributed lock."""
 
+import asyncio
 import os
 import secrets
 import socket
+import threading
 from contextlib import suppress
+from math import inf
 from time import monotonic
 from urllib.parse import quote
 
@@ -19,6 +22,8 @@ _WAIT_MAX = 240
 
 class Lease:
     """A claim to a lock. A background task renews it until it is released or lost."""
+
+    lost: threading.Event | asyncio.Event
 
     def __init__(self, cluster: Cluster, name: str, lease: float, wait: float, owner: str | None):
         self.name = name
@@ -42,11 +47,20 @@ class Lease:
     @property
     def is_held(self) -> bool:
         """Whether the lease is still certain. Use `fenced_by` to protect writes."""
-        return monotonic() < self._valid_until and self._pid == os.getpid()
+        is_ours = self._pid == os.getpid() and not self._cluster.is_closed
+        return is_ours and monotonic() < self._valid_until
 
     def _acquire(self) -> Operation[None]:
         if self._claim:
             raise RuntimeError("a lock object can be acquired once; call lock() again")
+        self._cluster.leases.add(self)
+        try:
+            yield from self._wait_for_claim()
+        except Exception:
+            self._cluster.leases.discard(self)
+            raise
+
+    def _wait_for_claim(self) -> Operation[None]:
         wait_until = monotonic() + self._wait
         while True:
             self._claim = secrets.token_hex(16)
@@ -107,13 +121,26 @@ class Lease:
         self._valid_until = valid_until if self.is_held else 0
         return self.is_held
 
-    def _release(self) -> Operation[None]:
+    def _release(self, deadline: float = inf) -> Operation[None]:
         self._valid_until = 0
-        request = Request("DELETE", f"{self._path}/{self._claim}")
-        request.timeout = min(self._lease, self._cluster.config.timeout)
-        with suppress(GamutError):  # The lease ends by itself.
-            yield from self._cluster.send(request)
+        if self not in self._cluster.leases or not self._claim:
+            return
+        request = Request("DELETE", f"{self._path}/{self._claim}", is_release=True)
+        remaining = max(0.001, deadline - monotonic())
+        request.timeout = min(self._lease, self._cluster.config.timeout, remaining)
+        try:
+            with suppress(GamutError):  # The lease ends by itself.
+                yield from self._cluster.send(request)
+        finally:
+            self._cluster.leases.discard(self)
+
+    def _revoke(self, deadline: float) -> Operation[None]:
+        """Signals the loss of the lock and then releases it, because the client is closed."""
+        if self._pid == os.getpid():
+            self.lost.set()
+            yield from self._release(deadline)
 
     def _lost_error(self) -> LockLostError:
-        message = f"the lease of lock {self.name} ended, so another client may have held it"
+        cause = "was released by close()" if self._cluster.is_closed else "ended"
+        message = f"the lease of lock {self.name} {cause}, so another client may have held it"
         return LockLostError(message, "claim_gone")

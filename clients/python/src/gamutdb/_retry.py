@@ -13,7 +13,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from math import inf
 from time import monotonic, time
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from httptools import HttpParserError
 
@@ -30,6 +30,9 @@ from ._errors import (
     is_retryable,
 )
 from ._http import Attempt, NoResponse, Response
+
+if TYPE_CHECKING:
+    from ._locks import Lease
 
 T = TypeVar("T")
 Operation = Generator[Attempt | float, Response | NoResponse | None, T]
@@ -63,6 +66,8 @@ class Request:
     body: bytes = b""
     session: Session | None = None
     is_write: bool = False
+    is_release: bool = False
+    """Whether the request releases a lock, which a closed client still does."""
     timeout: float | None = None
     attempt_timeout: float | None = None
     wait_until: float = 0
@@ -132,6 +137,9 @@ class Cluster:
         self._node = random.randrange(len(config.addresses))
         self._id: _ClientId | None = None
         self._granting_until = 0.0
+        self.leases: set[Lease] = set()
+        """The locks that are held or awaited."""
+        self.is_closed = False
 
     def write(self, request: Request, count: int = 1) -> Operation[Response]:
         """Sends a write of `count` items with an operation ID, so that it is applied once."""
@@ -198,6 +206,8 @@ class Cluster:
         untrusted: set[int] = set()
         may_reload = self.config.credentials is not None
         while True:
+            if self.is_closed and not request.is_release:
+                raise _final(RejectedError("the client is closed", "unavailable"), is_lost)
             budget = min(limit, deadline - now)
             age = now - start if failures else 0
             data = self._encode(request, addresses[node], budget, age)

@@ -10,7 +10,7 @@ from itertools import count
 from typing import Any, Self, TypeVar, Unpack
 
 from ._config import Config, ConnectOptions
-from ._errors import GamutError, RejectedError, UnavailableError
+from ._errors import GamutError, UnavailableError
 from ._http import Attempt, NoResponse, Pool, Response
 from ._locks import Lease
 from ._retry import Cluster, Operation, Session
@@ -95,9 +95,15 @@ class Client:
         return Lock(self, name, lease, wait, owner)
 
     def close(self) -> None:
-        """Closes the connections of this client. Closing a session has no effect."""
+        """Releases this client's locks and closes its connections. Has no effect on a session."""
         if self._session is None:
-            self._pool.close()
+            self._cluster.is_closed = True
+            deadline = time.monotonic() + self._cluster.config.timeout
+            try:
+                for lease in self._cluster.leases.copy():
+                    self._run_concurrently(lease._revoke(deadline))
+            finally:
+                self._pool.close()
 
     def __enter__(self) -> Self:
         return self
@@ -110,8 +116,6 @@ class Client:
             return self._run_concurrently(operation)
 
     def _run_concurrently(self, operation: Operation[T]) -> T:
-        if self._pool.is_closed:
-            raise RejectedError("the client is closed", "unavailable")
         result: Response | NoResponse | None = None
         with closing(operation):
             while True:
@@ -240,7 +244,7 @@ class Lock(Lease):
 
     def __init__(self, client: Client, name: str, lease: float, wait: float, owner: str | None):
         super().__init__(client._cluster, name, lease, wait, owner)
-        self.lost = threading.Event()
+        self.lost: threading.Event = threading.Event()
         """Set when the lock is lost."""
         self._run = client._run_concurrently
         self._released = threading.Event()
@@ -258,8 +262,6 @@ class Lock(Lease):
         try:
             while not self._released.wait(self._until_renewal()) and self._run(self._renew()):
                 pass
-        except RejectedError:
-            pass  # The client is closed.
         finally:
             if not self._released.is_set():
                 self.lost.set()

@@ -144,6 +144,7 @@ var operations = map[string]func(*request) (any, error){
 		return errors.Is(context.Cause(lock(r.Token).Context()), gamutdb.ErrLockLost), nil
 	},
 	"unlock": func(r *request) (any, error) { return nil, lock(r.Token).Release(ctx) },
+	"close":  func(r *request) (any, error) { r.db.Close(); return nil, nil },
 }
 
 func get(r *request) (any, error) {

@@ -107,6 +107,7 @@ const operations = {
   isHeld: ({ token }) => locks.get(token).isHeld,
   isLost: ({ token }) => locks.get(token).signal.aborted,
   unlock: ({ token }) => locks.get(token).release(),
+  close: ({ db }) => db.close(),
   async bench({ table, method, count, plain }) {
     const value = { text: "x".repeat(245) };
     const [host, port] = plain.split(":");
