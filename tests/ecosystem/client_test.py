@@ -1,5 +1,8 @@
 """Tests of the Python, TypeScript and Go clients against scripted nodes. They need no cluster."""
 
+import asyncio
+import multiprocessing
+import threading
 import time
 import unittest
 from functools import wraps
@@ -235,6 +238,38 @@ class PythonTest(unittest.TestCase):
         for each in iterators:
             self.assertRaises(ValueError, next, each)
         self.assertRaises(gamutdb.RejectedError, next, table.query("by-n", equal=0))
+
+    def test_a_forked_child_can_use_a_busy_session_and_leaves_locks_to_its_parent(self):
+        gate, table = self.cluster.gate(), self.db.session().table("t")
+
+        def delay(call):
+            if "/slow" in call.path:
+                gate.wait()
+
+        self.cluster.script = delay
+        reader = threading.Thread(target=table.get, args=["slow"])
+        reader.start()
+        wait_for("the read", lambda: self.cluster.calls, 30)
+        with self.db.lock("report", lease=600):
+            child = multiprocessing.get_context("fork").Process(
+                target=lambda: (table.get("k"), self.db.close())
+            )
+            child.start()
+            child.join(10)
+            child.kill()
+            self.assertNotIn("DELETE", [call.method for call in self.cluster.calls])
+        gate.set()
+        reader.join()
+        self.assertEqual(child.exitcode, 0)
+
+    def test_an_asyncio_session_can_be_used_in_a_second_event_loop(self):
+        table = self.connect(gamutdb.connect_async).session().table("t")
+
+        async def read_twice():
+            await asyncio.gather(table.get("a"), table.get("b"))
+
+        for _ in range(2):
+            asyncio.run(read_twice())
 
 
 if __name__ == "__main__":

@@ -47,8 +47,8 @@ class AsyncClient:
         self._cluster = cluster
         self._pool = pool
         self._session = session
-        # Session tokens cannot be merged, so the calls of a session run one at a time.
-        self._turn: AbstractAsyncContextManager[Any] = asyncio.Lock() if session else nullcontext()
+        self._lock = asyncio.Lock()
+        self._loop: asyncio.AbstractEventLoop | None = None
 
     def table(self, name: str) -> "AsyncTable":
         """Returns a handle for a table, without checking that it exists."""
@@ -110,8 +110,17 @@ class AsyncClient:
         await self.close()
 
     async def _run(self, operation: Operation[T]) -> T:
-        async with self._turn, self._pool.calls():
+        async with self._turn(), self._pool.calls():
             return await self._run_concurrently(operation)
+
+    def _turn(self) -> AbstractAsyncContextManager[Any]:
+        """Session tokens cannot be merged, so the calls of a session run one at a time."""
+        if self._session is None:
+            return nullcontext()
+        if (loop := asyncio.get_running_loop()) is not self._loop:
+            # A lock does not outlive its loop, as after a fork or a second asyncio.run.
+            self._loop, self._lock = loop, asyncio.Lock()
+        return self._lock
 
     async def _run_concurrently(self, operation: Operation[T]) -> T:
         result: Response | NoResponse | None = None

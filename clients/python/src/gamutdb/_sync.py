@@ -49,8 +49,7 @@ class Client:
         self._cluster = cluster
         self._pool = pool
         self._session = session
-        # Session tokens cannot be merged, so the calls of a session run one at a time.
-        self._turn: AbstractContextManager[Any] = threading.Lock() if session else nullcontext()
+        self._turns: dict[int, threading.Lock] = {}
 
     def table(self, name: str) -> "Table":
         """Returns a handle for a table, without checking that it exists."""
@@ -112,8 +111,15 @@ class Client:
         self.close()
 
     def _run(self, operation: Operation[T]) -> T:
-        with self._turn:
+        with self._turn():
             return self._run_concurrently(operation)
+
+    def _turn(self) -> AbstractContextManager[Any]:
+        """Session tokens cannot be merged, so the calls of a session run one at a time."""
+        if self._session is None:
+            return nullcontext()
+        # A forked child does not have the thread that may hold the parent's lock.
+        return self._turns.setdefault(os.getpid(), threading.Lock())
 
     def _run_concurrently(self, operation: Operation[T]) -> T:
         result: Response | NoResponse | None = None
