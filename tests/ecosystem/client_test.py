@@ -271,6 +271,16 @@ class PythonTest(unittest.TestCase):
         for _ in range(2):
             asyncio.run(read_twice())
 
+    def test_a_number_that_decimal_cannot_represent_is_readable_but_not_writable(self):
+        document = b'{"large":1e9999999999999999999,"small":1e-9999999999999999999,"n":1}'
+        page = b'{"items":[{"key":"k","document":%s}],"token":null}' % document
+        self.cluster.script = lambda _: (200, page)
+        for decimals in (False, True):
+            table = self.enterContext(self.connect(gamutdb.connect, decimals=decimals)).table("t")
+            [item] = table.scan()
+            self.assertEqual(list(map(str, item.value.values())), ["NaN", "NaN", "1"])
+            self.assertRaises(ValueError, table.put, "k", item.value)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -2,17 +2,25 @@
 
 import json
 from collections.abc import Callable
-from decimal import Decimal
+from decimal import Decimal, InvalidOperation
 from typing import Any
 
 _encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode
+
+
+def _decimal(text: str) -> Decimal:
+    try:
+        return Decimal(text)
+    except InvalidOperation:
+        # The exponent is too large. Unlike zero, NaN cannot be written in place of the number.
+        return Decimal("NaN")
 
 
 def _number(text: str) -> float | Decimal:
     rounded = float(text)
     if repr(rounded) == text:
         return rounded
-    exact = Decimal(text)
+    exact = _decimal(text)
     return rounded if Decimal(repr(rounded)) == exact else exact
 
 
@@ -24,7 +32,7 @@ def _integer(text: str) -> int | Decimal:
 
 
 def decoder(decimals: bool) -> Callable[[bytes], Any]:
-    parse_float = Decimal if decimals else _number
+    parse_float = _decimal if decimals else _number
     fast = json.JSONDecoder(parse_float=parse_float).decode
     slow = json.JSONDecoder(parse_float=parse_float, parse_int=_integer).decode
 
