@@ -14,6 +14,7 @@ import { stringify } from "./json.js";
 import { type Cluster, json, type Request, type Session } from "./retry.js";
 import {
   type Bounds,
+  BOUNDS,
   type Change,
   type Changed,
   type ChangeEvent,
@@ -85,7 +86,7 @@ type ChangeJson = KeyJson & { before?: ItemJson; after?: ItemJson } & Record<
 const PLAIN_KEY = /^[\w:@-][\w:@.-]*$/;
 const JSON_TYPE = "application/json";
 const WRITE_OPTIONS = [...CONDITIONS, "ttlMs", "context", "fencedBy"];
-const PAGE_OPTIONS = ["prefix", "start", "end", "within", "sortPrefix", "level", "limit", "token"];
+const SCAN_OPTIONS = ["prefix", "start", "end", "within", "sortPrefix", "level"];
 
 function target(path: string, query: Query): string {
   let separator = "?";
@@ -123,7 +124,9 @@ export class Table<T = unknown> {
   }
 
   /** Returns an item, or undefined if it does not exist. */
-  async get(key: Key, { level }: ReadOptions = {}): Promise<Item<T> | undefined> {
+  async get(key: Key, options: ReadOptions = {}): Promise<Item<T> | undefined> {
+    checkOptions(options, ["level"]);
+    const { level } = options;
     let response: Response;
     try {
       response = await this.cluster.read(this.request("GET", this.item(key, { level })));
@@ -163,14 +166,17 @@ export class Table<T = unknown> {
     amount: Numeric = 1,
     bounds: Bounds = {},
   ): Promise<Numeric | undefined> {
+    checkOptions(bounds, BOUNDS);
     return (await this.write("PATCH", key, {}, stringify({ add: amount, ...bounds }))).number;
   }
 
   /** Reads a batch. Each key has its own result, which can be an error. */
   async getMany(
     keys: readonly Key[],
-    { level }: ReadOptions = {},
+    options: ReadOptions = {},
   ): Promise<(Item<T> | undefined | GamutError)[]> {
+    checkOptions(options, ["level"]);
+    const { level } = options;
     const body = stringify({ keys: keys.map(keyJson) });
     const request = this.request("POST", target(`${this.path}/batch/get`, { level }), body);
     const results = await batch(request, keys.length, () => this.cluster.read(request));
@@ -208,11 +214,14 @@ export class Table<T = unknown> {
 
   /** Iterates over all matching items, fetching them page by page. */
   scan(options: ScanOptions = {}): AsyncGenerator<Item<T>> {
-    return items((token) => this.scanPage({ ...options, limit: 1000, token }));
+    return items((token) => {
+      checkOptions(options, SCAN_OPTIONS);
+      return this.scanPage({ ...options, limit: 1000, token });
+    });
   }
 
   async scanPage(options: PageOptions = {}): Promise<Page<T>> {
-    checkOptions(options, PAGE_OPTIONS);
+    checkOptions(options, [...SCAN_OPTIONS, "limit", "token"]);
     if (options.sortPrefix !== undefined && options.within === undefined) {
       throw new TypeError("sortPrefix applies to one partition key; specify it with within");
     }
@@ -247,8 +256,10 @@ export class Table<T = unknown> {
   /** Returns the changes after "start", "now" or a position, waiting up to `waitMs` for one. */
   async readChanges(
     start: string,
-    { waitMs = 0, partition, signal }: FeedOptions & { waitMs?: number } = {},
+    options: FeedOptions & { waitMs?: number } = {},
   ): Promise<ChangePage<T>> {
+    checkOptions(options, ["waitMs", "partition", "signal"]);
+    const { waitMs = 0, partition, signal } = options;
     if (!start) throw new TypeError('specify "start", "now" or a position');
     // A retry from "now" would skip the changes that were made during the lost attempt.
     const waitMillis = start === "now" ? 0 : Math.ceil(Math.min(waitMs, 60_000));

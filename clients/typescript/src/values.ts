@@ -107,6 +107,7 @@ export class Change {
 
   /** Adds to a number. The write is rejected if the result would be out of bounds. */
   add(field: string, amount: Numeric, bounds: Bounds = {}): Change {
+    checkOptions(bounds, BOUNDS);
     return this.with({ add: field, amount, ...bounds });
   }
 
@@ -144,6 +145,7 @@ export interface ItemJson extends KeyJson {
   context?: string;
 }
 
+export const BOUNDS = ["atLeast", "atMost"];
 export const CONDITIONS = ["ifAbsent", "ifPresent", "ifVersion"];
 const FILTERS = ["prefix", "sortPrefix", "equal", "start", "end"];
 

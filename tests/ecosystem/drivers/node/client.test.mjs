@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { test } from "node:test";
-import { connect, ExactNumber } from "gamutdb";
+import { Change, connect, ExactNumber } from "gamutdb";
 
 // A closed client sends nothing, and rejects valid calls with a RejectedError.
 const server = createServer().listen(0, "127.0.0.1").unref();
@@ -29,4 +29,13 @@ test("a filter that nodes would ignore is rejected", async () => {
     assert.throws(() => table.query("by-n", each), TypeError);
   }
   await assert.rejects(table.query("by-n", { equal: 0 }).next(), { code: "unavailable" });
+});
+
+test("an unknown option is rejected", async () => {
+  await assert.rejects(table.get("k", { levle: "linearizable" }), TypeError);
+  await assert.rejects(table.getMany(["k"], { levle: "linearizable" }), TypeError);
+  await assert.rejects(table.increment("k", -1, { atleast: 0 }), TypeError);
+  await assert.rejects(table.scan({ limit: 10 }).next(), TypeError);
+  await assert.rejects(table.changes("start", { partitions: 1 }).next(), TypeError);
+  assert.throws(() => new Change().add("count", -1, { atleast: 0 }), TypeError);
 });
