@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -55,7 +56,7 @@ func FencedByToken(lock string, token int64) WriteOption {
 // Lock acquires a lock, which the caller must release. The context covers only the acquisition.
 func (c *Client) Lock(ctx context.Context, name string, options LockOptions) (*Lock, error) {
 	host, _ := os.Hostname()
-	owner := cmp.Or(options.Owner, fmt.Sprintf("%s/%d", host, os.Getpid()))
+	owner := strings.ToValidUTF8(cmp.Or(options.Owner, fmt.Sprintf("%s/%d", host, os.Getpid())), "?")
 	l := &Lock{cluster: c.cluster, name: name, path: "/v1/locks/" + url.PathEscape(name)}
 	l.lease = cmp.Or(options.Lease, 10*time.Second)
 	l.held, l.end = context.WithCancelCause(context.WithoutCancel(ctx))
@@ -138,7 +139,7 @@ func (l *Lock) request(ctx context.Context, owner string, waitUntil time.Time) (
 	r := &request{method: http.MethodPost, target: l.path, waitUntil: waitUntil, isUrgent: true}
 	r.prepare = func() {
 		sentAt = time.Now()
-		r.body, _ = marshal(map[string]any{ // Strings and integers can always be encoded.
+		r.body, _ = marshal(map[string]any{ // Valid strings and integers can always be encoded.
 			"claim": claim, "owner": owner, "leaseMillis": l.lease.Milliseconds(), "waitMillis": r.wait().Milliseconds(),
 		})
 	}

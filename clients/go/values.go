@@ -2,10 +2,13 @@ package gamutdb
 
 import (
 	"bytes"
+	"encoding"
 	"encoding/base64"
 	"encoding/json"
+	"reflect"
 	"slices"
 	"time"
+	"unicode/utf8"
 )
 
 // Key is a partition key with an optional sort key. Both can contain arbitrary bytes.
@@ -217,7 +220,50 @@ func marshal(value any) ([]byte, error) {
 	if err := encoder.Encode(value); err != nil {
 		return nil, invalid("not sent: "+err.Error(), err)
 	}
-	return bytes.TrimSuffix(out.Bytes(), []byte("\n")), nil
+	encoded := bytes.TrimSuffix(out.Bytes(), []byte("\n"))
+	// The encoder replaces invalid UTF-8 with U+FFFD, which a valid value can also contain.
+	isSuspect := bytes.Contains(encoded, []byte(`\ufffd`)) || bytes.Contains(encoded, []byte("\ufffd"))
+	if isSuspect && hasInvalidString(reflect.ValueOf(value)) {
+		return nil, invalid("not sent: a string is not valid UTF-8; use []byte for binary data", nil)
+	}
+	return encoded, nil
+}
+
+// hasInvalidString reports whether a string that encoding/json takes from v is not valid UTF-8.
+func hasInvalidString(v reflect.Value) bool {
+	if !v.IsValid() || encodesItself(v) {
+		return false
+	}
+	isInvalid := false
+	switch v.Kind() {
+	case reflect.String:
+		return !utf8.ValidString(v.String())
+	case reflect.Pointer, reflect.Interface:
+		return hasInvalidString(v.Elem())
+	case reflect.Slice, reflect.Array:
+		for i := 0; i < v.Len() && !isInvalid; i++ {
+			isInvalid = hasInvalidString(v.Index(i))
+		}
+	case reflect.Map:
+		for entry := v.MapRange(); !isInvalid && entry.Next(); {
+			isInvalid = hasInvalidString(entry.Key()) || hasInvalidString(entry.Value())
+		}
+	case reflect.Struct:
+		for i := 0; i < v.NumField() && !isInvalid; i++ {
+			field := v.Type().Field(i)
+			isEncoded := (field.IsExported() || field.Anonymous) && field.Tag.Get("json") != "-"
+			isInvalid = isEncoded && hasInvalidString(v.Field(i))
+		}
+	}
+	return isInvalid
+}
+
+func encodesItself(v reflect.Value) bool {
+	t := v.Type()
+	if v.CanAddr() && v.Kind() != reflect.Pointer {
+		t = reflect.PointerTo(t)
+	}
+	return t.Implements(reflect.TypeFor[json.Marshaler]()) || t.Implements(reflect.TypeFor[encoding.TextMarshaler]())
 }
 
 func base64URL(text string) string { return base64.RawURLEncoding.EncodeToString([]byte(text)) }
