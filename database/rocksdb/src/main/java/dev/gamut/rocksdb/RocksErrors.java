@@ -23,6 +23,14 @@ final class RocksErrors {
     return String.valueOf(e.getMessage()).contains("quota exceeded");
   }
 
+  /// Returns whether stored data is proven to be corrupt or missing. An I/O error proves nothing,
+  /// even where RocksDB reports it as the cause of a corruption.
+  static boolean isDamage(RocksDBException e) {
+    String message = String.valueOf(e.getMessage());
+    return message.contains("No such file or directory")
+        || (has(e, Status.Code.Corruption) && !message.contains("IO error"));
+  }
+
   static boolean has(RocksDBException e, Status.Code code) {
     return e.getStatus() != null && e.getStatus().getCode() == code;
   }

@@ -41,17 +41,17 @@ final class StoreDirectory {
   }
 
   /// Whether a store was made there to its end.
-  static boolean isMarked(Path path) {
-    return Files.exists(path.resolve(MARK));
+  static boolean isMarked(Path path) throws IOException {
+    return DurableFile.exists(path.resolve(MARK));
   }
 
   static StoreDirectory check(Path path) throws IOException {
     StoreDirectory directory = new StoreDirectory(path);
-    if (Files.exists(path) && !Files.isDirectory(path)) {
+    if (DurableFile.exists(path) && !Files.isDirectory(path)) {
       throw new StoreUnusableException(path + " is not a directory");
     }
     DurableFile.createFolder(path);
-    if (Files.exists(path.resolve(MARK))) {
+    if (DurableFile.exists(path.resolve(MARK))) {
       directory.checkOurs();
     } else {
       directory.checkUnused();
@@ -69,7 +69,7 @@ final class StoreDirectory {
                   path, CONTENT.strip(), MARK, content.strip())
               + " Start the version of Gamut that wrote it, or give this node an empty directory");
     }
-    if (!Files.exists(path.resolve("CURRENT"))) {
+    if (!DurableFile.exists(path.resolve("CURRENT"))) {
       throw new StoreUnusableException(
           path
               + " contains a damaged store: the file CURRENT is missing. Restore the"
@@ -105,7 +105,7 @@ final class StoreDirectory {
   /// Marks the directory as ours, durably; the store exists from here on.
   static void mark(Path path) throws IOException {
     Path mark = path.resolve(MARK);
-    if (Files.exists(mark)) {
+    if (DurableFile.exists(mark)) {
       return;
     }
     DurableFile.write(mark, CONTENT);
@@ -138,7 +138,7 @@ final class StoreDirectory {
   /// Why the store was marked as damaged; null when it was not.
   @Nullable String damage() throws IOException {
     Path mark = path.resolve(DAMAGED);
-    return Files.exists(mark) ? Files.readString(mark, StandardCharsets.UTF_8) : null;
+    return DurableFile.exists(mark) ? Files.readString(mark, StandardCharsets.UTF_8) : null;
   }
 
   void clearDamage() throws IOException {

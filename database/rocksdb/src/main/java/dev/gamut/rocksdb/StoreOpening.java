@@ -1,7 +1,10 @@
 package dev.gamut.rocksdb;
 
+import dev.gamut.world.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -9,15 +12,42 @@ import org.rocksdb.Status;
 /// Opens the store of a directory. A store that was marked as damaged, or that RocksDB finds
 /// damaged now, is rescued first.
 final class StoreOpening {
+  /// The pauses between the attempts double, and add up to about three seconds.
+  private static final int ATTEMPTS = 6;
+
+  private static final long FIRST_PAUSE_NANOS = 100_000_000;
+
   private StoreOpening() {}
 
+  /// Retries after an I/O error, which may be transient.
   static RocksStore open(Path path, RocksConfig config, RocksStore.Dependencies dependencies)
       throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return openOnce(path, config, dependencies);
+      } catch (StoreUnusableException e) {
+        if (attempt == ATTEMPTS || !mayBeTransient(e.getCause())) {
+          throw e;
+        }
+        LockSupport.parkNanos(FIRST_PAUSE_NANOS << (attempt - 1));
+      }
+    }
+  }
+
+  private static boolean mayBeTransient(@Nullable Throwable cause) {
+    return cause instanceof RocksDBException e
+        && RocksErrors.has(e, Status.Code.IOError)
+        && !RocksErrors.isFull(e)
+        && !isLocked(e);
+  }
+
+  private static RocksStore openOnce(
+      Path path, RocksConfig config, RocksStore.Dependencies dependencies) throws IOException {
     boolean wasRepaired = prepare(path, config);
     try {
       return openWhole(path, config, dependencies);
     } catch (RocksDBException e) {
-      if (!isCorruption(e) || wasRepaired) {
+      if (!RocksErrors.isDamage(e) || wasRepaired) {
         throw unusable(path, e);
       }
       new StoreRepair(path, config).run(String.valueOf(e.getMessage()));
@@ -43,19 +73,24 @@ final class StoreOpening {
     return damage != null;
   }
 
-  private static boolean isCorruption(RocksDBException e) {
-    return RocksErrors.has(e, Status.Code.Corruption);
+  private static boolean isLocked(RocksDBException e) {
+    return String.valueOf(e.getMessage()).contains("/LOCK");
   }
 
-  static StoreUnusableException unusable(Path path, RocksDBException e) {
+  static IOException unusable(Path path, RocksDBException e) {
     String message = path + " cannot be opened: " + e.getMessage();
+    if (RocksErrors.isFull(e) || RocksErrors.isQuotaExceeded(e)) {
+      return new Disk.DiskFullException(
+          message
+              + ". Free some space on the disk, or enlarge it, and restart. Do not delete"
+              + " journal-* or store-N: they contain the node's data");
+    }
     String help =
-        String.valueOf(e.getMessage()).contains("lock")
+        isLocked(e)
             ? ". It is in use by another process: stop that process, or give this node a"
                 + " directory of its own"
-            : ". Correct the cause (permissions, open file limit, disk) and restart, or"
-                + " move the directory away so that this node recovers its data from the"
-                + " other nodes; tables with no other replica are then lost";
+            : ". Nothing was discarded. Correct the cause (permissions, open file limit, disk) and"
+                + " restart; if the disk is faulty, see docs/how-to/operate/recover.md";
     return new StoreUnusableException(message + help, e);
   }
 

@@ -21,7 +21,6 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 import org.rocksdb.SstFileReaderIterator;
-import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,12 +31,16 @@ import org.slf4j.LoggerFactory;
 /// of a young table, the damaged store is set aside and an empty one begun, of which nothing is
 /// known.
 ///
-/// The copy takes the place of the damaged store in one step, so that a crash at any moment leaves
-/// one of the two:
+/// Only proven damage is repaired. Any other error ends the repair and leaves the store unchanged.
+/// The damaged store is never deleted, because it may contain the only copy of some data.
 ///
-///     store          damaged                             store.rescued   the copy, whole once it
-///     store.old      damaged, and replaced by the copy                   has its mark
-///     store.damaged-1, -2, …   set aside; nothing is deleted there
+/// The copy takes the place of the damaged store, so that a crash at any moment leaves one of the
+/// two:
+///
+///     store                    damaged
+///     store.rescued            the copy, complete once it has its mark
+///     store.damaged-1, -2, …   replaced by a copy
+///     store.old                the same, left by an interrupted repair of an earlier release
 ///
 /// Blocks, for as long as reading everything twice and writing it once takes.
 final class StoreRepair {
@@ -61,11 +64,13 @@ final class StoreRepair {
 
   /// Ends a rescue that a crash cut short, if there was one.
   void finish() throws IOException {
-    if (!Files.exists(path) && StoreDirectory.isMarked(copy)) {
+    if (!DurableFile.exists(path) && StoreDirectory.isMarked(copy)) {
       Files.move(copy, path, StandardCopyOption.ATOMIC_MOVE);
       syncParent();
     }
-    delete(old);
+    if (DurableFile.exists(old)) {
+      Path _ = moveAside(old);
+    }
     delete(copy);
   }
 
@@ -78,9 +83,6 @@ final class StoreRepair {
       try {
         damaged = RocksDB.openReadOnly(options, path.toString());
       } catch (RocksDBException e) {
-        if (!RocksErrors.has(e, Status.Code.Corruption)) {
-          throw StoreOpening.unusable(path, e);
-        }
         setAside(e);
         return;
       }
@@ -105,10 +107,7 @@ final class StoreRepair {
       StoreDirectory.check(path).clearDamage();
       return;
     }
-    Files.move(path, old, StandardCopyOption.ATOMIC_MOVE);
-    Files.move(copy, path, StandardCopyOption.ATOMIC_MOVE);
-    syncParent();
-    delete(old);
+    Path aside = replaceByCopy();
     LOG.warn(
         LogLine.of(
             "store-rescued",
@@ -116,8 +115,11 @@ final class StoreRepair {
             path,
             "lostRanges",
             lost.size(),
+            "movedTo",
+            aside,
             "help",
-            "the lost data is rebuilt from other replicas"));
+            "the lost data is rebuilt from other replicas; delete the old directory when you no"
+                + " longer need it"));
   }
 
   /// The keys that damaged tables may have held; null when no table is damaged.
@@ -134,6 +136,7 @@ final class StoreRepair {
           isOpen = true;
           reader.verifyChecksum();
         } catch (RocksDBException e) {
+          requireDamage(e);
           found = true;
           LOG.error(LogLine.of("file-damaged", "file", file, "reason", e.getMessage()));
           Span all =
@@ -151,7 +154,7 @@ final class StoreRepair {
   /// From the last key before the first bad block to the first one behind the last: both too,
   /// because a newer version of either may lie in a bad block. Null when every key can be read, and
   /// something else of the table is bad.
-  private static @Nullable Span unreadable(SstFileReader reader, Span all) {
+  private static @Nullable Span unreadable(SstFileReader reader, Span all) throws RocksDBException {
     Bytes from = all.from();
     Bytes to = all.to();
     try (ReadOptions options = new ReadOptions().setFillCache(false);
@@ -165,16 +168,26 @@ final class StoreRepair {
       for (iterator.seekToLast(); iterator.isValid(); iterator.prev()) {
         to = Bytes.wrap(iterator.key()).successor();
       }
+      if (isAtEnd(iterator)) {
+        return all;
+      }
     }
     return from.compareTo(to) < 0 ? new Span(from, to) : all;
   }
 
-  private static boolean isAtEnd(SstFileReaderIterator iterator) {
+  private static boolean isAtEnd(SstFileReaderIterator iterator) throws RocksDBException {
     try {
       iterator.status();
       return true;
     } catch (RocksDBException e) {
+      requireDamage(e);
       return false;
+    }
+  }
+
+  private static void requireDamage(RocksDBException e) throws RocksDBException {
+    if (!RocksErrors.isDamage(e)) {
+      throw e;
     }
   }
 
@@ -207,22 +220,18 @@ final class StoreRepair {
     StoreDirectory.mark(copy);
   }
 
-  /// Nothing is deleted: what is there may be the last copy of something.
+  /// Replaces the store with an empty one, if `why` proves that it is damaged.
   private void setAside(RocksDBException why) throws IOException {
-    int number = 1;
-    while (Files.exists(beside(path, ".damaged-" + number))) {
-      number++;
-    }
-    Path aside = beside(path, ".damaged-" + number);
     delete(copy);
+    if (!RocksErrors.isDamage(why)) {
+      throw StoreOpening.unusable(path, why);
+    }
     Files.createDirectories(copy);
     try (StoreCopy target = new StoreCopy(copy, config)) {
       target.finish(List.of(Span.ALL));
     }
     StoreDirectory.mark(copy);
-    Files.move(path, aside, StandardCopyOption.ATOMIC_MOVE);
-    Files.move(copy, path, StandardCopyOption.ATOMIC_MOVE);
-    syncParent();
+    Path aside = replaceByCopy();
     LOG.error(
         LogLine.of(
             "store-set-aside",
@@ -237,12 +246,29 @@ final class StoreRepair {
                 + " longer need it"));
   }
 
+  /// Returns the new directory of the damaged store.
+  private Path replaceByCopy() throws IOException {
+    Path aside = moveAside(path);
+    Files.move(copy, path, StandardCopyOption.ATOMIC_MOVE);
+    syncParent();
+    return aside;
+  }
+
+  private Path moveAside(Path damaged) throws IOException {
+    int number = 1;
+    while (DurableFile.exists(beside(path, ".damaged-" + number))) {
+      number++;
+    }
+    Path aside = beside(path, ".damaged-" + number);
+    return Files.move(damaged, aside, StandardCopyOption.ATOMIC_MOVE);
+  }
+
   private void syncParent() throws IOException {
     DurableFile.sync(path.toAbsolutePath().resolveSibling("."));
   }
 
   private static void delete(Path directory) throws IOException {
-    if (!Files.exists(directory)) {
+    if (!DurableFile.exists(directory)) {
       return;
     }
     List<Path> files;

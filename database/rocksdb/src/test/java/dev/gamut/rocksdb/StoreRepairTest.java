@@ -1,8 +1,10 @@
 package dev.gamut.rocksdb;
 
 import static dev.gamut.rocksdb.RocksSubject.key;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -14,6 +16,7 @@ import dev.gamut.storage.TestLoop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -206,5 +209,53 @@ final class StoreRepairTest {
       assertEquals(0, lost(store));
     }
     assertFalse(Files.exists(parent.resolve("store.old")));
+    assertTrue(Files.exists(parent.resolve("store.damaged-1")));
+  }
+
+  @Test
+  void aRepairRetainsTheDamagedStore() throws Exception {
+    makeStore();
+    Path table = newestTable();
+    flip(table, Files.size(table) / 2);
+    byte[] content = Files.readAllBytes(table);
+    meetDamage();
+    subject.open().close();
+    Path retained = parent.resolve("store.damaged-1").resolve(table.getFileName());
+    assertArrayEquals(content, Files.readAllBytes(retained));
+  }
+
+  /// A link to itself fails to open with an I/O error, whatever the user's permissions.
+  @Test
+  void anIoErrorFailsTheRepairAndDiscardsNothing() throws Exception {
+    makeStore();
+    Path table = newestTable();
+    Path intact = Files.move(table, parent.resolve("intact"));
+    Files.createSymbolicLink(table, table);
+    StoreDirectory.markDamaged(subject.directory(), "a read failed");
+    StoreUnusableException failure = assertThrows(StoreUnusableException.class, subject::open);
+    assertTrue(String.valueOf(failure.getMessage()).contains("Nothing was discarded"));
+
+    Files.move(intact, table, StandardCopyOption.REPLACE_EXISTING);
+    try (RocksStore store = subject.open()) {
+      assertEquals(0, lost(store));
+    }
+    assertFalse(Files.exists(parent.resolve("store.damaged-1")));
+  }
+
+  @Test
+  void aMissingTableIsDamage() throws Exception {
+    makeStore();
+    Files.delete(newestTable());
+    try (RocksStore store = subject.open()) {
+      assertEquals(KEYS, lost(store));
+    }
+  }
+
+  @Test
+  void aDamageMarkThatCannotBeExaminedDoesNotCountAsMissing() throws Exception {
+    makeStore();
+    Path mark = subject.directory().resolve("DAMAGED");
+    Files.createSymbolicLink(mark, mark);
+    assertThrows(IOException.class, subject::open);
   }
 }

@@ -28,7 +28,7 @@ public final class BootstrapFile {
   }
 
   /// Whether the node of a data directory has been a member of a cluster.
-  public static boolean isOfMember(Path dataDirectory) {
+  public static boolean isOfMember(Path dataDirectory) throws IOException {
     return new MembershipFile(dataDirectory).exists();
   }
 
@@ -43,7 +43,7 @@ public final class BootstrapFile {
 
   static Bootstrap read(Path dataDirectory) throws IOException {
     Path file = dataDirectory.resolve(NAME);
-    if (!Files.exists(file)) {
+    if (!DurableFile.exists(file)) {
       return Bootstrap.NEW_DISK;
     }
     return Files.readAllLines(file).contains(NEW_CLUSTER)

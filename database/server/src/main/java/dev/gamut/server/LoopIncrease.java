@@ -43,7 +43,7 @@ final class LoopIncrease {
   static void run(NodeConfig config, Cloner cloner) throws IOException {
     Path marker = config.dataDirectory().resolve(MARKER);
     int previous = NodeIdentityFile.storedLoops(config);
-    if (Files.exists(marker)) {
+    if (DurableFile.exists(marker)) {
       for (int loop = previous; loop < NodeConfig.LOOPS_MAX; loop++) {
         delete(DirectoryStorage.store(config, loop));
       }
@@ -84,7 +84,7 @@ final class LoopIncrease {
   }
 
   private static void delete(Path store) throws IOException {
-    if (!Files.exists(store)) {
+    if (!DurableFile.exists(store)) {
       return;
     }
     List<Path> files;

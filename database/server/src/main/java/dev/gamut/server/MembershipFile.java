@@ -66,22 +66,24 @@ final class MembershipFile {
         ClusterMembership.Standing.CONFIGURED);
   }
 
-  boolean exists() {
-    return Files.exists(file) || Files.exists(directory.resolve(OLD_NOW));
+  boolean exists() throws IOException {
+    return DurableFile.exists(file) || DurableFile.exists(directory.resolve(OLD_NOW));
   }
 
   /// Null if the node has neither served nor heard of changes.
   @Nullable Content read() throws IOException {
     Path oldNow = directory.resolve(OLD_NOW);
-    if (!Files.exists(file)) {
-      return Files.exists(oldNow) ? new Content(List.of(), readOld(oldNow, true), null) : null;
+    if (!DurableFile.exists(file)) {
+      return DurableFile.exists(oldNow)
+          ? new Content(List.of(), readOld(oldNow, true), null)
+          : null;
     }
     List<String> lines = Files.readAllLines(file);
     String head = lines.isEmpty() ? "" : lines.getFirst();
     if (head.equals(OLD_HEAD)) {
       ClusterMembership founded = readOld(file, false);
       return new Content(
-          founded.all(), Files.exists(oldNow) ? readOld(oldNow, true) : founded, null);
+          founded.all(), DurableFile.exists(oldNow) ? readOld(oldNow, true) : founded, null);
     }
     if (!head.equals(HEAD) || lines.size() < LINES) {
       throw unreadable(file);

@@ -35,7 +35,7 @@ final class NodeIdentityFile {
   /// Makes a data directory that is not there, as on a new host. It comes with what says so: after
   /// a crash in between, an empty one would be taken for that of a replaced disk.
   static void makeDirectory(Path directory) throws IOException {
-    if (Files.exists(directory)) {
+    if (DurableFile.exists(directory)) {
       return;
     }
     Path made = directory.resolveSibling(directory.getFileName() + ".new");
@@ -51,7 +51,7 @@ final class NodeIdentityFile {
     makeDirectory(directory);
     DurableFile.closeToOthers(directory);
     Path file = directory.resolve(NAME);
-    if (!Files.exists(file)) {
+    if (!DurableFile.exists(file)) {
       requireUnused(directory);
       write(config, config.loops());
       return;

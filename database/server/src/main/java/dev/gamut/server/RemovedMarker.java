@@ -32,7 +32,7 @@ final class RemovedMarker {
     Path data = config.dataDirectory();
     String base = "removed-" + config.clusterName() + "-" + config.nodeId();
     String name = base;
-    for (int copy = 2; Files.exists(data.resolve(name)); copy++) {
+    for (int copy = 2; DurableFile.exists(data.resolve(name)); copy++) {
       name = base + "-" + copy;
     }
     DurableFile.write(data.resolve(NAME), name + "\n");
@@ -43,7 +43,7 @@ final class RemovedMarker {
   /// @return their new directory, or null if the node was not removed
   static @Nullable Path archive(Path data) throws IOException {
     Path marker = data.resolve(NAME);
-    if (!Files.exists(marker)) {
+    if (!DurableFile.exists(marker)) {
       return null;
     }
     String name = Files.readString(marker).strip();

@@ -5,9 +5,11 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /// Small files that must be whole after a crash, with their names: a file is written beside its
@@ -28,6 +30,17 @@ public final class DurableFile {
     sync(draft);
     Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
     sync(file.toAbsolutePath().resolveSibling("."));
+  }
+
+  /// Returns whether a file exists. Unlike [Files#exists], it does not take an I/O error or a
+  /// denied permission for a missing file.
+  public static boolean exists(Path file) throws IOException {
+    try {
+      Files.readAttributes(file, BasicFileAttributes.class);
+      return true;
+    } catch (NoSuchFileException e) {
+      return false;
+    }
   }
 
   /// Makes a folder and those above it, so that all their names survive a crash.

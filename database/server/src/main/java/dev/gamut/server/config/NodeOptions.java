@@ -1,5 +1,6 @@
 package dev.gamut.server.config;
 
+import dev.gamut.real.disk.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -137,8 +138,8 @@ public final class NodeOptions {
   }
 
   /// Returns whether [#read] gives the node's real cluster and id.
-  public boolean hasIdentity() {
-    return !discoversIdentity() || Files.exists(file());
+  public boolean hasIdentity() throws IOException {
+    return !discoversIdentity() || DurableFile.exists(file());
   }
 
   /// Returns the seeds as sorted `host:port` addresses. The default port is that of this node.

@@ -1,5 +1,6 @@
 package dev.gamut.server.config;
 
+import dev.gamut.real.disk.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ public final class StoredLoops {
   /// Returns nothing for a new directory, and for a damaged file, which the node rejects later.
   public static OptionalInt read(Path dataDirectory) throws IOException {
     Path file = dataDirectory.resolve(FILE);
-    if (!Files.exists(file)) {
+    if (!DurableFile.exists(file)) {
       return OptionalInt.empty();
     }
     Matcher line = LINE.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));

@@ -59,7 +59,7 @@ record EmbeddedFolder(long clusterId, List<MemberAddress> members) {
   /// What the folder says; null when it holds no cluster yet.
   static @Nullable EmbeddedFolder read(Path directory, int nodeCount) throws IOException {
     Path file = directory.resolve(NAME);
-    if (!Files.exists(file)) {
+    if (!DurableFile.exists(file)) {
       return null;
     }
     List<String> lines = Files.readAllLines(file);

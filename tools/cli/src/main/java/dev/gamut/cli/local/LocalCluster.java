@@ -12,6 +12,7 @@ import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Priority;
 import dev.gamut.real.RealClientWorld;
+import dev.gamut.real.disk.DurableFile;
 import dev.gamut.real.network.SiteLinks;
 import dev.gamut.real.program.Programs.Folders;
 import dev.gamut.server.BootstrapFile;
@@ -263,9 +264,12 @@ public final class LocalCluster {
 
   /// Whether an empty data folder is no replaced disk: the node has never run, or no node of the
   /// cluster has anything.
-  private boolean isNew(LocalNode node) {
-    return !Files.exists(node.config())
-        || nodes.stream().noneMatch(each -> BootstrapFile.isOfMember(each.data()));
+  private boolean isNew(LocalNode node) throws IOException {
+    boolean hasMember = false;
+    for (LocalNode each : nodes) {
+      hasMember |= BootstrapFile.isOfMember(each.data());
+    }
+    return !DurableFile.exists(node.config()) || !hasMember;
   }
 
   /// Writes what a node is told at its next start. What an operator has changed there stays: the
