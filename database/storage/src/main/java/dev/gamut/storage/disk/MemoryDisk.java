@@ -94,6 +94,11 @@ public final class MemoryDisk implements Disk {
     existing(name).makeUnreadable(sector);
   }
 
+  /// Replaces all unreadable sectors with zeros, as a rescue copy of the disk does.
+  public void zeroUnreadable() {
+    names.values().forEach(MemoryFile::zeroUnreadable);
+  }
+
   @Override
   public List<String> list() throws IOException {
     maybeFailRead("the directory");

@@ -121,6 +121,10 @@ final class MemoryFile {
     Arrays.fill(content, Math.min(sector * SECTOR, end), end, (byte) 0);
   }
 
+  void zeroUnreadable() {
+    unreadable = null;
+  }
+
   boolean isUnreadable(long position, int length) {
     if (unreadable == null || length <= 0) {
       return false;

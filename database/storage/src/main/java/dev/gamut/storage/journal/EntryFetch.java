@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.storage.journal.segment.Format;
 import dev.gamut.storage.journal.segment.GroupLog;
 import dev.gamut.storage.journal.segment.JournalIndex;
+import dev.gamut.storage.journal.segment.JournalReadException;
 import dev.gamut.storage.journal.segment.RecordReader;
 import dev.gamut.storage.journal.segment.Segment;
 import dev.gamut.storage.journal.segment.SegmentSet;
@@ -96,7 +97,7 @@ final class EntryFetch implements Worker.Job<List<Bytes>> {
   }
 
   @Override
-  public List<Bytes> run() {
+  public List<Bytes> run() throws JournalReadException {
     List<Bytes> entries = new ArrayList<>(places.length);
     for (int i = 0; i < places.length; i++) {
       int at = reader.find(segments[i], group, fromIndex + i, places[i], lengths[i]);
@@ -114,6 +115,10 @@ final class EntryFetch implements Worker.Job<List<Bytes>> {
         this,
         order.replyTo(),
         result -> {
+          if (result.failure() instanceof JournalReadException failure) {
+            journal.retry(order, failure);
+            return;
+          }
           List<Bytes> entries = result.failure() == null ? result.get() : List.of();
           if (!stoppedEarly || !askAgain(order, entries.size())) {
             order.answer().accept(entries);

@@ -9,6 +9,7 @@ import dev.gamut.storage.journal.segment.Format;
 import dev.gamut.storage.journal.segment.GroupLog;
 import dev.gamut.storage.journal.segment.JournalConfig;
 import dev.gamut.storage.journal.segment.JournalIndex;
+import dev.gamut.storage.journal.segment.JournalReadException;
 import dev.gamut.storage.journal.segment.LogTail;
 import dev.gamut.storage.journal.segment.LogWriter;
 import dev.gamut.storage.journal.segment.RecordReader;
@@ -20,6 +21,7 @@ import dev.gamut.world.Clock;
 import dev.gamut.world.Disk;
 import dev.gamut.world.Worker;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,8 @@ final class GroupCommit {
   private boolean stalled;
   private boolean tick;
   private boolean markBlocked;
+  private int upkeepReadErrors;
+  private long upkeepRetryNanos;
   private @Nullable Exception failure;
 
   /// What was done since the journal was opened.
@@ -109,7 +113,7 @@ final class GroupCommit {
     try {
       if (!stalled) {
         writeWaiting();
-        upkeep.step();
+        runUpkeep();
         writeMark();
         fetchHeld();
       }
@@ -119,6 +123,22 @@ final class GroupCommit {
       writeFault = describe(e);
     }
     tick = false;
+  }
+
+  /// Recycling pauses after a read error, while appends continue.
+  private void runUpkeep() throws IOException {
+    if (upkeepReadErrors > 0 && clock.monotonicNanos() - upkeepRetryNanos < 0) {
+      return;
+    }
+    try {
+      upkeep.step();
+      upkeepReadErrors = 0;
+    } catch (JournalReadException e) {
+      upkeepRetryNanos = clock.monotonicNanos() + config.probeNanos();
+      if (++upkeepReadErrors > JournalReadException.RETRIES_MAX) {
+        fail(e);
+      }
+    }
   }
 
   /// The second half: makes durable what was written, and says so.
@@ -136,7 +156,8 @@ final class GroupCommit {
     noteRoom();
     List<JournalEvent> told = notices;
     notices = new ArrayList<>();
-    boolean probe = failure == null && (room != DiskSpace.OPEN || supply.hasFailed());
+    boolean probe =
+        failure == null && (room != DiskSpace.OPEN || supply.hasFailed() || upkeepReadErrors > 0);
     boolean markWanted = failure == null && tail.needsMark();
     boolean more = failure == null && !stalled && wantsMore();
     boolean tight = room != DiskSpace.OPEN || segments.bytes() > supply.copyForwardBytes();
@@ -208,7 +229,20 @@ final class GroupCommit {
   /// Reads entries on this thread.
   List<Bytes> readNow(EntryFetch.Range range) {
     GroupLog log = index.groups().get(range.group());
-    return log == null ? List.of() : EntryFetch.of(journal, range, log, segments).run();
+    try {
+      return log == null ? List.of() : EntryFetch.of(journal, range, log, segments).run();
+    } catch (JournalReadException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  boolean deleteSpareNow() throws IOException {
+    Segment spare = supply.takeForAppends();
+    if (spare != null) {
+      files.delete(spare);
+      supply.deleted(spare, true);
+    }
+    return spare != null;
   }
 
   private void takeOrders() {
@@ -227,6 +261,7 @@ final class GroupCommit {
       case JournalCommand.Fetch fetch -> fetch(fetch);
       case JournalCommand.Suspected(long group, long entry, long place) ->
           suspect(group, entry, place);
+      case JournalCommand.ReadFailed(var cause) -> fail(cause);
       case JournalCommand.Tick() -> tick();
       case JournalCommand.Created(var segment, var cause) -> {
         supply.created(segment);
@@ -375,8 +410,12 @@ final class GroupCommit {
       return;
     }
     Segment segment = segments.get(Format.segmentOf(place));
-    if (placeReader.find(segment, group, entry, place, log.length(entry)) < 0) {
-      upkeep.lose(log, entry);
+    try {
+      if (placeReader.find(segment, group, entry, place, log.length(entry)) < 0) {
+        upkeep.lose(log, entry);
+      }
+    } catch (JournalReadException _) {
+      // The suspicion is unproven. The next read of the entry raises it again.
     }
   }
 

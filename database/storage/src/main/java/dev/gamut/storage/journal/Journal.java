@@ -10,6 +10,7 @@ import dev.gamut.storage.journal.recovery.JournalRecovery.JournalParts;
 import dev.gamut.storage.journal.segment.GroupLog;
 import dev.gamut.storage.journal.segment.GroupLog.LogConsumer;
 import dev.gamut.storage.journal.segment.JournalConfig;
+import dev.gamut.storage.journal.segment.JournalReadException;
 import dev.gamut.world.Clock;
 import dev.gamut.world.Disk;
 import dev.gamut.world.Loop;
@@ -122,9 +123,10 @@ public final class Journal implements AutoCloseable {
   }
 
   /// Reads entries from `fromIndex` on, as many as fit in `bytesMax` but at least one; from any
-  /// loop. The answer is empty when the first of them is not (or no longer) there, or cannot be
-  /// read (then the listeners hear of the damage). Sees what was committed before by the same loop,
-  /// but ends before what is not written yet, unless that is the first.
+  /// loop. The answer is empty when the first of them is not (or no longer) there, or is corrupt
+  /// (then the listeners hear of the damage). An I/O error delays the answer, and fails the journal
+  /// if it persists. Sees what was committed before by the same loop, but ends before what is not
+  /// written yet, unless that is the first.
   public void read(
       PartitionId group,
       long fromIndex,
@@ -137,8 +139,24 @@ public final class Journal implements AutoCloseable {
             new EntryFetch.Range(group.value(), fromIndex, toExclusive, bytesMax),
             replyTo,
             answer,
-            FETCH_ATTEMPTS));
+            FETCH_ATTEMPTS,
+            0));
     wake();
+  }
+
+  /// Repeats a read after a pause, or fails the journal; on the loop that awaits the answer.
+  void retry(JournalCommand.Fetch order, JournalReadException failure) {
+    JournalCommand next =
+        order.ioErrors() < JournalReadException.RETRIES_MAX
+            ? order.afterIoError()
+            : new JournalCommand.ReadFailed(failure);
+    Runnable submit =
+        () -> {
+          offer(next);
+          wake();
+        };
+    var _ =
+        order.replyTo().schedule(dependencies.clock.monotonicNanos() + config.probeNanos(), submit);
   }
 
   /// The same, blocking, for the start of a node: only before the first appender is made.
@@ -161,6 +179,14 @@ public final class Journal implements AutoCloseable {
   public void keepSpare(boolean kept) {
     offer(new JournalCommand.KeepSpare(kept));
     wake();
+  }
+
+  /// Deletes a free segment to make room for other files, unless it is the last one. Blocks; only
+  /// before the first appender is made.
+  ///
+  /// @return whether a segment was deleted
+  public boolean deleteSpareNow() throws IOException {
+    return rounds.deleteSpareNow();
   }
 
   /// From any thread; as of the last write.

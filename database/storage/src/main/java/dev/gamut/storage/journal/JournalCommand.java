@@ -3,6 +3,7 @@ package dev.gamut.storage.journal;
 import dev.gamut.base.Bytes;
 import dev.gamut.storage.journal.segment.BatchBuffer;
 import dev.gamut.storage.journal.segment.GroupLog.LogConsumer;
+import dev.gamut.storage.journal.segment.JournalReadException;
 import dev.gamut.storage.journal.segment.Segment;
 import dev.gamut.world.Loop;
 import java.util.List;
@@ -19,13 +20,26 @@ sealed interface JournalCommand {
 
   record KeepFrom(long group, LogConsumer holder, long index) implements JournalCommand {}
 
-  /// @param attempts how often it may still be tried when the first entry cannot be read
-  record Fetch(EntryFetch.Range range, Loop replyTo, Consumer<List<Bytes>> answer, int attempts)
+  /// @param attempts how often it may still be tried when the first entry is not at its place
+  /// @param ioErrors how often it has ended with an I/O error
+  record Fetch(
+      EntryFetch.Range range,
+      Loop replyTo,
+      Consumer<List<Bytes>> answer,
+      int attempts,
+      int ioErrors)
       implements JournalCommand {
     Fetch again() {
-      return new Fetch(range, replyTo, answer, attempts - 1);
+      return new Fetch(range, replyTo, answer, attempts - 1, ioErrors);
+    }
+
+    Fetch afterIoError() {
+      return new Fetch(range, replyTo, answer, attempts, ioErrors + 1);
     }
   }
+
+  /// A read has failed with I/O errors for too long.
+  record ReadFailed(JournalReadException cause) implements JournalCommand {}
 
   /// A reader could not read an entry where the index said it was.
   record Suspected(long group, long index, long place) implements JournalCommand {}

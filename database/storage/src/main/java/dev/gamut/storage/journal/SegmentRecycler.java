@@ -216,7 +216,7 @@ final class SegmentRecycler {
   }
 
   private void release(Segment oldest) {
-    if (pinsToldOf == oldest.number || (segments.bytes() <= config.releaseBytes() && !isShort())) {
+    if (pinsToldOf == oldest.number || (segments.bytes() <= supply.releaseBytes() && !isShort())) {
       return;
     }
     pinsToldOf = oldest.number;
@@ -286,7 +286,7 @@ final class SegmentRecycler {
   }
 
   /// Adds the entry to the batch if it still lives; false when the batch is full.
-  private boolean addCopy(LiveEntry entry, Segment source) {
+  private boolean addCopy(LiveEntry entry, Segment source) throws IOException {
     GroupLog log = entry.log;
     if (log.place(entry.index) != entry.place) {
       return true;
@@ -306,7 +306,7 @@ final class SegmentRecycler {
     return true;
   }
 
-  /// An entry cannot be read any more.
+  /// An entry is corrupt.
   void lose(GroupLog log, long entryIndex) {
     log.lose(entryIndex);
     damaged(log, "entry " + entryIndex + " cannot be read");

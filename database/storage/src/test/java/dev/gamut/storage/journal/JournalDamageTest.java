@@ -3,11 +3,13 @@ package dev.gamut.storage.journal;
 import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
 import dev.gamut.base.RandomSource;
 import dev.gamut.storage.disk.MemoryDisk;
+import dev.gamut.storage.journal.segment.JournalReadException;
 import dev.gamut.testing.Cases;
 import dev.gamut.world.Disk;
 import java.io.IOException;
@@ -62,6 +64,10 @@ class JournalDamageTest {
         MemoryDisk disk = diskOf(now);
         Kind kind = Kind.values()[entropy.below(Kind.values().length)];
         String what = kind + " " + damage(kind, disk, earlier, entropy);
+        if (kind == Kind.UNREADABLE_SECTOR) {
+          assertThrows(JournalReadException.class, () -> open(run, disk), what);
+          disk.zeroUnreadable();
+        }
         RecoveredJournal recovered = open(run, disk);
         assertNull(run.difference(recovered), "seed " + seed + " trial " + trial + ": " + what);
         if (isDamaged(recovered)) {

@@ -6,6 +6,7 @@ import dev.gamut.node.NodeRemovedException;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.storage.disk.DiskFault;
+import dev.gamut.storage.journal.segment.JournalReadException;
 import dev.gamut.world.Disk;
 import java.io.IOException;
 import java.util.List;
@@ -77,6 +78,10 @@ final class NodeExits {
                 throw new AssertionError(message, cause);
               });
     }
+    if (cause instanceof JournalReadException) {
+      // A node does not start with an unreadable sector, so its operator makes a rescue copy.
+      process.machine().hardware().zeroUnreadable();
+    }
     process.exit(cause.toString());
   }
 
@@ -88,11 +93,14 @@ final class NodeExits {
     };
   }
 
-  /// A running node must survive a full disk, failed reads and writes, and corruption.
+  /// A running node must survive a full disk, transient I/O errors, and corruption.
   private boolean explainsFatalError(SimulatedProcess process, Throwable cause) {
     SimulatedMachine machine = process.machine();
     return switch (cause) {
       case Disk.SyncFailedException _ -> occurredSinceStart(process, DiskFault.SYNC_FAILED);
+      case JournalReadException _ ->
+          occurredSinceStart(process, DiskFault.SECTOR_UNREADABLE)
+              || occurredSinceStart(process, DiskFault.READ_FAILED);
       case NodeRemovedException _ -> newestCatalog().member(id(process)) == null;
       case IllegalStateException _ ->
           String.valueOf(cause.getMessage()).contains("reverted to an older copy")

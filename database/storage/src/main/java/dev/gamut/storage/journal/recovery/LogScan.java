@@ -5,6 +5,7 @@ import dev.gamut.storage.journal.recovery.SegmentImage.ImageBuffer;
 import dev.gamut.storage.journal.segment.Format;
 import dev.gamut.storage.journal.segment.Format.BatchHeader;
 import dev.gamut.storage.journal.segment.Segment;
+import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,7 @@ final class LogScan {
   }
 
   /// How many of the segments count; the end of each is noted in it.
-  int run() {
+  int run() throws IOException {
     while (!ended && current < segments.size()) {
       Segment segment = segments.get(current);
       at = Format.SEGMENT_HEADER_SIZE;
@@ -80,7 +81,7 @@ final class LogScan {
     return statedOldest;
   }
 
-  private void passLost(Segment segment) {
+  private void passLost(Segment segment) throws IOException {
     if (highestMark() > Format.position(segment.number, 0)) {
       replay.badPlace("segment " + segment.number + " is missing");
     } else {
@@ -89,7 +90,7 @@ final class LogScan {
     }
   }
 
-  private void read(Segment segment, SegmentImage content) {
+  private void read(Segment segment, SegmentImage content) throws IOException {
     int expectedEnd = current + 1 < segments.size() ? previousEnds[current + 1] : -1;
     while (!ended && at != expectedEnd && at < segment.size) {
       BatchHeader header = content.headerAt(at);
@@ -102,7 +103,8 @@ final class LogScan {
     segment.end = at;
   }
 
-  private void readBatch(Segment segment, SegmentImage content, BatchHeader header) {
+  private void readBatch(Segment segment, SegmentImage content, BatchHeader header)
+      throws IOException {
     boolean whole = content.isWhole(header);
     if (!whole && !counts(segment, content, header.end())) {
       end(content);
@@ -152,7 +154,7 @@ final class LogScan {
   }
 
   /// No batch begins where one should: skips to the next one there is, or ends the log.
-  private void readGap(Segment segment, SegmentImage content, int expectedEnd) {
+  private void readGap(Segment segment, SegmentImage content, int expectedEnd) throws IOException {
     int next = content.nextHeader(at + Format.ALIGNMENT);
     boolean beyond = next < 0 || (expectedEnd >= 0 && next > expectedEnd);
     int limit = !beyond ? next : expectedEnd > at ? expectedEnd : segment.size;
@@ -165,8 +167,8 @@ final class LogScan {
   }
 
   /// Whether what should be between here and `to` was durable once, or may have been.
-  private boolean counts(Segment segment, SegmentImage content, int to) {
-    return highestMark() > Format.position(segment.number, at) || content.isUnreadable(at, to);
+  private boolean counts(Segment segment, SegmentImage content, int to) throws IOException {
+    return highestMark() > Format.position(segment.number, at) || content.isTruncatedBefore(to);
   }
 
   private void end(SegmentImage content) {
@@ -179,7 +181,7 @@ final class LogScan {
     tornBytes = (long) furthest - at;
   }
 
-  private long highestMark() {
+  private long highestMark() throws IOException {
     if (Defect.TRUNCATE_AT_FIRST_BAD_RECORD.isPlanted()) {
       return 0;
     }

@@ -7,19 +7,16 @@ import static dev.gamut.storage.journal.segment.Format.SEGMENT_HEADER_SIZE;
 import dev.gamut.storage.journal.segment.Format;
 import dev.gamut.storage.journal.segment.Format.BatchHeader;
 import dev.gamut.storage.journal.segment.Segment;
-import dev.gamut.world.Disk;
+import dev.gamut.storage.journal.segment.SegmentFiles;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.function.ToLongFunction;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// A segment's content in memory, while the journal is being opened. What cannot be read is zeros
-/// and remembered as such.
+/// A segment's content in memory, while the journal is being opened. The end that a truncated file
+/// lacks is zeros, and remembered as missing.
 final class SegmentImage {
-  private static final int ATTEMPTS = 3;
-  private static final int SECTOR = 512;
   private static final int PIECE = 1 << 20;
   private static final byte[] ZEROS = new byte[4096];
 
@@ -27,8 +24,9 @@ final class SegmentImage {
   private final int size;
   private final int number;
   private final long journal;
-  private final BitSet unreadableSectors = new BitSet();
   private final CRC32C checksum = new CRC32C();
+
+  private int missingFrom = Integer.MAX_VALUE;
 
   private SegmentImage(byte[] bytes, int size, int number, long journal) {
     this.bytes = bytes;
@@ -39,11 +37,12 @@ final class SegmentImage {
 
   /// Reads a segment, or `size` bytes of its beginning, into `buffer`, which must be large enough
   /// and is the image's from then on.
-  static SegmentImage load(Segment segment, int size, long journal, byte[] buffer) {
+  static SegmentImage load(Segment segment, int size, long journal, byte[] buffer)
+      throws IOException {
     SegmentImage image = new SegmentImage(buffer, size, segment.number, journal);
     Arrays.fill(buffer, 0, size, (byte) 0);
     for (int at = 0; at < size; at += PIECE) {
-      image.read(segment.file(), at, Math.min(PIECE, size - at));
+      image.read(segment, at, Math.min(PIECE, size - at));
     }
     return image;
   }
@@ -60,9 +59,9 @@ final class SegmentImage {
     return checksum;
   }
 
-  boolean isUnreadable(int from, int to) {
-    int sector = unreadableSectors.nextSetBit(from / SECTOR);
-    return sector >= 0 && sector * SECTOR < to;
+  /// Returns whether the file ends before `end`.
+  boolean isTruncatedBefore(int end) {
+    return missingFrom < end;
   }
 
   /// The batch header at an offset, or null when there is none of this segment.
@@ -113,9 +112,9 @@ final class SegmentImage {
     if (!Format.isRecord(bytes, at, limit, journal, Format.position(number, at), checksum)) {
       return false;
     }
-    // Zeros instead of what cannot be read may happen to be right, but whoever reads the record
+    // Zeros instead of what is missing may happen to be right, but whoever reads the record
     // later will not get them.
-    return !isUnreadable(at, at + Format.recordSize(Format.payloadLength(bytes, at)));
+    return !isTruncatedBefore(at + Format.recordSize(Format.payloadLength(bytes, at)));
   }
 
   /// The highest position that a header at or behind `from` says is durable.
@@ -194,33 +193,12 @@ final class SegmentImage {
     return fits ? header : null;
   }
 
-  private void read(Disk.File file, int from, int length) {
-    if (tryRead(file, from, length)) {
-      return;
+  private void read(Segment segment, int from, int length) throws IOException {
+    int count = SegmentFiles.read(segment.file(), segment.slot, from, bytes, from, length);
+    if (count < length) {
+      // A file was made in its full size: what it lacks has been lost.
+      missingFrom = Math.min(missingFrom, from + Math.max(0, count));
     }
-    for (int at = from; at < from + length; at += SECTOR) {
-      int piece = Math.min(SECTOR, from + length - at);
-      if (!tryRead(file, at, piece)) {
-        Arrays.fill(bytes, at, at + piece, (byte) 0);
-        unreadableSectors.set(at / SECTOR);
-      }
-    }
-  }
-
-  private boolean tryRead(Disk.File file, int from, int length) {
-    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      try {
-        int count = file.read(from, bytes, from, length);
-        // A file was made in its full size: what it lacks has been lost.
-        for (int at = from + Math.max(0, count); at < from + length; at += SECTOR) {
-          unreadableSectors.set(at / SECTOR);
-        }
-        return true;
-      } catch (IOException e) {
-        // Tried again; in the end it counts as damage.
-      }
-    }
-    return false;
   }
 
   /// Where segments are read while a journal opens: one after the other, and so into one buffer. An
@@ -232,17 +210,17 @@ final class SegmentImage {
 
     private byte[] buffer = new byte[0];
 
-    SegmentImage load(Segment segment, long journal) {
+    SegmentImage load(Segment segment, long journal) throws IOException {
       return load(segment, segment.size, journal);
     }
 
     /// Looks whether a segment is in use: at the whole of it, or only at its beginning.
-    SegmentImage look(Segment segment, boolean whole, long journal) {
+    SegmentImage look(Segment segment, boolean whole, long journal) throws IOException {
       int size = whole ? segment.size : Math.min(segment.size, BEGINNING_SIZE);
       return load(segment, size, journal);
     }
 
-    private SegmentImage load(Segment segment, int size, long journal) {
+    private SegmentImage load(Segment segment, int size, long journal) throws IOException {
       if (buffer.length < size) {
         buffer = new byte[size];
       }

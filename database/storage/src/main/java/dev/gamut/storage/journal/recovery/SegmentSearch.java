@@ -83,9 +83,7 @@ final class SegmentSearch {
 
   private static @Nullable SegmentHeader header(Disk.File file, int slot) throws IOException {
     byte[] bytes = new byte[Format.SEGMENT_HEADER_SIZE];
-    if (!tryRead(file, bytes)) {
-      return null;
-    }
+    int _ = SegmentFiles.read(file, slot, 0, bytes, 0, bytes.length);
     char version = Format.otherVersion(bytes);
     if (version != 0) {
       throw new IOException(
@@ -98,18 +96,6 @@ final class SegmentSearch {
     }
     SegmentHeader header = Format.segmentHeader(bytes);
     return header != null && header.slot() == slot ? header : null;
-  }
-
-  private static boolean tryRead(Disk.File file, byte[] bytes) {
-    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      try {
-        file.read(0, bytes, 0, bytes.length);
-        return true;
-      } catch (IOException e) {
-        // Tried again; then it counts as bad.
-      }
-    }
-    return false;
   }
 
   /// Which journal the files belong to: they all say so, free ones too.
@@ -138,7 +124,7 @@ final class SegmentSearch {
   }
 
   /// Files by their number; returns the oldest that counts.
-  int nameSegments(long journal) {
+  int nameSegments(long journal) throws IOException {
     int oldest = 1;
     for (Found file : found) {
       if (file.header != null && file.header.segment() > 0) {
@@ -157,7 +143,7 @@ final class SegmentSearch {
 
   /// A file whose header is bad, or says that it does not count, is looked into: the latest write
   /// of its header may be what is lost.
-  private boolean adopt(long journal, int oldest, @Nullable Segment abandoned) {
+  private boolean adopt(long journal, int oldest, @Nullable Segment abandoned) throws IOException {
     boolean adopted = false;
     for (Found file : found) {
       Segment segment = file.segment;
@@ -174,7 +160,7 @@ final class SegmentSearch {
     return adopted;
   }
 
-  private int oldestByNewest(long journal) {
+  private int oldestByNewest(long journal) throws IOException {
     if (used.isEmpty()) {
       return 0;
     }
@@ -185,7 +171,7 @@ final class SegmentSearch {
 
   /// The newest segment may be missing, and a file there that it was begun in before: then the
   /// segment before tells of a later turn. Returns that file's, if so.
-  private @Nullable Segment dropAbandoned(long journal) {
+  private @Nullable Segment dropAbandoned(long journal) throws IOException {
     if (used.isEmpty()) {
       return null;
     }
@@ -215,7 +201,7 @@ final class SegmentSearch {
 
   /// Whether another file is that segment, rather than this one, whose header does not say so. One
   /// that it was begun in before and could not be written in holds its first batch at the most.
-  private boolean isHeld(int number, SegmentImage image, long journal) {
+  private boolean isHeld(int number, SegmentImage image, long journal) throws IOException {
     Found holder = used.get(number);
     return holder != null
         && (!image.continues(number)

@@ -1,6 +1,5 @@
 package dev.gamut.storage.journal.segment;
 
-import java.io.IOException;
 import java.util.zip.CRC32C;
 
 /// Reads single records back and checks that each is the one that should be there. Neighbours are
@@ -28,8 +27,9 @@ public final class RecordReader {
     return window;
   }
 
-  /// Where the entry's record begins in [#array], or -1 when it cannot be read.
-  public int find(Segment source, long group, long index, long place, int length) {
+  /// Where the entry's record begins in [#array], or -1 if it is corrupt or has been overwritten.
+  public int find(Segment source, long group, long index, long place, int length)
+      throws JournalReadException {
     int size = Format.recordSize(length);
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       int at = load(source, Format.segmentOf(place), Format.offsetOf(place), size, attempt > 0);
@@ -44,7 +44,8 @@ public final class RecordReader {
     return -1;
   }
 
-  private int load(Segment source, int number, int offset, int size, boolean again) {
+  private int load(Segment source, int number, int offset, int size, boolean again)
+      throws JournalReadException {
     if (!again && segment == number && offset >= from && offset + size <= to) {
       return offset - from;
     }
@@ -53,15 +54,19 @@ public final class RecordReader {
       window = new byte[wanted];
     }
     segment = 0;
+    int count;
     try {
-      int count = source.file().read(offset, window, 0, wanted);
-      segment = number;
-      from = offset;
-      to = offset + count;
-      return count >= size ? 0 : -1;
-    } catch (IOException e) {
+      count = SegmentFiles.read(source.file(), source.slot, offset, window, 0, wanted);
+    } catch (JournalReadException e) {
+      if (wanted == size) {
+        throw e;
+      }
       // Perhaps only a neighbour cannot be read: the second attempt reads the record alone.
       return -1;
     }
+    segment = number;
+    from = offset;
+    to = offset + count;
+    return count >= size ? 0 : -1;
   }
 }

@@ -10,6 +10,7 @@ import java.util.OptionalInt;
 /// the disk and its name is durable, so that writing to it later changes no metadata.
 public final class SegmentFiles {
   static final String PREFIX = "journal-";
+  private static final int READ_ATTEMPTS = 4;
   private static final int PIECE = 1 << 20;
 
   private final Disk disk;
@@ -62,6 +63,22 @@ public final class SegmentFiles {
       return OptionalInt.empty();
     }
     return OptionalInt.of(Integer.parseInt(name, PREFIX.length(), name.length(), 10));
+  }
+
+  /// Reads from a segment's file, with immediate retries. Returns the number of bytes read, which
+  /// is less than `length` only at the end of the file.
+  public static int read(
+      Disk.File file, int slot, int position, byte[] target, int offset, int length)
+      throws JournalReadException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return file.read(position, target, offset, length);
+      } catch (IOException e) {
+        if (attempt == READ_ATTEMPTS) {
+          throw new JournalReadException(slot, e);
+        }
+      }
+    }
   }
 
   public Segment create(int slot, int size) throws IOException {

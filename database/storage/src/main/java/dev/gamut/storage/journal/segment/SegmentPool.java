@@ -55,7 +55,7 @@ public final class SegmentPool {
   }
 
   /// Takes a segment for appends, or null when only the last one is left.
-  @Nullable Segment takeForAppends() {
+  public @Nullable Segment takeForAppends() {
     return free.size() > 1 ? take() : null;
   }
 
@@ -123,6 +123,11 @@ public final class SegmentPool {
   /// all of them are.
   public long copyForwardBytes() {
     return spareKept ? config.copyForwardBytes() : 0;
+  }
+
+  /// Segments in use, in bytes, beyond which those who need the oldest one are asked to release it.
+  public long releaseBytes() {
+    return spareKept ? config.releaseBytes() : 0;
   }
 
   public void created(@Nullable Segment segment) {

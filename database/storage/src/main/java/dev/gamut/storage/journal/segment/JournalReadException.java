@@ -1,0 +1,22 @@
+package dev.gamut.storage.journal.segment;
+
+import java.io.IOException;
+
+/// The disk failed to read a segment. That says nothing about the segment's content, so it never
+/// counts as corruption or as the end of the log.
+public final class JournalReadException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  /// How often a running journal retries a read, after a pause each, before it fails.
+  public static final int RETRIES_MAX = 20;
+
+  public JournalReadException(int slot, IOException cause) {
+    super(
+        SegmentFiles.name(slot)
+            + " cannot be read: "
+            + cause.getMessage()
+            + ". Nothing was discarded. Correct the cause and restart; if the disk is faulty, see"
+            + " docs/how-to/operate/recover.md",
+        cause);
+  }
+}

@@ -1,0 +1,128 @@
+package dev.gamut.storage.journal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.PartitionId;
+import dev.gamut.base.RandomSource;
+import dev.gamut.storage.disk.DiskFaults;
+import dev.gamut.storage.disk.MemoryDisk;
+import dev.gamut.storage.journal.segment.JournalConfig;
+import dev.gamut.storage.journal.segment.JournalReadException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// A disk whose reads fail while its writes succeed.
+final class FailingReadsTest {
+  private static final int SEGMENT = 4096;
+  private static final int SECTOR = 512;
+  private static final long PROBE_NANOS = 20_000_000;
+  private static final JournalConfig CONFIG =
+      new JournalConfig(
+          SEGMENT, 1, 64 * SEGMENT, 4 * SEGMENT, 0, 1536, 128, 5_000_000, PROBE_NANOS, false);
+  private static final DiskFaults READS_FAIL = new DiskFaults(1, 0, 0, 0, 0, 0, 0);
+  private static final PartitionId GROUP = new PartitionId(1);
+  private static final PartitionId OTHER = new PartitionId(2);
+  private static final Bytes ENTRY = Bytes.utf8("acknowledged");
+
+  private final MemoryDisk disk = new MemoryDisk(RandomSource.seeded(1));
+  private final SmallWorld world = new SmallWorld(RandomSource.seeded(1));
+  private final SmallWorld.SmallLoop loop = world.loop();
+  private final List<Exception> failures = new ArrayList<>();
+  private final List<List<Bytes>> answers = new ArrayList<>();
+  private final Journal journal = open();
+  private final Appender appender = journal.appender(loop, new Listener());
+
+  FailingReadsTest() throws IOException {
+    appender.entry(GROUP, 1, ENTRY);
+    appender.commit(() -> {});
+    world.settle(10 * PROBE_NANOS);
+  }
+
+  @Test
+  void aJournalThatCannotBeReadDoesNotOpenAndLosesNothing() throws IOException {
+    int unusedSector = SEGMENT / SECTOR - 1;
+    disk.list().forEach(name -> disk.makeUnreadable(name, unusedSector));
+    assertThrows(JournalReadException.class, this::open);
+    disk.zeroUnreadable();
+    assertEquals(List.of(ENTRY), open().readNow(GROUP, 1, 2, 100));
+  }
+
+  @Test
+  void anUnreadableJournalIsNotTakenForANewOne() throws IOException {
+    for (String name : disk.list()) {
+      for (int sector = 0; sector < SEGMENT / SECTOR; sector++) {
+        disk.makeUnreadable(name, sector);
+      }
+    }
+    assertThrows(JournalReadException.class, this::open);
+  }
+
+  @Test
+  void aTransientErrorOnlyDelaysARead() {
+    disk.setFaults(READS_FAIL);
+    journal.read(GROUP, 1, 2, 100, loop, answers::add);
+    world.settle(5 * PROBE_NANOS);
+    disk.setFaults(DiskFaults.NONE);
+    world.settle(5 * PROBE_NANOS);
+    assertEquals(List.of(List.of(ENTRY)), answers);
+    assertEquals(List.of(), failures);
+  }
+
+  @Test
+  void aPersistentErrorFailsTheJournalInsteadOfReportingDamage() {
+    disk.setFaults(READS_FAIL);
+    journal.read(GROUP, 1, 2, 100, loop, answers::add);
+    world.settle(100 * PROBE_NANOS);
+    assertEquals(List.of(), answers);
+    assertInstanceOf(JournalReadException.class, failures.getFirst());
+  }
+
+  @Test
+  void recyclingRetainsAnEntryThatItCannotReadYet() {
+    disk.setFaults(READS_FAIL);
+    for (int index = 1; index <= 30; index++) {
+      appender.entry(OTHER, index, Bytes.wrap(new byte[1000]));
+      appender.start(OTHER, index + 1);
+      appender.commit(() -> {});
+      world.settle(PROBE_NANOS / 10);
+    }
+    assertEquals(0, journal.stats().copiedBytes());
+    disk.setFaults(DiskFaults.NONE);
+    world.settle(5 * PROBE_NANOS);
+    assertTrue(journal.stats().copiedBytes() > 0);
+    journal.read(GROUP, 1, 2, 100, loop, answers::add);
+    world.settle(PROBE_NANOS);
+    assertEquals(List.of(List.of(ENTRY)), answers);
+  }
+
+  private Journal open() throws IOException {
+    var dependencies =
+        new Journal.Dependencies(
+            disk, world.worker(), world.worker(), world.clock(), RandomSource.seeded(1));
+    return Journal.open(dependencies, CONFIG, Bytes::length).journal();
+  }
+
+  private final class Listener implements JournalListener {
+    @Override
+    public void diskSpaceChanged(DiskSpace room) {}
+
+    @Override
+    public void failed(Exception cause) {
+      failures.add(cause);
+    }
+
+    @Override
+    public void damaged(PartitionId group, String what) {
+      throw new AssertionError(group + " " + what);
+    }
+
+    @Override
+    public void pinned(List<SegmentPin> pins) {}
+  }
+}
