@@ -3,6 +3,7 @@ package dev.gamut.server.gateway;
 import dev.gamut.channel.ChannelStatus;
 import dev.gamut.client.Gamut;
 import dev.gamut.model.Priority;
+import dev.gamut.model.Refusal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +87,13 @@ final class PriorityClients implements AutoCloseable {
     lock.lock();
     try {
       return isClosed ? usual() : others.computeIfAbsent(kind, _ -> connect.apply(kind.priority()));
+    } catch (RuntimeException e) {
+      // A client's event loop needs file descriptors. The next call tries again.
+      throw ApiException.of(
+          Refusal.UNAVAILABLE,
+          "this node cannot open a client for the request, so nothing was changed: %s; check the"
+              + " node's limit of open files",
+          e.getCause() == null ? e : e.getCause());
     } finally {
       lock.unlock();
     }

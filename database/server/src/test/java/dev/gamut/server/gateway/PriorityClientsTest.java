@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -17,6 +18,7 @@ import dev.gamut.client.Gamut;
 import dev.gamut.client.core.Call;
 import dev.gamut.model.Condition;
 import dev.gamut.model.OperationId;
+import dev.gamut.model.Refusal;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import io.grpc.ManagedChannel;
@@ -32,6 +34,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -70,6 +73,26 @@ final class PriorityClientsTest {
     assertFalse(ValueSizes.isLarge(new Call.PutMany("carts", List.of(entry), 1)));
     Call both = new Call.PutMany("carts", List.of(entry, entry), 1);
     assertTrue(ValueSizes.isLarge(new Call.Named(both, new OperationId(1, 1, 1, HybridTime.ZERO))));
+  }
+
+  @Test
+  void aClientThatCannotBeOpenedMakesOnlyThatCallUnavailable() {
+    AtomicBoolean isExhausted = new AtomicBoolean();
+    try (EmbeddedCluster cluster = Gamut.embedded(EmbeddedConfig.inMemory());
+        PriorityClients clients =
+            new PriorityClients(
+                _ -> {
+                  if (isExhausted.get()) {
+                    throw new IllegalStateException("Too many open files");
+                  }
+                  return Gamut.connect(cluster.addresses().getFirst());
+                })) {
+      isExhausted.set(true);
+      ApiException failure = assertThrows(ApiException.class, () -> clients.current(true));
+      assertEquals(Refusal.UNAVAILABLE, failure.error().code());
+      isExhausted.set(false);
+      assertNotSame(clients.current(), clients.current(true));
+    }
   }
 
   private static int http(String address, String method, String priority)
