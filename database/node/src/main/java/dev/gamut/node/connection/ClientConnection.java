@@ -46,6 +46,7 @@ public final class ClientConnection {
   private final ConnectionHost host;
   private final Connection connection;
   private final Audit audit;
+  private final ResponsesInTransit inTransit;
   private final MessageBatch out = new MessageBatch();
   private final DeferredReads deferred;
   private boolean closed;
@@ -56,7 +57,9 @@ public final class ClientConnection {
   /// Whether more waited for the client than may, when that was last looked at.
   private boolean behind;
 
-  ClientConnection(ConnectionHost host, Connection connection, Audit audit) {
+  ClientConnection(
+      ConnectionHost host, Connection connection, Audit audit, ResponsesInTransit inTransit) {
+    this.inTransit = inTransit;
     this.host = host;
     this.audit = audit;
     this.connection = connection;
@@ -258,9 +261,34 @@ public final class ClientConnection {
     public void answer(Result result, @Nullable Receipt receipt) {
       if (host.loop().isCurrent()) {
         finish(result, receipt);
-      } else {
-        host.loop().post(() -> finish(result, receipt));
+        return;
       }
+      long bytes =
+          request.operation() instanceof Operation.Read ? ResponsesInTransit.weigh(result) : 0;
+      if (inTransit.tryAcquire(bytes)) {
+        host.loop()
+            .post(
+                () -> {
+                  inTransit.release(bytes);
+                  finish(result, receipt);
+                });
+      } else {
+        host.loop().post(this::repeat);
+      }
+    }
+
+    /// Executes a read again whose result was discarded.
+    private void repeat() {
+      release();
+      if (!closed && !deferred.add(received, begunNanos)) {
+        ClientConnection.this.refuse(received, UNREAD);
+      }
+    }
+
+    private void release() {
+      dev.gamut.base.Invariant.check(!answered, "a request was answered twice");
+      answered = true;
+      host.chain().release(request, charged);
     }
 
     @Override
@@ -293,9 +321,7 @@ public final class ClientConnection {
     }
 
     private void finish(Result result, @Nullable Receipt receipt) {
-      dev.gamut.base.Invariant.check(!answered, "a request was answered twice");
-      answered = true;
-      host.chain().release(request, charged);
+      release();
       long now = host.monotonicNanos();
       TableId table = host.chain().tableOf(request);
       host.requests().answered(table, request, result, now - begunNanos);

@@ -11,8 +11,11 @@ import java.util.IdentityHashMap;
 
 /// The clients that are connected to a shard.
 public final class ClientConnections implements Connection.Handler {
+  private static final long IN_TRANSIT_BYTES_MAX = 4 << 20;
+
   private final ConnectionHost host;
   private final Audit audit;
+  private final ResponsesInTransit inTransit = new ResponsesInTransit(IN_TRANSIT_BYTES_MAX);
   private final IdentityHashMap<Connection, ClientConnection> clients = new IdentityHashMap<>();
 
   /// The services of a shard that the connections of its clients need; on its loop.
@@ -47,7 +50,7 @@ public final class ClientConnections implements Connection.Handler {
 
   @Override
   public void opened(Connection connection) {
-    clients.put(connection, new ClientConnection(host, connection, audit));
+    clients.put(connection, new ClientConnection(host, connection, audit, inTransit));
     audit.opened(connection, host.chain().access());
   }
 

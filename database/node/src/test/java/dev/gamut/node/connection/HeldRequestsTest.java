@@ -54,7 +54,8 @@ final class HeldRequestsTest implements ClientConnections.ConnectionHost, Connec
       new RequestChain(BUDGET_BYTES, load.admission(), new Access(true, catalog, List.of()));
   private final RequestCounters requests = new RequestCounters();
   private final ClientConnection client =
-      new ClientConnection(this, this, new Audit(_ -> {}, () -> 0));
+      new ClientConnection(
+          this, this, new Audit(_ -> {}, () -> 0), new ResponsesInTransit(BUDGET_BYTES));
   private final List<NodeCall> routed = new ArrayList<>();
   private long lastId;
   private long nowNanos;

@@ -1,0 +1,55 @@
+package dev.gamut.node.connection;
+
+import dev.gamut.model.Item;
+import dev.gamut.wire.Result;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Bounds the values that other loops have read for a loop's connections and not yet delivered. The
+/// size of these responses is unknown at admission, and they accumulate while that loop is busy.
+/// Thread-safe.
+final class ResponsesInTransit {
+  /// The number of requests in flight bounds smaller responses.
+  private static final long COUNTED_BYTES_MIN = 4 << 10;
+
+  private final long bytesMax;
+  private final AtomicLong bytes = new AtomicLong();
+
+  ResponsesInTransit(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  /// Returns the bytes that count for a result. Scans are charged their page at admission.
+  static long weigh(Result result) {
+    long size =
+        switch (result) {
+          case Result.Found(Item item) -> valueBytes(item);
+          case Result.Matches page ->
+              page.items().stream().mapToLong(match -> valueBytes(match.item())).sum();
+          default -> 0;
+        };
+    return size < COUNTED_BYTES_MIN ? 0 : size;
+  }
+
+  private static long valueBytes(Item item) {
+    long size = 0;
+    for (int i = 0; i < item.siblings().size(); i++) {
+      size += item.siblings().get(i).value().bytes().length();
+    }
+    return size;
+  }
+
+  /// Returns false if the limit is reached. It can be exceeded by one response.
+  boolean tryAcquire(long size) {
+    if (size == 0 || bytes.getAndAdd(size) < bytesMax) {
+      return true;
+    }
+    release(size);
+    return false;
+  }
+
+  void release(long size) {
+    if (size > 0) {
+      bytes.addAndGet(-size);
+    }
+  }
+}
