@@ -16,6 +16,7 @@ import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -202,7 +203,12 @@ final class Reclaimer {
 
   private void logFailure(RocksDBException e) {
     if (!compaction.canceled()) {
-      LOG.warn(LogLine.of("deleted-ranges-kept", "reason", e.getMessage()));
+      // The Java binding has no code for RocksDB's CompactionTooLarge.
+      String reason =
+          RocksErrors.has(e, Status.Code.Undefined)
+              ? "the disk has too little free space for the compaction"
+              : e.getMessage();
+      LOG.warn(LogLine.of("deleted-ranges-kept", "reason", reason));
     }
   }
 

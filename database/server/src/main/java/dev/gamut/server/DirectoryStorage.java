@@ -2,6 +2,7 @@ package dev.gamut.server;
 
 import dev.gamut.real.RealConfiguration;
 import dev.gamut.real.RealWorld;
+import dev.gamut.real.disk.DurableFile;
 import dev.gamut.real.loop.FatalHandler;
 import dev.gamut.rocksdb.RocksConfig;
 import dev.gamut.rocksdb.RocksStore;
@@ -13,6 +14,7 @@ import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.segment.JournalConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /// A node's data directory: the journal's segments, and a RocksDB for each loop.
 ///
@@ -54,6 +56,7 @@ public record DirectoryStorage(
     NodeIdentityFile.claim(config);
     RealWorld world = RealWorld.open(configuration, fatal);
     try {
+      requireJournalIfAlone(world.disk().list());
       NodeIdentityFile.upgrade(config);
       LoopIncrease.run(config, (source, target) -> StoreClone.create(source, target, rocks));
     } catch (IOException | RuntimeException e) {
@@ -61,6 +64,22 @@ public record DirectoryStorage(
       throw e;
     }
     return world;
+  }
+
+  /// A node without a journal discards its store's catalog and asks the other nodes for theirs.
+  void requireJournalIfAlone(List<String> files) throws IOException {
+    if (files.stream().anyMatch(name -> name.startsWith("journal-"))
+        || !DurableFile.exists(store(config, 0))) {
+      return;
+    }
+    MembershipFile.Content members = new MembershipFile(config.dataDirectory()).read();
+    if (members != null && members.now().isAlone()) {
+      throw new IOException(
+          config.dataDirectory()
+              + " contains a store but no journal-* files, and the cluster has no other node to"
+              + " recover from; nothing was changed. Put the files back, or restore a backup into"
+              + " a new cluster: see docs/how-to/operate/recover.md");
+    }
   }
 
   static Path store(NodeConfig config, int loop) {

@@ -40,7 +40,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -140,12 +139,7 @@ public final class ServerNode implements AutoCloseable {
             ReplicaStarter::termOf);
     EventLog events = new EventLog(LOG, config.dataDirectory());
     events.recovered(recovered.report());
-    List<Store> stores = new ArrayList<>();
-    for (int i = 0; i < config.loops(); i++) {
-      Store store = setup.storage().openStore(world, i);
-      stores.add(store);
-      world.loops().get(i).post(() -> store.onCondition(now -> keepSpare(recovered, now)));
-    }
+    List<Store> stores = NodeStores.open(setup, world, recovered.journal());
     NodeSettings settings = setup.settings();
     MembershipCheck members = new MembershipCheck(setup, world);
     PeerNetwork network = network(config, world, members);
@@ -191,11 +185,6 @@ public final class ServerNode implements AutoCloseable {
                   .anyMatch(
                       table -> GlobalIndex.isTable(table.spec()) || TableCopy.isCopy(table.spec()));
         });
-  }
-
-  /// On a full disk the store needs the room that the journal's free segments take.
-  private static void keepSpare(RecoveredJournal recovered, Store.Condition now) {
-    recovered.journal().keepSpare(!(now instanceof Store.Condition.Full));
   }
 
   private static RealConfiguration realConfiguration(NodeSetup setup) throws IOException {

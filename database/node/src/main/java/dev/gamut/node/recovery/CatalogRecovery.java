@@ -162,7 +162,7 @@ public final class CatalogRecovery {
         LogLine.of(
             "waits-for-cluster",
             "reason",
-            "the data directory is empty, and other nodes may have joined since the cluster"
+            "the node's journal is empty, and other nodes may have joined since the cluster"
                 + " was created",
             "help",
             "start the other nodes; only if the cluster is new and has no other nodes, run:"

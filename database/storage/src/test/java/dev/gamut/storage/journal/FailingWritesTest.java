@@ -93,6 +93,8 @@ final class FailingWritesTest {
   }
 
   static final class Patient implements JournalListener {
+    int pinnedCount;
+
     @Override
     public void diskSpaceChanged(DiskSpace room) {}
 
@@ -107,6 +109,8 @@ final class FailingWritesTest {
     }
 
     @Override
-    public void pinned(List<SegmentPin> pins) {}
+    public void pinned(List<SegmentPin> pins) {
+      pinnedCount++;
+    }
   }
 }

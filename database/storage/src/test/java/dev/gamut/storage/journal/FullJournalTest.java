@@ -69,6 +69,30 @@ final class FullJournalTest {
     assertTrue(journal.stats().allocatedBytes() <= CONFIG.retainedBytesMax());
   }
 
+  @Test
+  void aFullStoreMakesAShortJournalAskForItsOldestSegment() throws IOException {
+    JournalConfig roomy = CONFIG.retaining(256 * SEGMENT);
+    var dependencies =
+        new Journal.Dependencies(
+            new MemoryDisk(RandomSource.seeded(1)),
+            world.worker(),
+            world.worker(),
+            world.clock(),
+            RandomSource.seeded(1));
+    Journal other = Journal.open(dependencies, roomy, Bytes::length).journal();
+    FailingWritesTest.Patient listener = new FailingWritesTest.Patient();
+    Appender writer = other.appender(loop, listener);
+    for (int i = 1; i <= 20; i++) {
+      writer.entry(GROUP, i, Bytes.wrap(new byte[1000]));
+      writer.commit(() -> {});
+      world.settle(1_000_000);
+    }
+    assertEquals(0, listener.pinnedCount);
+    other.keepSpare(false);
+    world.settle(1_000_000);
+    assertEquals(1, listener.pinnedCount);
+  }
+
   private void letGoBelow(long index) {
     appender.start(GROUP, index);
     appender.commit(() -> {});

@@ -1,0 +1,76 @@
+package dev.gamut.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.base.RandomSource;
+import dev.gamut.server.config.MemberAddress;
+import dev.gamut.server.config.NodeConfig;
+import dev.gamut.storage.disk.MemoryDisk;
+import dev.gamut.storage.journal.Journal;
+import dev.gamut.storage.journal.segment.JournalConfig;
+import dev.gamut.wire.frame.ClusterMembership;
+import dev.gamut.world.Disk;
+import dev.gamut.world.StepLoop;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class NodeStoresTest {
+  private final MemoryDisk disk = new MemoryDisk(RandomSource.seeded(1));
+  private final StepLoop loop = new StepLoop();
+  private final Journal journal =
+      Journal.open(
+              new Journal.Dependencies(disk, loop, loop, loop, RandomSource.seeded(1)),
+              JournalConfig.tiny(false),
+              _ -> 0)
+          .journal();
+
+  NodeStoresTest() throws IOException {}
+
+  private long allocate(long bytes) throws IOException {
+    try (Disk.File file = disk.open("store")) {
+      file.allocate(bytes);
+      return file.size();
+    }
+  }
+
+  @Test
+  void aStoreOpensOnAFullDiskInTheSpaceOfAFreeSegment() throws IOException {
+    disk.setCapacity(disk.usedBytes());
+    assertEquals(4096L, NodeStores.openMakingRoom(journal, () -> allocate(4096)));
+  }
+
+  @Test
+  void theJournalRetainsItsActiveSegmentAndAFreeOne() throws IOException {
+    disk.setCapacity(disk.usedBytes());
+    assertThrows(
+        Disk.DiskFullException.class,
+        () -> NodeStores.openMakingRoom(journal, () -> allocate(1 << 20)));
+    assertEquals(2, disk.list().stream().filter(name -> name.startsWith("journal-")).count());
+  }
+
+  @Test
+  void anOnlyNodeDoesNotStartWithAStoreButNoJournal(@TempDir Path data) throws IOException {
+    NodeId self = new NodeId(1);
+    NodeConfig config =
+        new NodeConfig(
+            1, self, List.of(new MemberAddress(self, "127.0.0.1", 7400, 7401)), data, 1, 256);
+    NodeIdentityFile.claim(config);
+    Files.createDirectory(DirectoryStorage.store(config, 0));
+    ClusterMembership alone =
+        MembershipFile.of(List.of(self)).with(ClusterMembership.Standing.FOUNDED);
+    new MembershipFile(data).write(new MembershipFile.Content(alone.all(), alone, null));
+
+    IOException failure =
+        assertThrows(
+            IOException.class,
+            () -> DirectoryStorage.production(config).requireJournalIfAlone(List.of("identity")));
+    assertTrue(String.valueOf(failure.getMessage()).contains("no journal-* files"));
+  }
+}
