@@ -284,7 +284,7 @@ groups:
           description: "Enlarge the disk, delete data or add nodes."
 
       - alert: GamutDiskFull
-        expr: gamut_node_mode{state="full"} == 1
+        expr: gamut_node_mode{state=~"full|catching_up_read_only"} == 1
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -26,6 +26,7 @@ import dev.gamut.node.shard.Shard;
 import dev.gamut.node.shard.Shard.ShardOwner;
 import dev.gamut.node.shard.Shards;
 import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.QuarantinedReplica;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.storage.journal.Journal;
 import dev.gamut.world.Connection;
@@ -75,7 +76,7 @@ public final class Node {
     this.world = world;
     this.journal = world.recovered().journal();
     this.startedNanos = world.clock().monotonicNanos();
-    this.mode = new NodeMode(world.events(), this::modeChanged);
+    this.mode = new NodeMode(world.events(), this::modeChanged, this::isCatalogQuarantined);
     this.shards = new Shards(settings, world, new Owner());
     this.catalog = new AppliedCatalog(settings.firstCatalog(), settings.isOpen());
     this.proposals = new CatalogProposals(self, catalog, shards.first());
@@ -145,7 +146,15 @@ public final class Node {
   }
 
   private void modeChanged(Mode next) {
-    shards.forEach(shard -> shard.chain().enter(next));
+    shards.forEach(
+        shard -> {
+          shard.chain().enter(next);
+          shard.load().backpressure().pressure().setReadOnly(next.isReadOnly());
+        });
+  }
+
+  private boolean isCatalogQuarantined() {
+    return shards.first().replicas().get(PartitionId.CATALOG) instanceof QuarantinedReplica;
   }
 
   /// The other nodes, to whom this one shows that it runs.
@@ -155,13 +164,16 @@ public final class Node {
     @Override
     public void tellAlive() {
       int pressure = shards.first().load().backpressure().pressure().percent();
+      int flags =
+          (isStopping ? StorePressure.STOPPING : 0)
+              | (mode.current().isReadOnly() ? StorePressure.READ_ONLY : 0);
       for (Member member : catalog.get().members()) {
         if (!member.id().equals(self)) {
           shards.first().send(member.id(), FailureDetector.CHANNEL, 0, PeerReleases::write);
-          if (isStopping) {
+          if (flags != 0) {
             shards
                 .first()
-                .send(member.id(), StorePressure.CHANNEL, 0, out -> out.u8(pressure).u8(1));
+                .send(member.id(), StorePressure.CHANNEL, 0, out -> out.u8(pressure).u8(flags));
           } else if (pressure > 0 || reportedPressure > 0) {
             shards.first().send(member.id(), StorePressure.CHANNEL, 0, out -> out.u8(pressure));
           }
@@ -179,6 +191,7 @@ public final class Node {
   }
 
   private void runMaintenance() {
+    mode.enterWhatIsDue();
     clocks.runMaintenance();
     registry.copies().runMaintenance();
     registry.memberCheck().runMaintenance();

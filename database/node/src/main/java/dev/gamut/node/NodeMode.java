@@ -7,12 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// Which requests a node takes at present. On the first loop.
 final class NodeMode {
   private final Consumer<String> events;
   private final Consumer<Mode> changed;
+  private final BooleanSupplier isCatalogQuarantined;
 
   /// The shards that cannot write, each with [Mode#FULL] or [Mode#UNWRITABLE].
   private final Map<Shard, Mode> full = new LinkedHashMap<>();
@@ -24,7 +26,8 @@ final class NodeMode {
   private Mode intended = Mode.RECOVERING;
 
   /// @param changed hears of every new mode
-  NodeMode(Consumer<String> events, Consumer<Mode> changed) {
+  NodeMode(Consumer<String> events, Consumer<Mode> changed, BooleanSupplier isCatalogQuarantined) {
+    this.isCatalogQuarantined = isCatalogQuarantined;
     this.events = events;
     this.changed = changed;
   }
@@ -63,13 +66,19 @@ final class NodeMode {
     if (intended != Mode.NORMAL) {
       return intended;
     }
+    if (isCatalogQuarantined.getAsBoolean()) {
+      return Mode.CATALOG_QUARANTINED;
+    }
+    if (!full.isEmpty() && !recovering.isEmpty()) {
+      return Mode.CATCHING_UP_READ_ONLY;
+    }
     if (!full.isEmpty()) {
       return full.containsValue(Mode.UNWRITABLE) ? Mode.UNWRITABLE : Mode.FULL;
     }
     return recovering.isEmpty() ? Mode.NORMAL : Mode.CATCHING_UP;
   }
 
-  private void enterWhatIsDue() {
+  void enterWhatIsDue() {
     Mode due = due();
     if (due != mode) {
       mode = due;

@@ -99,13 +99,16 @@ final class PeerMessageDispatcher implements Network.Receiver {
 
   private void receivePressure(NodeId from, ByteReader report) throws MalformedException {
     int percent = report.u8();
-    boolean isStopping = report.remaining() > 0;
+    int flags = report.remaining() > 0 ? report.u8() : 0;
     shards.forEach(
         shard -> {
           StorePressure pressure = shard.load().backpressure().pressure();
           pressure.reported(from, percent);
-          if (isStopping) {
+          if ((flags & StorePressure.STOPPING) != 0) {
             pressure.reportedStopping(from);
+          }
+          if ((flags & StorePressure.READ_ONLY) != 0) {
+            pressure.reportedReadOnly(from);
           }
         });
   }

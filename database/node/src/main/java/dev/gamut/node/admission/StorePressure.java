@@ -8,16 +8,23 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The store pressure of this node and of its peers, as one event loop knows it. See
 /// [dev.gamut.storage.Store#pressure] for the scale.
 ///
 /// A node with pressure reports it to all peers, as one byte with each liveness message. Releases
 /// before 0.5.0 ignore these reports and send none, so they count as having no pressure. A node
-/// that is shutting down appends a byte to its reports, so that it is given no leadership.
+/// that is shutting down or read-only appends a byte of flags, so that it is given no leadership.
 public final class StorePressure {
   /// The partition id under which reports are sent.
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 8);
+
+  /// The flag of a node that is shutting down.
+  public static final int STOPPING = 1;
+
+  /// The flag of a node whose disk is full or unwritable.
+  public static final int READ_ONLY = 2;
 
   /// The pressure at which a store accepts no writes.
   static final double STALLED = 1;
@@ -36,7 +43,9 @@ public final class StorePressure {
   private final Clock clock;
   private final Map<NodeId, Report> reports = new TreeMap<>();
   private final Map<NodeId, Long> stoppingReportedNanos = new TreeMap<>();
+  private final Map<NodeId, Long> readOnlyReportedNanos = new TreeMap<>();
   private double local;
+  private boolean isReadOnly;
 
   private record Report(double pressure, long receivedNanos) {}
 
@@ -76,7 +85,25 @@ public final class StorePressure {
 
   /// Returns whether a peer has recently reported that it is shutting down.
   public boolean isStopping(NodeId peer) {
-    Long reported = stoppingReportedNanos.get(peer);
+    return isRecent(stoppingReportedNanos.get(peer));
+  }
+
+  /// Sets whether this node rejects writes that need disk space.
+  public void setReadOnly(boolean isReadOnly) {
+    this.isReadOnly = isReadOnly;
+  }
+
+  /// Records that a peer rejects writes that need disk space.
+  public void reportedReadOnly(NodeId peer) {
+    readOnlyReportedNanos.put(peer, clock.monotonicNanos());
+  }
+
+  /// Returns whether this node is read-only, or a peer has recently reported that it is.
+  public boolean isReadOnly(NodeId node) {
+    return node.equals(self) ? isReadOnly : isRecent(readOnlyReportedNanos.get(node));
+  }
+
+  private boolean isRecent(@Nullable Long reported) {
     return reported != null && clock.monotonicNanos() - reported <= REPORT_LIFETIME_NANOS;
   }
 
@@ -101,9 +128,10 @@ public final class StorePressure {
     return local >= LAGGING;
   }
 
-  /// Returns whether a node is fit to lead: its stores keep up, and it is not shutting down.
+  /// Returns whether a node is fit to lead: its stores keep up, it has disk space, and it is not
+  /// shutting down.
   public boolean isKeepingUp(NodeId node) {
-    return of(node) < KEEPING_UP && !isStopping(node);
+    return of(node) < KEEPING_UP && !isStopping(node) && !isReadOnly(node);
   }
 
   private double of(NodeId node) {

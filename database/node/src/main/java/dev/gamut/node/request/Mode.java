@@ -12,6 +12,12 @@ public enum Mode {
   FULL("read-only, disk full"),
   /// Like [#FULL], but the journal cannot create or write a file for another reason.
   UNWRITABLE("read-only, journal I/O error"),
+  /// Both [#CATCHING_UP] and either [#FULL] or [#UNWRITABLE].
+  CATCHING_UP_READ_ONLY("catching up, read-only"),
+
+  /// The only replica of the catalog is damaged, so no table can be served.
+  CATALOG_QUARANTINED("catalog quarantined"),
+
   /// The node reads its state back and serves nothing yet.
   RECOVERING("recovering"),
   /// The node is about to stop: nothing new is begun.
@@ -25,5 +31,10 @@ public enum Mode {
 
   public String label() {
     return label;
+  }
+
+  /// Returns whether the node rejects writes that need disk space.
+  public boolean isReadOnly() {
+    return this == FULL || this == UNWRITABLE || this == CATCHING_UP_READ_ONLY;
   }
 }

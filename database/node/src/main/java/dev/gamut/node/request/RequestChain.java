@@ -327,24 +327,21 @@ public final class RequestChain {
     return fault == null ? null : Result.Refused.of(Result.Reason.BAD_REQUEST, fault);
   }
 
+  private Result.Refused readOnly() {
+    return later(
+        Result.Reason.READ_ONLY,
+        journalFault.isEmpty()
+            ? "the node's disk is full: it accepts only reads and deletes until space is freed"
+            : "the node cannot write its journal, and accepts only reads and deletes until this"
+                + " error is corrected: "
+                + journalFault);
+  }
+
   private Result.@Nullable Refused checkMode(Request request, Stage.Arrival arrival) {
     return switch (arrival.mode()) {
-      case NORMAL, CATCHING_UP -> null;
-      case FULL ->
-          OperationKind.needsDiskSpace(request.operation())
-              ? later(
-                  Result.Reason.READ_ONLY,
-                  "the node's disk is full: it accepts only reads and deletes until space"
-                      + " is freed")
-              : null;
-      case UNWRITABLE ->
-          OperationKind.needsDiskSpace(request.operation())
-              ? later(
-                  Result.Reason.READ_ONLY,
-                  "the node cannot write its journal, and accepts only reads and deletes until"
-                      + " this error is corrected: "
-                      + journalFault)
-              : null;
+      case NORMAL, CATCHING_UP, CATALOG_QUARANTINED -> null;
+      case FULL, UNWRITABLE, CATCHING_UP_READ_ONLY ->
+          OperationKind.needsDiskSpace(request.operation()) ? readOnly() : null;
       case RECOVERING ->
           request.operation() instanceof Operation.NodeRead
               ? null

@@ -121,6 +121,7 @@ final class RequestChainTest {
     assertEquals(ALL, passing(Mode.NORMAL));
     assertEquals(ALL, passing(Mode.CATCHING_UP));
     assertEquals(List.of(GET, SCAN, DELETE, DROP, GRANT, STATUS, CATALOG), passing(Mode.FULL));
+    assertEquals(passing(Mode.FULL), passing(Mode.CATCHING_UP_READ_ONLY));
     assertEquals(List.of(STATUS, CATALOG), passing(Mode.RECOVERING));
     assertEquals(List.of(STATUS, CATALOG), passing(Mode.DRAINING));
   }
@@ -150,10 +151,10 @@ final class RequestChainTest {
     for (Mode mode : List.of(Mode.FULL, Mode.RECOVERING, Mode.DRAINING)) {
       Result.Reason reason =
           switch (mode) {
-            case FULL, UNWRITABLE -> Result.Reason.READ_ONLY;
+            case FULL, UNWRITABLE, CATCHING_UP_READ_ONLY -> Result.Reason.READ_ONLY;
             case RECOVERING -> Result.Reason.RECOVERING;
             case DRAINING -> Result.Reason.DRAINING;
-            case NORMAL, CATCHING_UP -> throw new AssertionError();
+            case NORMAL, CATCHING_UP, CATALOG_QUARANTINED -> throw new AssertionError();
           };
       Result.Refused refused = assertRefused(reason, admit(mode, request().asks(PUT)));
       assertTrue(refused.retryAfterMillis() > 0, refused.toString());

@@ -74,7 +74,7 @@ final class Probes {
     return isStopping ? CompletableFuture.completedFuture(Mode.DRAINING.label()) : node.modeSoon();
   }
 
-  private static boolean serves(String mode) {
+  static boolean serves(String mode) {
     return mode.equals("serving") || mode.startsWith("read-only");
   }
 

@@ -199,7 +199,7 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
 
   @Override
   public boolean isDiskFull() {
-    return status.mode() == Mode.FULL || status.mode() == Mode.UNWRITABLE;
+    return status.mode().isReadOnly();
   }
 
   @Override

@@ -125,7 +125,7 @@ final class SimulatedRedisHost implements RedisHost, Meter {
 
   @Override
   public boolean isDiskFull() {
-    return mode == Mode.FULL || mode == Mode.UNWRITABLE;
+    return mode.isReadOnly();
   }
 
   @Override

@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when leadership returns to the preferred replica: once that is up and has the log, and
-/// no snapshot is being sent. A leader whose store is about to stall hands leadership to a replica
-/// whose store keeps up.
+/// no snapshot is being sent. A leader whose store is about to stall, or whose disk is full, hands
+/// leadership to a replica that can accept writes.
 ///
 /// One that was asked and did not come to lead may reach this leader and nobody else; asking it at
 /// every turn would depose a healthy leader again and again. So each attempt in vain doubles the
@@ -100,7 +100,7 @@ final class LeaderRebalancing {
 
   /// Returns leadership if that is due.
   void runMaintenance(Raft raft, long nowNanos, Consumer<RaftEvent> step) {
-    if (pressure.isLagging()) {
+    if (pressure.isLagging() || pressure.isReadOnly(self)) {
       resign(raft, nowNanos, pressure::isKeepingUp, step);
       return;
     }

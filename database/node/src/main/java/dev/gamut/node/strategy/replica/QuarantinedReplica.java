@@ -12,9 +12,9 @@ import dev.gamut.wire.Result;
 /// it from. It serves nobody, and says what to do; the other partitions of the node are served.
 public final class QuarantinedReplica extends SilentReplica {
   private static final String HELP =
-      "this was its only replica. Restart the node if the disk failure was transient;"
-          + " otherwise save the remaining data with `gamut export TABLE --skip-missing`, and"
-          + " recover the table from a backup and that export (see docs/how-to/operate/recover.md)";
+      "this was its only replica. Save the remaining data with `gamut export TABLE --skip-missing`,"
+          + " and recover the table from a backup and that export (see"
+          + " docs/how-to/operate/recover.md)";
 
   private final NodeId node;
   private final String why;

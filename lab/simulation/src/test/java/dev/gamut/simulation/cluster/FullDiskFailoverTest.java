@@ -1,0 +1,88 @@
+package dev.gamut.simulation.cluster;
+
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
+import dev.gamut.model.PartitionBy;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
+import dev.gamut.node.Node;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Leadership in a cluster of three nodes with full disks.
+final class FullDiskFailoverTest {
+  private static final long SECOND = ConvertingCluster.SECOND;
+  private static final NodeId FULL = new NodeId(1);
+  private static final List<NodeId> ALL = List.of(FULL, new NodeId(2), new NodeId(3));
+  private static final int KEYS = 12;
+
+  private final ConvertingCluster cluster = new ConvertingCluster(3);
+
+  @ParameterizedTest
+  @EnumSource(names = {"CONSENSUS", "SINGLE_LEADER"})
+  void aNodeWithAFullDiskLeadsNothingUntilItHasSpace(StrategyKind strategy) {
+    cluster.create(new TableSpec("t", strategy, PartitionBy.HASH, 3, 3, List.of()));
+    cluster.world.runFor(5 * SECOND);
+    assertTrue(node(FULL).leading() > 0);
+
+    fill(List.of(FULL));
+    assertTrue(cluster.holdsWithin(() -> node(FULL).leading() == 0, 5), "it still leads");
+    for (int key = 0; key < KEYS; key++) {
+      assertInstanceOf(Reply.Written.class, put(key));
+      assertTrue(!cluster.holdsWithin(() -> node(FULL).leading() > 0, 2), "it leads again");
+    }
+
+    cluster.machine(FULL).disk().full(false);
+    assertTrue(cluster.holdsWithin(() -> node(FULL).leading() > 0, 30), "it never leads again");
+  }
+
+  @Test
+  void leadershipStaysWhereItIsWhenAllDisksAreFull() {
+    cluster.create(TableSpec.consensus("t").withPartitions(3).withReplicas(3));
+    fill(ALL);
+    cluster.world.runFor(5 * SECOND);
+    List<Integer> leading = leading();
+    for (int i = 0; i < 100; i++) {
+      cluster.world.runFor(SECOND / 10);
+      assertEquals(leading, leading());
+    }
+  }
+
+  private List<Integer> leading() {
+    return ALL.stream().map(id -> node(id).leading()).toList();
+  }
+
+  private void fill(List<NodeId> nodes) {
+    nodes.forEach(id -> cluster.machine(id).disk().full(true));
+    for (int i = 0; !nodes.stream().allMatch(id -> node(id).mode().startsWith("read-only")); i++) {
+      assertTrue(i < 10_000, "the disks never become full");
+      Reply _ = put(i % KEYS);
+    }
+  }
+
+  private Reply put(int key) {
+    return cluster.call(
+        new Call.Put(
+            "t",
+            Key.of("k" + key),
+            Value.text("v".repeat(1_000)),
+            new Condition.Always(),
+            WriteTerms.within(5 * SECOND)));
+  }
+
+  private Node node(NodeId id) {
+    return requireNonNull(cluster.cluster.node(id));
+  }
+}
