@@ -57,7 +57,7 @@ final class NodeRunner {
     NodeConfig config = options.read();
     StartLog.start(config);
     ListenAddress.await(config);
-    DirectoryStorage storage = DirectoryStorage.production(config);
+    NodeStorage storage = new GuardedStorage(DirectoryStorage.production(config), options);
     StartLog.limits(config, FileDescriptorPlan.of(config, storage.journal()));
     AtomicBoolean isRemoved = new AtomicBoolean();
     FatalHandler fatal =

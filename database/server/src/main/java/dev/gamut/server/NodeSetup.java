@@ -46,6 +46,7 @@ public record NodeSetup(
         defaults.self(),
         defaults.cluster(),
         defaults.members(),
+        AddressFile.atFirstAddresses(directory, members),
         raft,
         Math.min(defaults.requestBudgetBytes() * config.loops(), memory.requestBytes()),
         defaults.housekeepingNanos(),

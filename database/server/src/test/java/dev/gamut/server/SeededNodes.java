@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
@@ -100,6 +101,18 @@ final class SeededNodes implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       failures.add(e);
     }
+  }
+
+  /// Starts a node that must not start, and returns the reason.
+  String startRejected(int index, Map<Setting, String> more) throws ConfigException {
+    start(index, more);
+    Thread starter = Objects.requireNonNull(running.get(index)).starter();
+    while (starter.isAlive()) {
+      LockSupport.parkNanos(1_000_000);
+    }
+    assertFalse(failures.isEmpty(), "the node has started");
+    stop(index);
+    return String.valueOf(failures.removeFirst().getMessage());
   }
 
   /// Starts the first nodes and waits until they are ready.

@@ -110,15 +110,67 @@ final class SeedsTest {
       nodes.await(() -> nodes.probe(0, "/v1/cluster").contains("\"replicas\":1,\"leads\":0"));
       nodes.stop(0);
       nodes.stop(1);
-      String seeds = nodes.address(2) + "," + nodes.address(3);
-      nodes.start(
-          2, Map.of(Setting.SEEDS, seeds, Setting.DATA_DIRECTORY, nodes.data(0).toString()));
+      nodes.start(2, moved(nodes, 0, nodes.address(0)));
       nodes.awaitMode(2, "waiting for a quorum");
-      nodes.start(
-          3, Map.of(Setting.SEEDS, seeds, Setting.DATA_DIRECTORY, nodes.data(1).toString()));
+      nodes.start(3, moved(nodes, 1, nodes.address(1)));
       nodes.awaitMode(2, "serving");
       nodes.awaitMode(3, "serving");
+      awaitAddresses(nodes, 2, 3);
+
+      nodes.stop(2);
+      nodes.start(
+          2,
+          Map.of(
+              Setting.SEEDS, nodes.address(3), Setting.DATA_DIRECTORY, nodes.data(0).toString()));
+      nodes.awaitMode(2, "serving");
+      awaitAddresses(nodes, 2, 3);
     }
+  }
+
+  private static Map<Setting, String> moved(SeededNodes nodes, int data, String from) {
+    return Map.of(
+        Setting.SEEDS,
+        nodes.address(2) + "," + nodes.address(3),
+        Setting.DATA_DIRECTORY,
+        nodes.data(data).toString(),
+        Setting.MOVED_FROM,
+        from);
+  }
+
+  /// Waits until each of the nodes has the addresses of all of them in its catalog.
+  private static void awaitAddresses(SeededNodes nodes, int... indexes) {
+    for (int asked : indexes) {
+      for (int listed : indexes) {
+        nodes.await(() -> nodes.probe(asked, "/v1/status").contains(nodes.address(listed) + '"'));
+      }
+    }
+  }
+
+  @Test
+  void aDataDirectoryStartsAtAnotherAddressOnlyIfItsPreviousOneIsSpecified() throws IOException {
+    try (SeededNodes nodes = new SeededNodes(folder)) {
+      nodes.startAll(1, SINGLE);
+      nodes.start(1, Map.of(Setting.SEEDS, nodes.address(0)));
+      nodes.awaitMode(1, "serving");
+      nodes.stop(1);
+      String remedy = "--moved-from " + nodes.address(1);
+      Map<Setting, String> copy = Map.of(Setting.DATA_DIRECTORY, nodes.data(1).toString());
+      assertContains(remedy, nodes.startRejected(2, copy));
+      assertContains(remedy, nodes.startRejected(2, moved(nodes, 1, nodes.address(0))));
+      assertContains(remedy, nodes.startRejected(1, Map.of(Setting.HOST, "localhost")));
+
+      nodes.start(2, moved(nodes, 1, nodes.address(1)));
+      nodes.awaitMode(2, "serving");
+      awaitAddresses(nodes, 0, 2);
+      nodes.stop(2);
+      assertContains(
+          "--moved-from " + nodes.address(2),
+          nodes.startRejected(3, moved(nodes, 1, nodes.address(1))));
+    }
+  }
+
+  private static void assertContains(String expected, String actual) {
+    assertTrue(actual.contains(expected), actual);
   }
 
   /// The advertised address refuses connections, like a stale DNS answer.

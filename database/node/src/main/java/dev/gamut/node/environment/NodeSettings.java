@@ -16,7 +16,8 @@ import java.util.UUID;
 
 /// The settings of a node, which it gets when it starts.
 ///
-/// @param members every node of the cluster as it was set up
+/// @param members every node of the cluster as it was set up, at its configured address
+/// @param firstMembers the same nodes at the addresses that they had then
 /// @param requestBudgetBytes requests under way in the node, over which it refuses new ones
 /// @param housekeepingNanos how often logs are compacted and leaders balanced; smaller costs work,
 ///   larger keeps more of the journal
@@ -40,6 +41,7 @@ public record NodeSettings(
     NodeId self,
     UUID cluster,
     List<Member> members,
+    List<Member> firstMembers,
     RaftConfig raft,
     long requestBudgetBytes,
     long housekeepingNanos,
@@ -65,6 +67,7 @@ public record NodeSettings(
 
   public NodeSettings {
     members = List.copyOf(members);
+    firstMembers = List.copyOf(firstMembers);
     Invariant.require(
         members.stream().anyMatch(member -> member.id().equals(self)),
         "%s is not among the members %s",
@@ -89,11 +92,11 @@ public record NodeSettings(
   }
 
   /// The catalog before any entry. All nodes must come to the same, but each has a configuration of
-  /// its own: so it has no sites, and each node tells the catalog its own.
+  /// its own: so it has neither sites nor later addresses, and each node announces its own.
   public Catalog firstCatalog() {
     return Catalog.first(
         cluster,
-        members.stream()
+        firstMembers.stream()
             .map(member -> new Member(member.id(), member.address(), member.httpAddress()))
             .toList());
   }
@@ -109,6 +112,7 @@ public record NodeSettings(
         self,
         cluster,
         members,
+        firstMembers,
         raft,
         requestBudgetBytes,
         housekeepingNanos,
@@ -132,6 +136,7 @@ public record NodeSettings(
     return new NodeSettings(
         self,
         cluster,
+        members,
         members,
         RaftConfig.defaults(),
         64L << 20,

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -157,6 +158,23 @@ public final class NodeOptions {
       seeds.add(host + ":" + port);
     }
     return List.copyOf(seeds);
+  }
+
+  /// Returns the `HOST` or `HOST:PORT` from which the node has moved; empty if it was not given.
+  public String movedFrom() {
+    return values.getOrDefault(Setting.MOVED_FROM, "");
+  }
+
+  /// Returns the members without the overrides of this node's address, which other nodes do not
+  /// have. If the file is incomplete without them, they apply.
+  public List<MemberAddress> membersInFile() throws IOException {
+    Map<Setting, String> rest = new EnumMap<>(values);
+    rest.keySet().removeAll(EnumSet.of(Setting.HOST, Setting.PORT, Setting.HTTP_PORT));
+    try {
+      return new NodeOptions(rest).read().members();
+    } catch (ConfigException _) {
+      return read().members();
+    }
   }
 
   private boolean acceptsPlain() {

@@ -16,6 +16,7 @@ public enum Setting {
   HOST(Type.TEXT, "nodes.host"),
   PORT(Type.INTEGER, "nodes.framePort"),
   HTTP_PORT(Type.INTEGER, "nodes.httpPort"),
+  MOVED_FROM(Type.TEXT, ""),
   SITE(Type.TEXT, "nodes.site"),
   LISTEN(Type.TEXT, "listen"),
   DATA_DIRECTORY(Type.PATH, "dataDirectory"),

@@ -47,6 +47,7 @@ record TinySettings(RunParameters shape, RandomLimits limits, boolean isOpen, Fa
         self,
         id,
         members,
+        members,
         raft(),
         1 << 20,
         housekeepingNanos,

@@ -56,6 +56,14 @@ final class ServeOptions {
   private @Nullable String httpPort;
 
   @Option(
+      names = "--moved-from",
+      paramLabel = "HOST[:PORT]",
+      description =
+          "The node's previous address, for the first start after its host or port has changed."
+              + " Never use it for a copy of a data directory whose cluster still exists.")
+  private @Nullable String movedFrom;
+
+  @Option(
       names = "--redis-port",
       paramLabel = "PORT",
       description = "The port for Redis clients. Default: none.")
@@ -134,6 +142,7 @@ final class ServeOptions {
     put(flags, Setting.LISTEN, listen);
     put(flags, Setting.PORT, port);
     put(flags, Setting.HTTP_PORT, httpPort);
+    put(flags, Setting.MOVED_FROM, movedFrom);
     put(flags, Setting.REDIS_PORT, redisPort);
     put(flags, Setting.SITE, site);
     put(flags, Setting.DATA_DIRECTORY, dataDirectory);

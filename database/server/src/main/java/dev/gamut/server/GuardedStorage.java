@@ -1,0 +1,51 @@
+package dev.gamut.server;
+
+import dev.gamut.real.RealConfiguration;
+import dev.gamut.real.RealWorld;
+import dev.gamut.real.loop.FatalHandler;
+import dev.gamut.server.config.NodeOptions;
+import dev.gamut.storage.Store;
+import dev.gamut.storage.journal.segment.JournalConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/// The storage of a server process, which opens only if the options fit the directory's previous
+/// start. The checks run once the directory is locked, and before the node uses the network.
+record GuardedStorage(DirectoryStorage storage, NodeOptions options) implements NodeStorage {
+  @Override
+  public RealWorld open(RealConfiguration configuration, FatalHandler fatal) throws IOException {
+    RealWorld world = storage.open(configuration, fatal);
+    try {
+      AddressFile.claim(options, storage.config());
+    } catch (IOException | RuntimeException e) {
+      world.close();
+      throw e;
+    }
+    return world;
+  }
+
+  @Override
+  public Store openStore(RealWorld world, int loop) throws IOException {
+    return storage.openStore(world, loop);
+  }
+
+  @Override
+  public Path directory() {
+    return storage.directory();
+  }
+
+  @Override
+  public JournalConfig journal() {
+    return storage.journal();
+  }
+
+  @Override
+  public long flushBytes() {
+    return storage.flushBytes();
+  }
+
+  @Override
+  public long recentBytes() {
+    return storage.recentBytes();
+  }
+}
