@@ -23,7 +23,8 @@ final class RemovedMarker {
   /// The directory may be shared with files that are not the node's, such as certificates.
   private static final Pattern OF_NODE =
       Pattern.compile(
-          "identity|addresses|members|members-now|begin|adding-loops|journal-.*|store(-.*)?|"
+          "identity|addresses|members|members-now|begin|adding-loops|tls-required|journal-.*|"
+              + "store(-.*)?|"
               + Pattern.quote(NodeOptions.IDENTITY_FILE));
 
   private RemovedMarker() {}

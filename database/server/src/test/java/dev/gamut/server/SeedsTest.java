@@ -13,10 +13,12 @@ import dev.gamut.model.Member;
 import dev.gamut.model.TableSpec;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.Setting;
+import dev.gamut.testing.TestCertificates;
 import dev.gamut.wire.CatalogChange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -166,6 +168,25 @@ final class SeedsTest {
       assertContains(
           "--moved-from " + nodes.address(2),
           nodes.startRejected(3, moved(nodes, 1, nodes.address(1))));
+    }
+  }
+
+  @Test
+  void aSecureNodeStartsWithoutTlsOnlyAfterItHasAcceptedPlainConnections() throws IOException {
+    Map<Setting, String> secure = new HashMap<>(SINGLE);
+    secure.put(Setting.TLS, new TestCertificates(folder).node(1).toString());
+    try (SeededNodes nodes = new SeededNodes(folder)) {
+      nodes.startAll(1, SINGLE);
+      nodes.stop(0);
+      nodes.start(0, secure);
+      nodes.stop(0);
+      assertContains("belongs to a secure cluster", nodes.startRejected(0, SINGLE));
+      assertContains("belongs to a secure cluster", nodes.startRejected(0, SINGLE));
+
+      secure.put(Setting.TLS_ACCEPT_PLAIN, "true");
+      nodes.startAll(1, secure);
+      nodes.stop(0);
+      nodes.startAll(1, SINGLE);
     }
   }
 
