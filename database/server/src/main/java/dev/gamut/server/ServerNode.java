@@ -213,7 +213,8 @@ public final class ServerNode implements AutoCloseable {
   private static @Nullable TlsEndpoint tls(NodeConfig config) throws IOException {
     TlsConfig tls = config.tls();
     if (tls != null) {
-      return TlsEndpoint.ofNode(config.nodeId(), tls.folder(), tls.acceptPlain());
+      return TlsEndpoint.ofNode(
+          config.nodeId(), config.self().host(), tls.folder(), tls.acceptPlain());
     }
     String host = config.listenHost();
     InetAddress address = InetAddress.getByName(host);

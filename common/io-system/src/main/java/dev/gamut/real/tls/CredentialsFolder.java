@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -32,13 +33,14 @@ final class CredentialsFolder {
   private static final long WARNED_AGAIN_NANOS = TimeUnit.DAYS.toNanos(1);
 
   private static final String OF_NODES =
-      "A node certificate must be issued by a CA in the node's ca.crt, contain the name"
-          + " gamut:node/NUMBER or gamut:node, and have either both extended key usages"
+      "A node certificate must be issued by a CA in the node's ca.crt, contain the node's host and"
+          + " the name gamut:node/NUMBER or gamut:node, and have either both extended key usages"
           + " serverAuth and clientAuth or none";
 
   private final Path folder;
   private final LongSupplier nanoTime;
   private final @Nullable NodeId self;
+  private final @Nullable String host;
   private final ReentrantLock reading = new ReentrantLock();
   private Map<String, Bytes> files;
   private volatile long readNanos;
@@ -46,10 +48,19 @@ final class CredentialsFolder {
   private @Nullable String wrong;
   private volatile TlsMaterial current;
 
-  /// @param self the node whose folder it is; null for a client's
-  /// @throws IOException that says which file is wrong, and what to do
+  /// Opens a folder whose certificate need not be valid for a particular host.
   CredentialsFolder(Path folder, LongSupplier nanoTime, @Nullable NodeId self) throws IOException {
+    this(folder, nanoTime, self, null);
+  }
+
+  /// @param self the node whose folder it is; null for a client's
+  /// @param host the node's advertised host; null if it is not checked
+  /// @throws IOException that says which file is wrong, and what to do
+  CredentialsFolder(
+      Path folder, LongSupplier nanoTime, @Nullable NodeId self, @Nullable String host)
+      throws IOException {
     this.folder = folder;
+    this.host = host;
     this.nanoTime = nanoTime;
     this.self = self;
     files = readFiles();
@@ -63,10 +74,19 @@ final class CredentialsFolder {
     return self == null ? null : material.objection(self);
   }
 
-  /// Says why other nodes will refuse this one. A node that is alone can serve nevertheless, so it
+  /// Nodes do not check host names, so only clients would notice.
+  private @Nullable String hostObjection(TlsMaterial material) {
+    List<X509Certificate> chain = material.chain();
+    return host == null || chain.isEmpty() || HostNames.covers(chain.getFirst(), host)
+        ? null
+        : "is not valid for this node's host " + host + ", so clients will reject it";
+  }
+
+  /// Logs why other nodes or clients will reject this node. It may still be able to serve, so it
   /// does.
   void warnUnlessFit() {
-    String objection = objection(current);
+    String ofNodes = objection(current);
+    String objection = ofNodes != null ? ofNodes : hostObjection(current);
     if (objection != null) {
       LOG.warn(
           LogLine.of(
@@ -80,10 +100,13 @@ final class CredentialsFolder {
     }
   }
 
-  /// Other nodes must not find out first that a new certificate is of no use to them: the one from
-  /// before stays, if that is better.
+  /// Other nodes and clients must not find out first that a new certificate is of no use to them:
+  /// the one from before stays, if that is better.
   private void requireFit(TlsMaterial read) throws CredentialsException {
     String objection = objection(read);
+    if (objection == null && hostObjection(current) == null) {
+      objection = hostObjection(read);
+    }
     boolean isNew = !read.chain().equals(current.chain());
     if (objection != null && isNew && objection(current) == null) {
       throw new CredentialsException(

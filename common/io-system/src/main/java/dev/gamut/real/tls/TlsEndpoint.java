@@ -81,11 +81,12 @@ public final class TlsEndpoint {
         SslContext.defaultClientProvider());
   }
 
+  /// @param host the node's advertised host, for which its certificate should be valid
   /// @param acceptsPlain see [#acceptsPlain]
   /// @throws IOException that says which file is wrong, and what to do
-  public static TlsEndpoint ofNode(NodeId node, Path folder, boolean acceptsPlain)
+  public static TlsEndpoint ofNode(NodeId node, String host, Path folder, boolean acceptsPlain)
       throws IOException {
-    CredentialsFolder found = readNodeFolder(folder, node);
+    CredentialsFolder found = readNodeFolder(folder, node, host);
     CertificateHolder holder = found.current().holder();
     if (!holder.covers(node)) {
       throw new CredentialsException(
@@ -105,12 +106,12 @@ public final class TlsEndpoint {
   public static TlsEndpoint ofUnidentifiedNode(Path folder, boolean acceptsPlain)
       throws IOException {
     return new TlsEndpoint(
-        readNodeFolder(folder, null), "", acceptsPlain, SslContext.defaultServerProvider());
+        readNodeFolder(folder, null, null), "", acceptsPlain, SslContext.defaultServerProvider());
   }
 
-  private static CredentialsFolder readNodeFolder(Path folder, @Nullable NodeId node)
-      throws IOException {
-    CredentialsFolder found = new CredentialsFolder(folder, System::nanoTime, node);
+  private static CredentialsFolder readNodeFolder(
+      Path folder, @Nullable NodeId node, @Nullable String host) throws IOException {
+    CredentialsFolder found = new CredentialsFolder(folder, System::nanoTime, node, host);
     if (found.current().chain().isEmpty()) {
       throw new CredentialsException(
           folder.resolve(Credentials.CERTIFICATE)

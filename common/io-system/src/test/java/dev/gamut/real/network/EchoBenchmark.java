@@ -99,7 +99,9 @@ final class EchoBenchmark {
     boolean isEncrypted = arguments.length > 5 && arguments[5].equals("tls");
     TestCertificates authority = new TestCertificates(directory.resolve("certificates"));
     TlsEndpoint tls =
-        isEncrypted ? TlsEndpoint.ofNode(new NodeId(1), authority.node(1), false) : null;
+        isEncrypted
+            ? TlsEndpoint.ofNode(new NodeId(1), "localhost", authority.node(1), false)
+            : null;
     TlsEndpoint clientTls =
         isEncrypted ? TlsEndpoint.ofClient(Credentials.in(authority.none().toString())) : null;
     RealConfiguration defaults =

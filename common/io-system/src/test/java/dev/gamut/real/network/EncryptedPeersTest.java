@@ -57,7 +57,8 @@ final class EncryptedPeersTest {
   }
 
   private static TlsEndpoint tls(int number, boolean acceptsPlain) throws IOException {
-    return TlsEndpoint.ofNode(new NodeId(number), authority.node(number), acceptsPlain);
+    return TlsEndpoint.ofNode(
+        new NodeId(number), "localhost", authority.node(number), acceptsPlain);
   }
 
   private static void assertSpeak(TestNode one, TestNode two) throws InterruptedException {
@@ -149,7 +150,7 @@ final class EncryptedPeersTest {
   @Test
   void theNamesOfHostsDoNotMatterAmongNodes() throws Exception {
     Path elsewhere = authority.make("moved", "uri:gamut:node/2", "dns:db2");
-    TlsEndpoint moved = TlsEndpoint.ofNode(new NodeId(2), elsewhere, false);
+    TlsEndpoint moved = TlsEndpoint.ofNode(new NodeId(2), "localhost", elsewhere, false);
     assertSpeak(start(1, tls(1, false)), start(2, moved));
   }
 

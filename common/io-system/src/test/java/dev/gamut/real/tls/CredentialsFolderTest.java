@@ -1,6 +1,7 @@
 package dev.gamut.real.tls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -97,7 +98,7 @@ final class CredentialsFolderTest {
   }
 
   private TlsEndpoint openNode() throws IOException {
-    return TlsEndpoint.ofNode(new NodeId(1), folder, false);
+    return TlsEndpoint.ofNode(new NodeId(1), "localhost", folder, false);
   }
 
   @Test
@@ -143,6 +144,42 @@ final class CredentialsFolderTest {
     replace(Credentials.KEY);
     aSecondPasses();
     assertNotSame(first, read(opened));
+  }
+
+  private boolean adopts(CredentialsFolder opened, String... names) throws IOException {
+    TlsMaterial before = opened.current();
+    other = authority.make("db0", names);
+    replace(Credentials.CERTIFICATE);
+    replace(Credentials.KEY);
+    aSecondPasses();
+    return !read(opened).chain().equals(before.chain());
+  }
+
+  private CredentialsFolder openAt(String host) throws IOException {
+    return new CredentialsFolder(folder, () -> nanos, new NodeId(1), host);
+  }
+
+  @Test
+  void aNodeDoesNotTakeACertificateThatNoLongerCoversItsHost() throws IOException {
+    String node = "uri:gamut:node";
+    CredentialsFolder opened = openAt("db1.internal");
+    assertFalse(adopts(opened, "uri:gamut:node/2", "dns:db1.internal"));
+    assertTrue(adopts(opened, node, "dns:db2.internal"));
+    assertTrue(adopts(opened, node, "dns:DB1.internal"));
+    for (String wrong : List.of("dns:db2.internal", "dns:*", "dns:*.db1.internal", "dns:db1")) {
+      assertFalse(adopts(opened, node, wrong), wrong);
+    }
+    assertTrue(adopts(opened, node, "dns:balancer", "dns:*.internal"));
+
+    opened = openAt("[::1]");
+    assertTrue(adopts(opened, node, "ip:::1"));
+    assertFalse(adopts(opened, node, "ip:127.0.0.1"));
+    assertTrue(adopts(opened, node, "ip:127.0.0.1", "ip:::1"));
+
+    opened = openAt("db0");
+    assertTrue(adopts(opened, node, "dns:db0"));
+    assertTrue(adopts(opened, node), "the common name counts if there is no DNS name");
+    assertFalse(adopts(opened, node, "dns:db1"));
   }
 
   /// Whoever removes an authority wants to be rid of it at once.

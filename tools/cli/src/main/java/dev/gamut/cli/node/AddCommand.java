@@ -447,7 +447,9 @@ final class AddCommand implements Callable<Integer> {
       return "";
     }
     try {
-      var _ = TlsEndpoint.ofNode(config.nodeId(), files.folder(), files.acceptPlain());
+      var _ =
+          TlsEndpoint.ofNode(
+              config.nodeId(), config.self().host(), files.folder(), files.acceptPlain());
       return "";
     } catch (IOException wrong) {
       String name = config.nodeId().toString();
