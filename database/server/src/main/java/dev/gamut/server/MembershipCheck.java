@@ -11,13 +11,16 @@ import dev.gamut.node.request.Mode;
 import dev.gamut.real.RealWorld;
 import dev.gamut.real.loop.FatalHandler;
 import dev.gamut.real.network.PeerNetwork.PeerEvents;
+import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
+import dev.gamut.server.discovery.Identity;
 import dev.gamut.wire.frame.ClusterMembership;
 import dev.gamut.world.Clock;
 import dev.gamut.world.Loop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -87,6 +90,21 @@ final class MembershipCheck implements PeerEvents {
               .orElseGet(() -> new Member(node, "", "")));
     }
     return founders;
+  }
+
+  /// Records that the members of a node that has joined come from the catalog. Otherwise the lists
+  /// of nodes that join concurrently would look like conflicting configurations.
+  ///
+  /// The second node needs no record. It must not claim to have served, because the first would
+  /// take that for a dispute if it had crashed before recording the join.
+  static void recordJoin(Path directory, Identity identity) throws IOException {
+    List<NodeId> nodes = identity.members().stream().map(MemberAddress::id).toList();
+    if (identity.kind() == Identity.Kind.JOINED && nodes.size() > 2) {
+      NodeId next = new NodeId(Collections.max(nodes).value() + 1);
+      new MembershipFile(directory)
+          .write(
+              new MembershipFile.Content(List.of(), MembershipFile.of(nodes).changed(next), null));
+    }
   }
 
   /// Nodes have joined or left, or moved.

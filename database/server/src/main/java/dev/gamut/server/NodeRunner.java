@@ -110,6 +110,7 @@ final class NodeRunner {
       BootstrapFile.delete(data);
     }
     identity.write(settings);
+    MembershipCheck.recordJoin(data, identity);
     logIdentity(identity);
   }
 

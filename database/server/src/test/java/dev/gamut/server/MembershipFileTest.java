@@ -3,13 +3,18 @@ package dev.gamut.server;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Member;
+import dev.gamut.server.config.MemberAddress;
+import dev.gamut.server.discovery.Identity;
 import dev.gamut.wire.frame.ClusterMembership;
+import dev.gamut.wire.frame.NodeIdentity;
+import dev.gamut.wire.frame.Versions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,6 +91,40 @@ final class MembershipFileTest {
     assertTrue(refusal().startsWith("n2 counts this node in. "));
     old("members", "voters n1\nothers\nn3 counts this node in\n");
     assertTrue(refusal().startsWith("n3 counts this node in. "));
+  }
+
+  /// Returns the handshake identity of the last node, which has just joined the others.
+  private NodeIdentity joined(int count) throws IOException {
+    List<MemberAddress> members =
+        IntStream.rangeClosed(1, count)
+            .mapToObj(id -> new MemberAddress(new NodeId(id), "db" + id, 7400, 7401))
+            .toList();
+    NodeId self = new NodeId(count);
+    Path directory = Files.createDirectory(data.resolve(self.toString()));
+    MembershipCheck.recordJoin(directory, new Identity(Identity.Kind.JOINED, 1, self, members));
+    MembershipFile.Content stored = new MembershipFile(directory).read();
+    ClusterMembership known =
+        stored == null ? nodes(IntStream.rangeClosed(1, count).toArray()) : stored.now();
+    return new NodeIdentity(
+        new UUID(1, 1),
+        self,
+        1,
+        Versions.OURS,
+        NodeIdentity.DEFAULT_PAYLOAD_SIZE_MAX,
+        "",
+        () -> known);
+  }
+
+  @Test
+  void nodesThatJoinConcurrentlyAcceptEachOther() throws IOException {
+    List<NodeIdentity> nodes = List.of(joined(2), joined(3), joined(4));
+    for (NodeIdentity caller : nodes) {
+      for (NodeIdentity called : nodes) {
+        if (!caller.equals(called)) {
+          assertInstanceOf(Welcome.class, called.answer(caller.hello(called.node())));
+        }
+      }
+    }
   }
 
   private String refusal() {
