@@ -20,7 +20,6 @@ import dev.gamut.world.Loop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -100,10 +99,8 @@ final class MembershipCheck implements PeerEvents {
   static void recordJoin(Path directory, Identity identity) throws IOException {
     List<NodeId> nodes = identity.members().stream().map(MemberAddress::id).toList();
     if (identity.kind() == Identity.Kind.JOINED && nodes.size() > 2) {
-      NodeId next = new NodeId(Collections.max(nodes).value() + 1);
-      new MembershipFile(directory)
-          .write(
-              new MembershipFile.Content(List.of(), MembershipFile.of(nodes).changed(next), null));
+      ClusterMembership now = MembershipFile.of(nodes).with(ClusterMembership.Standing.CHANGED);
+      new MembershipFile(directory).write(new MembershipFile.Content(List.of(), now, null));
     }
   }
 
