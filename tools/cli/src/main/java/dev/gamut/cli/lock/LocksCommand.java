@@ -9,6 +9,7 @@ import dev.gamut.cli.data.DataCommand;
 import dev.gamut.cli.data.Replies;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.Reply;
+import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.Limits;
 import dev.gamut.model.TimeToLive;
 import dev.gamut.model.lock.LockAnswer;
@@ -79,6 +80,11 @@ public final class LocksCommand extends DataCommand {
 
     @Override
     public ExitCode run(TcpClient client) throws InterruptedException {
+      if (name.equals(BackupSchedule.LOCK)) {
+        throw CommandException.refused(
+            "lock '" + name + "' belongs to the node that runs the backup schedule",
+            "To stop the schedule, run `gamut backup schedule remove`.");
+      }
       LockView lock = LockList.find(client, name, connection.timeoutNanos());
       List<LockView.Member> released = new ArrayList<>();
       if (lock != null) {

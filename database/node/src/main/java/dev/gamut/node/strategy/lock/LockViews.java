@@ -1,7 +1,9 @@
 package dev.gamut.node.strategy.lock;
 
+import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.Limits;
 import dev.gamut.model.lock.Claim;
+import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockAnswer;
 import dev.gamut.model.lock.LockPage;
 import dev.gamut.model.lock.LockRequest;
@@ -20,6 +22,10 @@ final class LockViews {
 
   /// Holders, and as many waiters, that are shown of a lock.
   private static final int MEMBERS_MAX = 16;
+
+  /// Knowing a claim's id is sufficient to release or renew it, so those of the nodes are not
+  /// shown.
+  private static final ClaimId HIDDEN = new ClaimId(0, 0);
 
   private final LockTable locks;
   private final LeaseCountdown leases;
@@ -58,7 +64,7 @@ final class LockViews {
         new LockView(
             claim.claim.lock(),
             claim.claim.permits(),
-            members(List.of(claim), nowNanos),
+            members(List.of(claim), false, nowNanos),
             List.of(),
             0);
     return new Result.LockResult(new LockAnswer(answer.state(), answer.token(), alone));
@@ -77,15 +83,17 @@ final class LockViews {
   }
 
   private LockView view(String name, ClaimQueue lock, long nowNanos) {
+    boolean hidesIds = name.equals(BackupSchedule.LOCK);
     return new LockView(
         name,
         lock.permits,
-        members(lock.holders(), nowNanos),
-        members(lock.waiters(), nowNanos),
+        members(lock.holders(), hidesIds, nowNanos),
+        members(lock.waiters(), hidesIds, nowNanos),
         lock.waiting());
   }
 
-  private List<LockView.Member> members(Iterable<ClaimState> claims, long nowNanos) {
+  private List<LockView.Member> members(
+      Iterable<ClaimState> claims, boolean hidesIds, long nowNanos) {
     List<LockView.Member> members = new ArrayList<>();
     for (ClaimState claim : claims) {
       if (members.size() == MEMBERS_MAX) {
@@ -93,7 +101,7 @@ final class LockViews {
       }
       members.add(
           new LockView.Member(
-              claim.claim.id(),
+              hidesIds ? HIDDEN : claim.claim.id(),
               claim.claim.owner(),
               claim.token,
               claim.sinceMillis,

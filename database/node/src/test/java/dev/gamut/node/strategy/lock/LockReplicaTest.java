@@ -9,6 +9,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableId;
 import dev.gamut.model.lock.Claim;
@@ -96,6 +97,22 @@ final class LockReplicaTest {
             .filter(note -> note instanceof LockRequest.NoteLease(var id, _) && id.equals(HOLDER))
             .toList());
     return renewed;
+  }
+
+  @Test
+  void aListingDoesNotLetItsReaderReleaseTheLockOfTheBackupSchedule() {
+    Claim schedule = new Claim(new ClaimId(0, 3), BackupSchedule.LOCK, "n1", 1, LEASE_MILLIS);
+    ask(new LockRequest.Acquire(schedule, false));
+    log.applyAll();
+    List<Result> listed = ask(new LockRequest.List("", 2));
+    log.applyAll();
+    List<LockView> locks =
+        assertInstanceOf(Result.LocksResult.class, listed.getFirst()).page().locks();
+    assertEquals(HOLDER, locks.getLast().holders().getFirst().claim());
+    List<Result> released =
+        ask(new LockRequest.Release(locks.getFirst().holders().getFirst().claim()));
+    log.applyAll();
+    assertEquals(LockAnswer.State.GONE, answer(released).state());
   }
 
   @Test
