@@ -5,6 +5,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
+import dev.gamut.base.Text;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +55,7 @@ public final class KeyRing {
   static KeyRing create(BackupStorage storage, Secret secret) throws IOException {
     KeyRing ring = new KeyRing();
     ring.addKey(Bytes.wrap(Gcm.random(Gcm.KEY_BYTES)));
-    ring.write(storage, secret);
+    var _ = ring.write(storage, secret);
     return ring;
   }
 
@@ -63,37 +64,60 @@ public final class KeyRing {
     KeyRing ring = new KeyRing();
     List<String> damaged = ring.readAll(storage, secret);
     if (ring.keys.isEmpty()) {
-      throw damaged.isEmpty()
-          ? BackupException.refused(
-              "wrong key: " + secret + " does not unlock " + storage.location(),
-              "Use the key of this repository. After `gamut backup key rotate`,"
-                  + " only the new key works.")
-          : BackupException.refused(
-              damaged.getFirst()
-                  + " in "
-                  + storage.location()
-                  + " is damaged, or of a later release",
-              "Restore that file from a copy. The backups cannot be decrypted without it.");
+      throw locked(storage, secret, damaged);
     }
     return ring;
   }
 
-  /// Makes `next` the only secret of a repository, and adds a data key for all later writes.
+  private static BackupException locked(
+      BackupStorage storage, Secret secret, List<String> damaged) {
+    return damaged.isEmpty()
+        ? BackupException.refused(
+            "wrong key: " + secret + " does not unlock " + storage.location(),
+            "Use the key of this repository. After `gamut backup key rotate`,"
+                + " only the new key works.")
+        : BackupException.refused(
+            damaged.getFirst() + " in " + storage.location() + " is damaged, or of a later release",
+            "Restore that file from a copy. The backups cannot be decrypted without it.");
+  }
+
+  /// Makes `next` the only secret of a repository, and adds a data key for all later writes. If
+  /// only `next` unlocks it, an earlier run has done that.
   ///
   /// @param storage without encryption
+  /// @throws BackupException if neither secret unlocks it, or a third one may still do so
   public static void rotate(BackupStorage storage, Secret current, Secret next) throws IOException {
     if (files(storage).isEmpty()) {
       throw EncryptedStorage.notEncrypted(storage);
     }
-    KeyRing ring = unlock(storage, current);
+    KeyRing ring = new KeyRing();
+    List<String> damaged = ring.readAll(storage, current);
+    boolean isRotated = ring.keys.isEmpty();
     // An interrupted rotation has left a file for the new secret.
     var _ = ring.readAll(storage, next);
-    ring.addKey(ring.current().naming());
-    ring.write(storage, next);
-    for (String file : ring.files) {
-      storage.delete(file);
+    if (ring.keys.isEmpty()) {
+      throw locked(storage, current, damaged);
+    }
+    List<String> own = ring.files;
+    if (!isRotated || ring.files.size() > 1) {
+      ring.addKey(ring.current().naming());
+      own = List.of(ring.write(storage, next));
+      for (String file : ring.files) {
+        storage.delete(file);
+      }
     }
     storage.sync(Layout.KEYS);
+    List<String> others = new ArrayList<>(files(storage));
+    others.removeAll(own);
+    if (!others.isEmpty()) {
+      throw BackupException.refused(
+          Text.format(
+              "%s opens %s now, but another key may too: an interrupted or concurrent rotation has"
+                  + " left %s",
+              next, storage.location(), String.join(", ", others)),
+          "Run the command again with that key as --key-file. If the key is lost, move the file out"
+              + " of the location, and delete it once `gamut backup check --all` has passed.");
+    }
   }
 
   DataKey current() {
@@ -152,7 +176,8 @@ public final class KeyRing {
     return Bytes.wrap(key);
   }
 
-  private void write(BackupStorage storage, Secret secret) throws IOException {
+  /// Returns the name of the new file.
+  private String write(BackupStorage storage, Secret secret) throws IOException {
     secret.requireStrong();
     ByteBuffer plain = ByteBuffer.allocate(keys.size() * ENTRY_BYTES);
     keys.forEach(
@@ -180,6 +205,7 @@ public final class KeyRing {
       storage.delete(file);
       throw new IOException(storage.location() + " did not store " + file + " correctly");
     }
+    return file;
   }
 
   /// Tells a damaged file from a wrong secret.

@@ -124,4 +124,32 @@ final class EncryptedStorageTest {
       assertArrayEquals(expected, Secret.ofFile(file).characters());
     }
   }
+
+  @Test
+  void aRotationFailsWhileAnEarlierKeyStillOpensTheRepository() throws IOException {
+    Secret third = Secret.ofText("the third passphrase", "THIRD").withIterations(10);
+    open(OLD).write(FIRST, TEXT);
+    String left = KeyRing.files(plain).getFirst();
+    byte[] contents = plain.read(left);
+    KeyRing.rotate(plain, OLD, NEW);
+    plain.write(left, contents);
+
+    for (int run = 0; run < 2; run++) {
+      String text =
+          assertThrows(BackupException.class, () -> KeyRing.rotate(plain, NEW, third)).text();
+      assertTrue(text.contains(left), text);
+    }
+    KeyRing.rotate(plain, OLD, third);
+    assertRejected("wrong key", () -> open(OLD));
+    assertArrayEquals(TEXT, open(third).read(FIRST));
+  }
+
+  @Test
+  void repeatingAFinishedRotationChangesNothing() throws IOException {
+    open(OLD).write(FIRST, TEXT);
+    KeyRing.rotate(plain, OLD, NEW);
+    List<String> files = KeyRing.files(plain);
+    KeyRing.rotate(plain, OLD, NEW);
+    assertEquals(files, KeyRing.files(plain));
+  }
 }
