@@ -155,6 +155,12 @@ public record Manifest(
       return new TableBackup(spec, indexes, items, reusable, reasons, conversion, fences, changes);
     }
 
+    /// Returns this table with other fencing tokens.
+    public TableBackup with(SavedFences other) {
+      return new TableBackup(
+          spec, indexes, regions, partitions, reasons, conversion, other, tracking);
+    }
+
     public String name() {
       return spec.name();
     }

@@ -118,7 +118,7 @@ public final class ClusterRestore {
 
   private void publish() throws IOException, InterruptedException {
     run.prepare();
-    run.fenceAll(RestoredFences.ofLostCluster(calls.catalog()));
+    run.restoreFences(RestoredFences.ofLostCluster(calls.catalog()));
     restoreFlags();
     Catalog catalog = calls.catalog();
     // While it is staged, the name cannot be created again.

@@ -370,15 +370,13 @@ public final class RestoreRun {
 
   /// Makes the prepared tables reject the fencing tokens that they rejected when they were saved.
   public void restoreFences() throws IOException, InterruptedException {
-    for (Map.Entry<String, TableBackup> target : targets.entrySet()) {
-      fence(target.getKey(), RestoredFences.of(target.getValue()));
-    }
+    restoreFences(FencingTokens.NONE);
   }
 
-  /// Makes all prepared tables reject older fencing tokens.
-  void fenceAll(FencingTokens tokens) throws IOException, InterruptedException {
-    for (String name : targets.keySet()) {
-      fence(name, tokens);
+  /// @param others tokens that all of them reject as well
+  void restoreFences(FencingTokens others) throws IOException, InterruptedException {
+    for (Map.Entry<String, TableBackup> target : targets.entrySet()) {
+      fence(target.getKey(), RestoredFences.of(target.getValue()).merge(others));
     }
   }
 

@@ -5,6 +5,7 @@ import dev.gamut.backup.repository.BackupSelector.Selection;
 import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest.SavedFences;
 import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.base.Text;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Refusal;
@@ -13,12 +14,22 @@ import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.RestoreStep;
 import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /// Relates the fencing tokens in a backup to those that the target cluster issues. A table that
 /// remembered higher tokens than the cluster issues would reject every lock holder.
+///
+/// A write can carry any number as its token. One that no cluster can have issued is *foreign*: it
+/// still fences its own lock, but does not raise the tokens that the target cluster issues.
 public final class RestoredFences {
+  /// Tokens start at the time of a restore in milliseconds, and rise by one with each log entry. A
+  /// bound that grows faster than they do is never reached, not even by a cluster that starts just
+  /// below it. It excludes timestamps in microseconds, and stays far below 2^53.
+  private static final long TOKENS_A_MILLISECOND_MAX = 100;
+
   private RestoredFences() {}
 
   static FencingTokens of(TableBackup table) {
@@ -49,10 +60,49 @@ public final class RestoredFences {
     return Math.max(System.currentTimeMillis(), highest(tables) + 1);
   }
 
+  private static boolean isForeign(long token) {
+    return token > TOKENS_A_MILLISECOND_MAX * LocksTable.originFor(System.currentTimeMillis());
+  }
+
+  /// Returns a note for the operator if a table has foreign tokens, and otherwise null.
+  ///
+  /// @param areOmitted whether the table is restored [#withoutForeign]
+  public static @Nullable String noteOnForeign(TableBackup table, boolean areOmitted) {
+    return table.fences().tokens().entrySet().stream()
+        .filter(each -> isForeign(each.getValue()))
+        .findFirst()
+        .map(
+            each ->
+                Text.format(
+                    "table %s has fencing tokens that no cluster has issued, such as %s:%d; %s",
+                    table.name(),
+                    Text.visible(each.getKey()),
+                    each.getValue(),
+                    areOmitted
+                        ? "they are omitted"
+                        : "it rejects lower tokens of those locks, unless it is restored with"
+                            + " --skip-fences"))
+        .orElse(null);
+  }
+
+  /// Returns tokens without the foreign ones.
+  public static FencingTokens withoutForeign(FencingTokens all) {
+    SortedMap<String, Long> issued = new TreeMap<>(all.tokens());
+    issued.values().removeIf(RestoredFences::isForeign);
+    return new FencingTokens(isForeign(all.floor()) ? 0 : all.floor(), issued);
+  }
+
+  /// Returns a table without its foreign tokens.
+  public static TableBackup withoutForeign(TableBackup table) {
+    FencingTokens issued = withoutForeign(of(table));
+    return table.with(new SavedFences(issued.floor(), issued.tokens()));
+  }
+
   private static long highest(Collection<TableBackup> tables) {
     return tables.stream()
         .map(TableBackup::fences)
         .flatMapToLong(RestoredFences::tokens)
+        .filter(token -> !isForeign(token))
         .max()
         .orElse(0);
   }

@@ -125,7 +125,8 @@ public final class RestoreCommand extends DataCommand {
       names = "--skip-fences",
       description =
           "Restore named tables even if fencing tokens cannot be carried over, so that the tables"
-              + " may accept writes of earlier lock holders.")
+              + " may accept writes of earlier lock holders. Also omits tokens that no cluster has"
+              + " issued.")
   private boolean skipsFences;
 
   @Option(names = "--list", description = "List the restores that are running or were interrupted.")
@@ -232,6 +233,13 @@ public final class RestoreCommand extends DataCommand {
         "cannot restore atomically");
     // Before anything is staged: building a global index creates the lock table.
     boolean hasFences = !isOfCluster && acceptsFences(calls, run, backup, targets);
+    if (isOfCluster || hasFences) {
+      backup.manifest().tables().stream()
+          .filter(table -> isOfCluster || names.contains(table.name()))
+          .map(table -> RestoredFences.noteOnForeign(table, skipsFences))
+          .filter(Objects::nonNull)
+          .forEach(run::note);
+    }
     Map<String, String> kept = Map.of();
     try {
       if (isOfCluster) {
@@ -306,7 +314,7 @@ public final class RestoreCommand extends DataCommand {
       TableBackup table = Objects.requireNonNull(manifest.table(name));
       // A table of which nothing was read is not an empty table.
       if (table.status() != Manifest.Status.MISSING) {
-        targets.put(nameFor(name), table);
+        targets.put(nameFor(name), skipsFences ? RestoredFences.withoutForeign(table) : table);
       }
     }
     return targets;
@@ -405,7 +413,8 @@ public final class RestoreCommand extends DataCommand {
   private FencingTokens currentFences(RestoreCalls calls, RestoreRun run, String name)
       throws InterruptedException {
     try {
-      return Snapshots.fences(calls.client(), name);
+      FencingTokens current = Snapshots.fences(calls.client(), name);
+      return skipsFences ? RestoredFences.withoutForeign(current) : current;
     } catch (BackupException failure) {
       if (!skipsFences) {
         throw BackupException.unavailable(

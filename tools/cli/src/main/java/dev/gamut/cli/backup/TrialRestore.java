@@ -6,6 +6,7 @@ import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.Pieces;
 import dev.gamut.backup.repository.SavedItems;
+import dev.gamut.backup.restore.ClusterRestore;
 import dev.gamut.backup.restore.RestoreCalls;
 import dev.gamut.backup.restore.RestoreRun;
 import dev.gamut.base.Bytes;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// Restores a backup into a cluster that lives only for that, and compares every item.
 final class TrialRestore {
   private static final String PREFIX = "gamut-trial";
+  private static final String ID = "trial";
   private static final int BATCH = 500;
   private static final long SOON_MILLIS = 600_000;
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -63,18 +65,18 @@ final class TrialRestore {
         TcpClient client = cluster.connect()) {
       Map<String, TableBackup> tables = new LinkedHashMap<>();
       manifest.tables().forEach(table -> tables.put(table.name(), table));
-      RestoreRun restore =
-          new RestoreRun(
-              new RestoreCalls(
-                  new CommandClient(
-                      client, new ConnectionOptions("", List.of(), null, TIMEOUT_NANOS / 1e9))),
-              pieces,
-              "trial",
-              tables,
-              output);
-      restore.prepare();
-      restore.restoreFences();
-      restore.publish(false);
+      RestoreCalls calls =
+          new RestoreCalls(
+              new CommandClient(
+                  client, new ConnectionOptions("", List.of(), null, TIMEOUT_NANOS / 1e9)));
+      RestoreRun restore = new RestoreRun(calls, pieces, ID, tables, output);
+      if (manifest.isOfCluster()) {
+        new ClusterRestore(calls, restore, ID, manifest).restore();
+      } else {
+        restore.prepare();
+        restore.restoreFences();
+        restore.publish(false);
+      }
       List<String> faults = new ArrayList<>();
       for (TableBackup table : manifest.tables()) {
         TableFaults ofTable = new TableFaults(table.name());

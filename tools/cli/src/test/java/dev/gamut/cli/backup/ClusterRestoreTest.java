@@ -227,4 +227,28 @@ final class ClusterRestoreTest {
     assertTrue(run.out().contains("\"complete\":false"), run.out());
     assertFalse(on.items("thumbs").isEmpty());
   }
+
+  @Test
+  void aTokenThatNoClusterHasIssuedFencesOnlyItsOwnLock(@TempDir Path folder) {
+    String location = folder.resolve("foreign").toString();
+    try (var lost = new RestoreFixture(EmbeddedConfig.inMemory())) {
+      Table table = lost.client().createTable(TableSpec.consensus("t").withPartitions(1));
+      var _ = table.put("k", "1", WriteOptions.DEFAULT.fencedBy("x", Long.MAX_VALUE));
+      var _ = table.put("k", "2", WriteOptions.DEFAULT.fencedBy("y", (1L << 53) - 1));
+      lost.run("backup", location);
+    }
+    assertEquals(0, Run.gamut("backup", "check", location, "--trial").exit());
+    on.run("restore", location, "t", "--as", "named");
+    assertTrue(token(on) < 1L << 50);
+    on.client().dropTable("named");
+
+    assertTrue(on.run("restore", location, "--cluster").err().contains("no cluster has issued"));
+    long token = token(on);
+    assertTrue(token < 1L << 50);
+    on.run("put", "t", "k", "3", "--fenced-by", "job:" + token);
+    assertEquals(1, on.attempt("put", "t", "k", "4", "--fenced-by", "x:" + token).exit());
+
+    on.run("restore", location, "t", "--replace", "--skip-fences");
+    on.run("put", "t", "k", "4", "--fenced-by", "x:" + token);
+  }
 }
