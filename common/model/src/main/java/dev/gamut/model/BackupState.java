@@ -42,8 +42,9 @@ public record BackupState(
         || schedule.isContinuous() != next.isContinuous()) {
       return new BackupState(next, nowMillis, BackupStatus.NONE, tracksChanges);
     }
-    BackupStatus kept = next.equals(schedule) ? status : status.updatedBy(BackupStatus.NONE);
-    return new BackupState(next, sinceMillis, kept, tracksChanges);
+    return next.equals(schedule)
+        ? this
+        : new BackupState(next, nowMillis, status.updatedBy(BackupStatus.NONE), tracksChanges);
   }
 
   public BackupState tracking(boolean isOn) {

@@ -3,6 +3,7 @@ package dev.gamut.backup.archive;
 import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.read.BackupJob;
 import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.PieceWriter;
 import dev.gamut.backup.repository.PruneRun;
 import dev.gamut.backup.repository.Retention;
 import dev.gamut.backup.storage.BackupStorage;
@@ -93,9 +94,15 @@ final class BackupWorker implements AutoCloseable {
   }
 
   /// Starts a backup, unless the worker is busy or waits after a failure.
-  void backUp(BackupJob.Owner owner) {
+  ///
+  /// @param verifiesAll whether the checksums of all reused chunks are verified, also those of
+  ///   tables that are read incrementally
+  void backUp(BackupJob.Owner owner, boolean verifiesAll) {
     if (running == null && backups.mayStart()) {
-      running = thread.submit(() -> backups.ended(logged(runBackup(owner))));
+      var options =
+          new BackupJob.Options(
+              List.of(), false, false, verifiesAll ? PieceWriter.Verify.checksum : null);
+      running = thread.submit(() -> backups.ended(logged(runBackup(owner, options))));
     }
   }
 
@@ -119,12 +126,11 @@ final class BackupWorker implements AutoCloseable {
     return error;
   }
 
-  private String runBackup(BackupJob.Owner owner) {
+  private String runBackup(BackupJob.Owner owner, BackupJob.Options options) {
     hasThrown = true;
     try (ClusterClient client = host.connect(Priority.BATCH);
         Backups repository = ScheduleRepository.reopen(schedule, BackupStorage.Access.BACKUP)) {
-      BackupJob.Done done =
-          new BackupJob(client, repository, BackupJob.Options.DEFAULT, _ -> {}).run(owner);
+      BackupJob.Done done = new BackupJob(client, repository, options, _ -> {}).run(owner);
       hasThrown = false;
       host.info(
           LogLine.of(
@@ -162,7 +168,7 @@ final class BackupWorker implements AutoCloseable {
               plan.freedBytes()));
       List<String> damaged = plan.decision().damaged();
       return damaged.isEmpty() ? "" : damaged.getFirst() + " is missing or damaged";
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | OutOfMemoryError e) {
       return "cannot delete expired backups: " + ScheduleRun.describe(e);
     }
   }

@@ -16,6 +16,7 @@ import dev.gamut.base.LogLine;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.BackupSchedule;
+import dev.gamut.model.BackupState;
 import dev.gamut.model.BackupStatus;
 import dev.gamut.model.Priority;
 import dev.gamut.wire.BackupChange;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs a backup schedule for as long as a node holds its lock: takes restore points, starts
 /// backups when they are due or a table needs a new base, and reports the status to the catalog.
+///
+/// A continuous schedule starts with a new base backup each time it is set, so that an operator can
+/// make later restore points independent of damaged files.
 ///
 /// Everything that a successor needs is in the repository. A node that keeps failing ends its run,
 /// so that another node, whose credentials or network may work, can try.
@@ -66,6 +70,13 @@ public final class ScheduleRun {
   private int failedPoints;
   private boolean hasPoint;
   private boolean needsBase;
+
+  /// Whether the base backup with which the schedule starts is still to be taken.
+  private boolean needsFirstBase;
+
+  /// The time of the backup that the first base replaces.
+  private final long earlierBackupMillis;
+
   private List<Integer> withoutBase = List.of();
   private long prunedAfterMillis = -1;
   private long lastBackupMillis;
@@ -75,7 +86,7 @@ public final class ScheduleRun {
       BackupSchedule schedule,
       ClusterClient client,
       ScheduleRepository repository,
-      String lastError)
+      BackupState state)
       throws IOException, InterruptedException {
     this.host = host;
     this.schedule = schedule;
@@ -103,21 +114,27 @@ public final class ScheduleRun {
     for (Backups.Saved base : repository.archive(lineage).bases()) {
       requireNonNull(base.manifest().link()).readUntil().values().forEach(archiver::advanceTo);
     }
+    earlierBackupMillis = lastBackupMillis;
+    // A status without a node does not depend on clocks, but does not survive a failover.
+    needsFirstBase =
+        schedule.isContinuous()
+            && (state.status().node().isEmpty() || lastBackupMillis < state.sinceMillis());
+    String lastError = state.status().error();
     pointError = schedule.isContinuous() ? lastError : "";
     worker = new BackupWorker(host, schedule, isDue() ? lastError : "");
   }
 
   /// Returns when the node has lost the schedule, or has reported that it cannot run it.
   ///
-  /// @param last the status in the catalog
-  public static void run(ScheduleHost host, BackupSchedule schedule, BackupStatus last)
+  /// @param state as in the catalog
+  public static void run(ScheduleHost host, BackupSchedule schedule, BackupState state)
       throws InterruptedException {
     try (ClusterClient client = host.connect(Priority.INTERACTIVE)) {
       try (ScheduleRepository repository =
-          new ScheduleRepository(schedule, last.backupMillis() > 0)) {
+          new ScheduleRepository(schedule, state.status().backupMillis() > 0)) {
         new BackupJob(client, repository.backups(), BackupJob.Options.DEFAULT, _ -> {}).admit();
-        new ScheduleRun(host, schedule, client, repository, last.error()).loop();
-      } catch (IOException | RuntimeException | LinkageError e) {
+        new ScheduleRun(host, schedule, client, repository, state).loop();
+      } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError e) {
         if (host.isCurrent()) {
           host.warn(LogLine.of("backup-failed", "reason", describe(e)));
           boolean _ =
@@ -135,8 +152,9 @@ public final class ScheduleRun {
         if (worker.hasEnded()) {
           refreshBackups();
           // A table whose base has just been taken is restorable from the next point on.
-          nextPointNanos = needsBase ? System.nanoTime() : nextPointNanos;
+          nextPointNanos = needsBase || needsFirstBase ? System.nanoTime() : nextPointNanos;
           needsBase = false;
+          needsFirstBase &= lastBackupMillis == earlierBackupMillis;
         }
         if (schedule.isContinuous() && System.nanoTime() - nextPointNanos >= 0) {
           takePoint();
@@ -236,12 +254,12 @@ public final class ScheduleRun {
   }
 
   private boolean isDue() {
-    return Math.abs(host.millis() - lastBackupMillis) >= schedule.everyMillis();
+    return needsFirstBase || Math.abs(host.millis() - lastBackupMillis) >= schedule.everyMillis();
   }
 
   private void startWork() {
     if ((needsBase || isDue()) && (hasPoint || !schedule.isContinuous())) {
-      worker.backUp(new Owner());
+      worker.backUp(new Owner(), needsFirstBase);
     }
     long horizon = host.millis() - schedule.keepMillis();
 
@@ -279,8 +297,10 @@ public final class ScheduleRun {
             .filter(each -> !each.isEmpty())
             .findFirst()
             .orElse("");
+    // `schedule set --wait` waits for a new time, which is sent with the first point after it.
+    long backupMillis = needsFirstBase ? 0 : lastBackupMillis;
     BackupStatus status =
-        new BackupStatus(host.name(), true, lastBackupMillis, completeMillis, 0, 0, error);
+        new BackupStatus(host.name(), true, backupMillis, completeMillis, 0, 0, error);
     if (!status.equals(reported) && host.isCurrent() && send(client, schedule, status)) {
       reported = status;
     }

@@ -84,7 +84,7 @@ public final class BackupScheduler implements AutoCloseable {
       try (HeldLock held = lock.view().isPresent() ? null : lock.tryAcquire().orElse(null)) {
         if (held != null) {
           Host host = new Host(schedule, held);
-          ScheduleRun.run(host, schedule, node.catalog().backups().status());
+          ScheduleRun.run(host, schedule, node.catalog().backups());
           hasFailed = host.isCurrent();
         }
       } catch (GamutException e) {

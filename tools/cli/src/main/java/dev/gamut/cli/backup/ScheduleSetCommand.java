@@ -31,6 +31,7 @@ import picocli.CommandLine.Option;
           + " credentials, and read the key file from their own disks."
           + " The command waits until a node"
           + " has opened the location. If it cannot, the previous schedule stays in effect."
+          + " With --continuous, the schedule starts with a new backup each time it is set."
     },
     footer = {
       "",
@@ -96,7 +97,8 @@ final class ScheduleSetCommand extends DataCommand {
   public ExitCode run(TcpClient client) throws InterruptedException {
     BackupSchedule schedule = schedule();
     requireReachable(client.catalog(connection.timeoutNanos()).members());
-    BackupSchedule previous = ScheduleCommand.state(client, connection).schedule();
+    BackupState before = ScheduleCommand.state(client, connection);
+    BackupSchedule previous = before.schedule();
     ScheduleCommand.change(client, connection, new BackupChange.SetSchedule(schedule));
     long started = System.nanoTime();
     BackupState state =
@@ -126,7 +128,9 @@ final class ScheduleSetCommand extends DataCommand {
               status ->
                   !status.error().isEmpty()
                       || (status.backupMillis() > 0
-                          && (!isContinuous || status.pointMillis() > 0)));
+                          && (!isContinuous
+                              || (status.pointMillis() > 0
+                                  && status.backupMillis() != before.status().backupMillis()))));
     }
     ScheduleCommand.print(output, state);
     return waits && !state.status().error().isEmpty() ? ExitCode.UNAVAILABLE : ExitCode.DONE;
