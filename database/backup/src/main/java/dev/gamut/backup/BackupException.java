@@ -26,9 +26,16 @@ public final class BackupException extends RuntimeException {
   private final Kind kind;
   private final String remedy;
   private final @Nullable Refusal refusal;
+  private final @Nullable String file;
 
   private BackupException(Kind kind, String message, String remedy, @Nullable Refusal refusal) {
+    this(kind, message, remedy, refusal, null);
+  }
+
+  private BackupException(
+      Kind kind, String message, String remedy, @Nullable Refusal refusal, @Nullable String file) {
     super(message);
+    this.file = file;
     this.kind = kind;
     this.remedy = remedy;
     this.refusal = refusal;
@@ -36,6 +43,11 @@ public final class BackupException extends RuntimeException {
 
   public static BackupException refused(String message, String remedy) {
     return new BackupException(Kind.REFUSED, message, remedy, null);
+  }
+
+  /// Returns a failure because a file of the repository is missing or damaged.
+  public static BackupException damaged(String file, String message, String remedy) {
+    return new BackupException(Kind.REFUSED, message, remedy, null, file);
   }
 
   public static BackupException usage(String message, String remedy) {
@@ -68,7 +80,7 @@ public final class BackupException extends RuntimeException {
   /// Returns this failure with an additional line in its remedy.
   public BackupException adding(String more) {
     return new BackupException(
-        kind, text(), remedy.isEmpty() ? more : remedy + "\n" + more, refusal);
+        kind, text(), remedy.isEmpty() ? more : remedy + "\n" + more, refusal, file);
   }
 
   public Kind kind() {
@@ -83,6 +95,11 @@ public final class BackupException extends RuntimeException {
   /// Returns the error code of the cluster, or null if the failure is not one of its replies.
   public @Nullable Refusal refusal() {
     return refusal;
+  }
+
+  /// Returns the missing or damaged file that caused the failure, or null for any other cause.
+  public @Nullable String file() {
+    return file;
   }
 
   public String text() {

@@ -180,8 +180,8 @@ public final class Backups implements AutoCloseable {
   }
 
   static BackupException damaged(String file, String why) {
-    return BackupException.refused(
-        file + " is damaged: " + why, "Use another backup, and check the storage.");
+    return BackupException.damaged(
+        file, file + " is damaged: " + why, "Use another backup, and check the storage.");
   }
 
   @Override

@@ -81,7 +81,8 @@ public final class Pieces {
     byte[] stored = cached != null ? cached : read(piece.file(), piece);
     byte[] bytes = stored != null ? stored : read(Layout.quarantined(piece.digest()), piece);
     if (bytes == null) {
-      throw BackupException.refused(
+      throw BackupException.damaged(
+          piece.file(),
           piece.file() + " is missing from " + storage.location(),
           "Use another backup. Check whether `gamut backup prune` has just deleted this one, or a"
               + " lifecycle rule of the bucket expires old objects.");

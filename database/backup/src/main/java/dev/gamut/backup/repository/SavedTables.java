@@ -3,12 +3,10 @@ package dev.gamut.backup.repository;
 import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.backup.repository.BackupSelector.Incomplete;
 import dev.gamut.backup.repository.BackupSelector.Selection;
-import dev.gamut.backup.repository.Manifest.TableBackup;
 import java.io.IOException;
 import java.time.ZonedDateTime;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the tables in a backup repository without restoring them.
@@ -51,18 +49,17 @@ public final class SavedTables implements AutoCloseable {
 
   /// Reads one of the selected tables.
   public void read(Selection selection, String table, Reader each) throws IOException {
-    TableBackup saved = Objects.requireNonNull(selection.manifest().table(table), table);
     // An item is tracked as deleted only some time after it has expired.
     long millis = selection.manifest().cut();
-    try (SavedItems items = SavedItems.open(new Pieces(backups.storage()), saved, _ -> {})) {
-      for (SavedItems.Batch batch = items.next(); batch != null; batch = items.next()) {
-        for (ExportedItem item : batch.items()) {
-          if (!item.values().stream().allMatch(value -> value.isGoneAt(millis))) {
-            each.take(item);
-          }
-        }
-      }
-    }
+    new BaseFallback(backups, _ -> {})
+        .read(
+            selection,
+            table,
+            (item, _) -> {
+              if (!item.values().stream().allMatch(value -> value.isGoneAt(millis))) {
+                each.take(item);
+              }
+            });
   }
 
   @Override

@@ -96,10 +96,12 @@ public final class RestoreRun {
         + saved.name();
   }
 
-  /// Returns whether an earlier run of this restore has published a table.
+  /// Returns whether an earlier run of this restore has published a table, from whichever base.
   public boolean hasPublished(Table table) {
     TableBackup saved = targets.get(table.name());
-    return saved != null && TableRestore.source(table.spec()).equals(source(saved));
+    return saved != null
+        && backupOf(table).equals(backup)
+        && savedNameOf(table).equals(saved.name());
   }
 
   /// Continues an earlier run that has published its tables, whatever has become of them since.

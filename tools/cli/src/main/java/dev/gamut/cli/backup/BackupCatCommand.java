@@ -1,12 +1,9 @@
 package dev.gamut.cli.backup;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.gamut.backup.repository.BackupSelector;
 import dev.gamut.backup.repository.BackupSelector.Selection;
 import dev.gamut.backup.repository.Backups;
-import dev.gamut.backup.repository.Pieces;
-import dev.gamut.backup.repository.SavedItems;
+import dev.gamut.backup.repository.BaseFallback;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.cli.ExitCode;
 import java.io.IOException;
@@ -36,6 +33,8 @@ import picocli.CommandLine.Parameters;
           + " incomplete, or the location cannot be read."
     })
 final class BackupCatCommand extends RepositoryCommand {
+  private static final int OUTPUT_BYTES = 1 << 20;
+
   @Parameters(index = "1", paramLabel = "TABLE", description = "The table name.")
   private String table = "";
 
@@ -55,17 +54,17 @@ final class BackupCatCommand extends RepositoryCommand {
             .forTables(List.of(table), null);
     selection.skipped().forEach(output::progress);
     output.progress("reading " + at.describe(selection));
-    try (SavedItems items =
-        SavedItems.open(
-            new Pieces(backups.storage()),
-            requireNonNull(selection.manifest().table(table)),
-            _ -> {})) {
-      for (SavedItems.Batch batch = items.next(); batch != null; batch = items.next()) {
-        ByteWriter lines = new ByteWriter();
-        batch.lines().forEach(line -> lines.raw(line).u8('\n'));
-        output.write(lines.take());
-      }
-    }
+    ByteWriter lines = new ByteWriter();
+    new BaseFallback(backups, output::progress)
+        .read(
+            selection,
+            table,
+            (_, line) -> {
+              if (lines.raw(line).u8('\n').size() >= OUTPUT_BYTES) {
+                output.write(lines.take());
+              }
+            });
+    output.write(lines.take());
     selection.missing().forEach(each -> output.progress("missing: " + each));
     return selection.missing().isEmpty() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
   }

@@ -6,6 +6,7 @@ import dev.gamut.backup.repository.BackupSelector;
 import dev.gamut.backup.repository.BackupSelector.Incomplete;
 import dev.gamut.backup.repository.BackupSelector.Selection;
 import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.BaseFallback;
 import dev.gamut.backup.repository.ChunkCache;
 import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest;
@@ -153,8 +154,20 @@ public final class RestoreCommand extends DataCommand {
     }
     try (Backups backups = key.open(location, BackupStorage.Access.READ, output::progress);
         ChunkCache cache = new ChunkCache()) {
-      return restore(
-          calls, backups, new Pieces(backups.storage(), names.size() == 1 ? null : cache));
+      Pieces pieces = new Pieces(backups.storage(), names.size() == 1 ? null : cache);
+      Selection backup = select(backups, calls.catalog());
+      backup.skipped().forEach(output::progress);
+      if (backup.isPoint()) {
+        output.progress("using " + at.describe(backup));
+      }
+      BaseFallback fallback = new BaseFallback(backups, output::progress);
+      while (true) {
+        try {
+          return restore(calls, backup, pieces);
+        } catch (BackupException failure) {
+          backup = fallback.after(failure, backup);
+        }
+      }
     } finally {
       output.endProgress();
     }
@@ -211,14 +224,9 @@ public final class RestoreCommand extends DataCommand {
     }
   }
 
-  private ExitCode restore(RestoreCalls calls, Backups backups, Pieces pieces)
+  private ExitCode restore(RestoreCalls calls, Selection backup, Pieces pieces)
       throws IOException, InterruptedException {
     Catalog catalog = calls.catalog();
-    Selection backup = select(backups, catalog);
-    backup.skipped().forEach(output::progress);
-    if (backup.isPoint()) {
-      output.progress("using " + at.describe(backup));
-    }
     Map<String, TableBackup> targets = targets(backup.manifest());
     RestoreRun run = new RestoreRun(calls, pieces, backup.id(), targets, output);
     ClusterRestore cluster = new ClusterRestore(calls, run, backup.id(), backup.manifest());
@@ -252,6 +260,11 @@ public final class RestoreCommand extends DataCommand {
         kept = restoreTables(calls, run, targets, hasFences);
       }
     } catch (BackupException failure) {
+      if (failure.file() != null) {
+        throw failure.adding(
+            "The restore is unfinished, and continues only if the file is repaired. `gamut restore"
+                + " --abandon` removes what was loaded.");
+      }
       throw failure.refusal() == Refusal.FORBIDDEN ? failure : failure.adding(resume(backup));
     } catch (IOException failure) {
       output.progress("The restore is unfinished. " + resume(backup));
