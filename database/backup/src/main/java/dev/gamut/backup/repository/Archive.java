@@ -1,6 +1,7 @@
 package dev.gamut.backup.repository;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
 import dev.gamut.backup.BackupException;
@@ -99,6 +100,11 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
       ids = from < toMillis ? ids(from, toMillis) : ids;
     }
     return ids.isEmpty() ? null : ids.getLast();
+  }
+
+  /// Returns the id of the last point, or an empty string, whose time is 0, if there is none.
+  String end() throws IOException {
+    return requireNonNullElse(lastBefore(Long.MAX_VALUE), "");
   }
 
   /// @throws BackupException if the point is missing or damaged

@@ -1,7 +1,5 @@
 package dev.gamut.backup.repository;
 
-import static java.util.Objects.requireNonNullElse;
-
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Backups.Saved;
 import dev.gamut.backup.storage.Layout;
@@ -33,7 +31,7 @@ public final class BackupSelector {
   }
 
   /// @param missing what the backup lacks of the requested data; a command then exits with 4
-  /// @param skipped for display: each newer backup that was not chosen, and why
+  /// @param skipped for display: the newer backups and restore points that were not chosen, and why
   /// @param startedMillis see [RestorePoint#startedMillis]; 0 for a backup
   public record Selection(
       String id,
@@ -43,6 +41,10 @@ public final class BackupSelector {
       long startedMillis) {
     public boolean isPoint() {
       return startedMillis > 0;
+    }
+
+    private Selection skipping(List<String> others) {
+      return new Selection(id, manifest, missing, others, startedMillis);
     }
   }
 
@@ -75,6 +77,23 @@ public final class BackupSelector {
     return select(null, null);
   }
 
+  /// Returns what [#forCluster] chooses, or, where it asks for an id, the newest state of each
+  /// cluster. The result is empty if there is no backup of a whole cluster.
+  public List<Selection> forEachCluster() throws IOException {
+    Backups.Inventory inventory = inventory();
+    List<Saved> candidates = ofCluster(inventory);
+    if (candidates.isEmpty()) {
+      return List.of();
+    }
+    List<Archive> archives = Archive.of(backups, inventory.readable());
+    PointSelector points = new PointSelector(archives, null, null, incomplete == Incomplete.ALLOW);
+    List<Selection> all = new ArrayList<>();
+    for (List<Saved> history : Histories.of(candidates, archives)) {
+      all.add(choose(inventory, history, Manifest::missing, points));
+    }
+    return all;
+  }
+
   /// Chooses a backup that contains all the named tables.
   ///
   /// @param reader the cluster that the command is connected to, whose own history is preferred
@@ -86,6 +105,14 @@ public final class BackupSelector {
   /// Returns whether an id is that of a backup or a restore point.
   public static boolean exists(Backups backups, String id) throws IOException {
     return backups.ids().contains(id) || archiveWith(backups, id) != null;
+  }
+
+  /// Returns whether the cluster that wrote a selection has archived restore points.
+  public boolean isArchived(Selection selection) throws IOException {
+    String name = selection.manifest().lineage().archive();
+    return selection.isPoint()
+        || Archive.of(backups, backups.outlines().readable()).stream()
+            .anyMatch(archive -> archive.name().equals(name));
   }
 
   private static @Nullable Archive archiveWith(Backups backups, String point) throws IOException {
@@ -120,43 +147,14 @@ public final class BackupSelector {
                 .anyMatch(each -> each.manifest().tableNames().containsAll(tables));
     Selection renamed = isInBackup ? null : points.latest(null);
     if (renamed != null) {
-      return renamed;
+      return renamed.skipping(points.skippedBy(renamed.manifest()));
     }
-    Selection backup =
-        tables == null ? backupOfCluster(inventory) : backupOfTables(inventory, tables, reader);
-    try {
-      return requireNonNullElse(points.latest(backup.manifest()), backup);
-    } catch (BackupException failure) {
-      throw failure.adding(
-          "To use an earlier restore point, add --at TIME. To use the last backup, specify its"
-              + " id: "
-              + backup.id());
-    }
-  }
-
-  private Selection backupOfCluster(Backups.Inventory inventory) throws IOException {
     List<Saved> candidates =
-        inventory.readable().stream()
-            .filter(each -> id != null || each.manifest().isOfCluster())
-            .toList();
-    List<Saved> withTables =
-        candidates.stream().filter(each -> !each.manifest().tables().isEmpty()).toList();
-    if (candidates.isEmpty()) {
-      requireReadable(inventory, "");
-      throw BackupException.refused(
-          "there is no backup of all tables in " + backups.storage().location(),
-          backups.listHint());
-    }
-    return choose(inventory, withTables.isEmpty() ? candidates : withTables, Manifest::missing);
-  }
-
-  private Selection backupOfTables(
-      Backups.Inventory inventory, Collection<String> tables, @Nullable Lineage reader)
-      throws IOException {
-    List<Saved> candidates =
-        inventory.readable().stream()
-            .filter(each -> each.manifest().tableNames().containsAll(tables))
-            .toList();
+        tables == null
+            ? ofCluster(inventory)
+            : inventory.readable().stream()
+                .filter(each -> each.manifest().tableNames().containsAll(tables))
+                .toList();
     if (candidates.isEmpty()) {
       requireReadable(inventory, "");
       throw notFound(tables, inventory);
@@ -165,8 +163,24 @@ public final class BackupSelector {
         candidates.stream()
             .filter(each -> reader != null && reader.descendsFrom(each.id(), each.manifest()))
             .toList();
-    return choose(
-        inventory, own.isEmpty() ? candidates : own, manifest -> manifest.missing(tables));
+    List<List<Saved>> histories =
+        own.isEmpty() ? Histories.of(candidates, archives) : Histories.of(own, List.of());
+    Function<Manifest, List<String>> missing =
+        manifest -> tables == null ? manifest.missing() : manifest.missing(tables);
+    if (histories.size() > 1) {
+      throw ambiguous(histories, missing, points);
+    }
+    return choose(inventory, histories.getFirst(), missing, points);
+  }
+
+  private List<Saved> ofCluster(Backups.Inventory inventory) {
+    List<Saved> candidates =
+        inventory.readable().stream()
+            .filter(each -> id != null || each.manifest().isOfCluster())
+            .toList();
+    List<Saved> withTables =
+        candidates.stream().filter(each -> !each.manifest().tables().isEmpty()).toList();
+    return withTables.isEmpty() ? candidates : withTables;
   }
 
   /// Returns the names of the tables in the backups that can be chosen.
@@ -204,77 +218,81 @@ public final class BackupSelector {
         List.of(only), List.of(new Saved(only, backups.read(only))), Map.of());
   }
 
+  /// Returns the newest suitable backup of one history, or a later restore point.
   private Selection choose(
-      Backups.Inventory inventory, List<Saved> candidates, Function<Manifest, List<String>> missing)
+      Backups.Inventory inventory,
+      List<Saved> history,
+      Function<Manifest, List<String>> missing,
+      PointSelector points)
       throws IOException {
-    requireOneHistory(candidates);
-    List<Saved> complete =
-        candidates.stream().filter(each -> missing.apply(each.manifest()).isEmpty()).toList();
-    Saved chosen =
-        incomplete == Incomplete.ALLOW || complete.isEmpty()
-            ? candidates.getLast()
-            : complete.getLast();
-    requireReadable(inventory, chosen.id());
-    List<String> lacks = missing.apply(chosen.manifest());
+    Saved backup = newest(history, missing);
+    requireReadable(inventory, backup.id());
+    List<String> lacks = missing.apply(backup.manifest());
     if (incomplete == Incomplete.REJECT && !lacks.isEmpty()) {
       throw BackupException.refused(
-          Text.format("backup %s is incomplete: %s", chosen.id(), String.join("; ", lacks)),
+          Text.format("backup %s is incomplete: %s", backup.id(), String.join("; ", lacks)),
           "Add --allow-incomplete to restore what it contains. " + backups.listHint());
+    }
+    Selection chosen;
+    try {
+      chosen = points.latest(backup.manifest());
+    } catch (BackupException failure) {
+      throw failure.adding(
+          "To use an earlier restore point, add --at TIME. To use the last backup, specify its"
+              + " id: "
+              + backup.id());
+    }
+    if (chosen == null) {
+      Manifest whole = id == null ? backups.read(backup.id()) : backup.manifest();
+      chosen = new Selection(backup.id(), whole, lacks, List.of(), 0);
     }
     List<String> skipped = new ArrayList<>();
     for (Saved each : inventory.readable()) {
-      if (each.id().compareTo(chosen.id()) > 0) {
+      if (each.id().compareTo(backup.id()) > 0 && each.id().compareTo(chosen.id()) > 0) {
         String why =
-            candidates.contains(each)
+            history.contains(each)
                 ? "it is incomplete: " + String.join("; ", missing.apply(each.manifest()))
-                : isSameCluster(chosen, each)
+                : Histories.isSameCluster(backup, each)
                     ? "it does not contain the requested tables"
                     : "it belongs to cluster " + each.manifest().lineage().label();
         skipped.add("skipped the newer backup " + each.id() + ": " + why);
       }
     }
-    Manifest whole = id == null ? backups.read(chosen.id()) : chosen.manifest();
-    return new Selection(chosen.id(), whole, lacks, skipped, 0);
+    skipped.addAll(points.skippedBy(chosen.manifest()));
+    return chosen.skipping(skipped);
   }
 
-  /// Fails if the candidates come from unrelated clusters, or from clusters that ran side by side,
-  /// such as production and a copy restored from it.
-  private void requireOneHistory(List<Saved> candidates) {
-    List<Saved> newestByCluster = new ArrayList<>();
-    Saved previous = candidates.getFirst();
-    boolean isAmbiguous = false;
-    for (Saved each : candidates) {
-      boolean isKnown = newestByCluster.removeIf(other -> isSameCluster(each, other));
-      if (!isSameCluster(each, previous)) {
-        isAmbiguous |=
-            isKnown || !each.manifest().lineage().isRelatedTo(previous.manifest().lineage());
-      }
-      newestByCluster.add(each);
-      previous = each;
-    }
-    if (isAmbiguous) {
-      StringBuilder remedy = new StringBuilder("Specify a backup by its id. The newest of each:");
-      for (Saved each : newestByCluster) {
-        remedy.append(
-            Text.format(
-                "\n  %s  cluster %s, %s, %,d items",
-                each.id(),
-                each.manifest().lineage().label(),
-                Text.count(each.manifest().tables().size(), "table"),
-                each.manifest().items()));
-      }
-      throw BackupException.refused(
+  private Saved newest(List<Saved> history, Function<Manifest, List<String>> missing) {
+    List<Saved> complete =
+        history.stream().filter(each -> missing.apply(each.manifest()).isEmpty()).toList();
+    return (incomplete == Incomplete.ALLOW || complete.isEmpty() ? history : complete).getLast();
+  }
+
+  private BackupException ambiguous(
+      List<List<Saved>> histories, Function<Manifest, List<String>> missing, PointSelector points)
+      throws IOException {
+    StringBuilder remedy =
+        new StringBuilder("Specify a backup or restore point by its id. The newest of each:");
+    for (List<Saved> history : histories) {
+      Saved backup = newest(history, missing);
+      Lineage lineage = backup.manifest().lineage();
+      String latest = points.latestId(backup);
+      remedy.append(
           Text.format(
-              "%s contains backups of %d clusters",
-              backups.storage().location(), newestByCluster.size()),
-          remedy.toString());
+              "\n  %s  cluster %s%s, %s%s, %,d items",
+              latest,
+              lineage.label(),
+              lineage.ancestors().isEmpty()
+                  ? ""
+                  : ", restored from " + lineage.ancestors().getLast().backup(),
+              latest.equals(backup.id()) ? "" : "a restore point after a backup of ",
+              Text.count(backup.manifest().tables().size(), "table"),
+              backup.manifest().items()));
     }
-  }
-
-  private static boolean isSameCluster(Saved one, Saved other) {
-    Lineage first = one.manifest().lineage();
-    Lineage second = other.manifest().lineage();
-    return first.continues(second) || second.continues(first);
+    return BackupException.refused(
+        Text.format(
+            "%s contains backups of %d clusters", backups.storage().location(), histories.size()),
+        remedy.toString());
   }
 
   /// Fails if a backup after the given one cannot be read: it might have been the right choice.
@@ -287,7 +305,13 @@ public final class BackupSelector {
     }
   }
 
-  private BackupException notFound(Collection<String> tables, Backups.Inventory inventory) {
+  private BackupException notFound(
+      @Nullable Collection<String> tables, Backups.Inventory inventory) {
+    if (tables == null) {
+      return BackupException.refused(
+          "there is no backup of all tables in " + backups.storage().location(),
+          backups.listHint());
+    }
     Set<String> known = tableNames(inventory);
     for (String table : tables) {
       if (!known.contains(table)) {

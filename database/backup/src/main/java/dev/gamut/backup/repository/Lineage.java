@@ -141,6 +141,13 @@ public record Lineage(String cluster, String instance, List<Ancestor> ancestors)
         .orElse(Long.MAX_VALUE);
   }
 
+  /// Returns whether the state of a cluster at a time is in the history of this one: that is this
+  /// cluster, or an ancestor up to the state that was restored.
+  boolean includes(Lineage other, long millis) {
+    long fork = forkMillis(other);
+    return continues(other) || (fork != Long.MAX_VALUE && millis <= fork);
+  }
+
   /// Returns the cluster for display.
   public String label() {
     return instance.isEmpty() ? cluster : cluster + " (instance " + instance + ")";

@@ -1,11 +1,11 @@
 package dev.gamut.backup.repository;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.BackupSelector.Selection;
+import dev.gamut.backup.repository.Backups.Saved;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.RecoveryWindows.Window;
+import dev.gamut.backup.storage.Layout;
 import dev.gamut.base.NameSuggestions;
 import dev.gamut.base.Text;
 import dev.gamut.model.BackupStatus;
@@ -61,33 +61,76 @@ final class PointSelector {
   ///
   /// @param backup the backup that would be read otherwise; null if none has the tables
   @Nullable Selection latest(@Nullable Manifest backup) throws IOException {
+    Found found = findLatest(backup);
+    return found == null ? null : select(found);
+  }
+
+  /// Returns the id of the newest usable point that is later than a backup, or else its own.
+  String latestId(Saved backup) throws IOException {
+    try {
+      Found found = findLatest(backup.manifest());
+      return found == null ? backup.id() : found.point().id();
+    } catch (BackupException _) {
+      return backup.id(); // The last point is damaged.
+    }
+  }
+
+  private @Nullable Found findLatest(@Nullable Manifest backup) throws IOException {
     for (Archive archive : archives.reversed()) {
       if (backup != null
           ? !archive.name().equals(backup.lineage().archive())
           : archives.size() > 1 && !isOwn(archive, 0)) {
         continue;
       }
-      long fork = reader == null ? Long.MAX_VALUE : reader.forkMillis(archive.lineage());
-      String id = archive.lastBefore(fork == Long.MAX_VALUE ? fork : fork + 1);
-      RestorePoint newest = id == null ? null : archive.read(id);
-      for (RestorePoint point = newest;
+      for (RestorePoint point = newest(archive);
           point != null && (backup == null || point.millis() > backup.snapshotMillis());
           point = archive.previousSpan(point)) {
         if (isUsable(archive, point)) {
-          return select(new Found(archive, point, skipped(archive, requireNonNull(newest), point)));
+          return new Found(archive, point, List.of());
         }
       }
     }
     return null;
   }
 
-  private List<String> skipped(Archive archive, RestorePoint newest, RestorePoint chosen) {
-    return newest.id().equals(chosen.id())
-        ? List.of()
-        : List.of(
+  /// Returns the last point that the reader did not leave behind when it was restored.
+  private @Nullable RestorePoint newest(Archive archive) throws IOException {
+    long fork = reader == null ? Long.MAX_VALUE : reader.forkMillis(archive.lineage());
+    String id = archive.lastBefore(fork == Long.MAX_VALUE ? fork : fork + 1);
+    return id == null ? null : archive.read(id);
+  }
+
+  /// Describes the points of all clusters that may have writes which the chosen state lacks.
+  List<String> skippedBy(Manifest chosen) throws IOException {
+    List<String> skipped = new ArrayList<>();
+    for (Archive archive : archives) {
+      boolean isChosen = archive.name().equals(chosen.lineage().archive());
+      RestorePoint newest = isChosen ? newest(archive) : null;
+      if (newest != null
+          && newest.millis() > chosen.snapshotMillis()
+          && !isUsable(archive, newest)) {
+        skipped.add(whySkipped(archive, newest));
+      }
+      String end = archive.end();
+      Lineage successor = isChosen && reader != null ? reader : chosen.lineage();
+      long fork = successor.forkMillis(archive.lineage());
+      boolean isAncestor = fork != Long.MAX_VALUE;
+      if (isAncestor ? Layout.millis(end) > fork : !isChosen && Layout.millis(end) > chosen.cut()) {
+        skipped.add(
             Text.format(
-                "skipped the newer restore points up to %s: %s",
-                newest.id(), String.join("; ", obstacles(archive, newest))));
+                "skipped the restore points up to %s: they belong to cluster %s%s",
+                end,
+                archive.lineage().label(),
+                isAncestor ? ", and follow the state that was restored from it" : ""));
+      }
+    }
+    return skipped;
+  }
+
+  private String whySkipped(Archive archive, RestorePoint newest) {
+    return Text.format(
+        "skipped the newer restore points up to %s: %s",
+        newest.id(), String.join("; ", obstacles(archive, newest)));
   }
 
   /// Returns the last usable point at or before a time.
@@ -103,7 +146,9 @@ final class PointSelector {
         RestorePoint point = archive.read(id);
         newest = newest == null ? point : newest;
         if (isUsable(archive, point)) {
-          found.add(new Found(archive, point, skipped(archive, newest, point)));
+          List<String> skipped =
+              newest.id().equals(id) ? List.of() : List.of(whySkipped(archive, newest));
+          found.add(new Found(archive, point, skipped));
           break;
         }
         obstacles = obstacles.isEmpty() ? obstacles(archive, point) : obstacles;
@@ -128,11 +173,7 @@ final class PointSelector {
   }
 
   private boolean isOwn(Archive archive, long millis) {
-    if (reader == null) {
-      return false;
-    }
-    long fork = reader.forkMillis(archive.lineage());
-    return reader.continues(archive.lineage()) || (fork != Long.MAX_VALUE && millis <= fork);
+    return reader != null && reader.includes(archive.lineage(), millis);
   }
 
   private Collection<String> names(RestorePoint point) {

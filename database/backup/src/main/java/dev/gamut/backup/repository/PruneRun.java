@@ -1,6 +1,6 @@
 package dev.gamut.backup.repository;
 
-import static java.util.Objects.requireNonNullElse;
+import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Backups.Saved;
@@ -116,9 +116,7 @@ public final class PruneRun {
     List<Archive> archives = Archive.of(backups, inventory.readable());
     Map<String, Long> archiveEnds = new HashMap<>();
     for (Archive archive : archives) {
-      archiveEnds.put(
-          archive.name(),
-          Layout.millis(requireNonNullElse(archive.lastBefore(Long.MAX_VALUE), "")));
+      archiveEnds.put(archive.name(), Layout.millis(archive.end()));
     }
     Retention.Decision decision =
         new Retention(new Pieces(storage), sizes, archiveEnds, policy)
@@ -142,36 +140,25 @@ public final class PruneRun {
     files.removeIf(each -> needed.contains(each.name()));
     List<Stored> archived = new ArrayList<>();
     for (Archive archive : archives) {
-      archived.addAll(expired(archive, decision));
+      archived.addAll(expired(archive, requireNonNull(archiveEnds.get(archive.name())), decision));
     }
     return new Plan(decision, files, archived);
   }
 
-  /// Returns the files of an archive that precede the first base backup after the deleted ones. An
-  /// older base that is retained for another reason loses its restore points.
-  private static List<Stored> expired(Archive archive, Retention.Decision decision)
+  /// Returns the files of an archive that precede all its remaining base backups. The points after
+  /// a deleted base stay if an older one does: they build on that, and an archive has no holes.
+  private static List<Stored> expired(Archive archive, long endMillis, Retention.Decision decision)
       throws IOException {
-    String lastRemoved =
-        archive.bases().stream()
-            .map(Saved::id)
-            .filter(decision.removed()::contains)
-            .reduce("", (_, last) -> last);
-    if (lastRemoved.isEmpty()) {
+    List<Saved> kept =
+        archive.bases().stream().filter(base -> !decision.removed().contains(base.id())).toList();
+    if (kept.size() == archive.bases().size()) {
       return List.of();
     }
-    long replacedMillis =
-        decision.kept().stream()
-            .map(Saved::id)
-            .filter(id -> id.compareTo(lastRemoved) > 0)
-            .mapToLong(Layout::millis)
-            .min()
-            .orElse(0);
     long floor =
-        archive.bases().stream()
-            .filter(base -> base.id().compareTo(lastRemoved) > 0)
+        kept.stream()
             .mapToLong(base -> Layout.millis(Archive.follows(base)))
             .min()
-            .orElse(replacedMillis);
+            .orElse(Math.max(endMillis + 1, Layout.millis(decision.kept().getLast().id())));
     // A base whose first point is missing is not listed as recoverable, so those go first.
     Set<String> first =
         archive.bases().stream()

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A backup replaces an older one if it descends from it, contains all its tables completely, and
 /// is restorable. Only a complete backup of the cluster replaces a backup of the cluster.
+///
+/// Restore points need a base backup, so a base is replaced only by a backup whose cluster has the
+/// last point of the archive in its history.
 public final class Retention {
   /// An archive with a restore point this long before a backup may still be in use.
   private static final long ARCHIVE_IDLE_MILLIS = 3_600_000;
@@ -119,19 +122,28 @@ public final class Retention {
       Lineage writer = each.manifest().lineage();
       if (owner != null
           && (!owner.descendsFrom(each.id(), each.manifest())
-              || archiveEnds.getOrDefault(writer.archive(), 0L) > owner.forkMillis(writer))) {
+              || !owner.includes(writer, archiveEnd(writer)))) {
         foreign.add(writer.archive());
       }
     }
     return foreign;
   }
 
+  private long archiveEnd(Lineage writer) {
+    return archiveEnds.getOrDefault(writer.archive(), 0L);
+  }
+
   /// Returns why a newer manifest does not cover an older one; empty if it does.
   private String obstacle(Saved backup, Manifest newer) {
     Manifest older = backup.manifest();
-    if (!newer.lineage().descendsFrom(backup.id(), older)
-        && !policy.forgottenClusters().contains(older.cluster())) {
-      return "do not descend from cluster " + older.lineage().label();
+    Lineage writer = older.lineage();
+    if (!policy.forgottenClusters().contains(older.cluster())) {
+      if (!newer.lineage().descendsFrom(backup.id(), older)) {
+        return "do not descend from cluster " + writer.label();
+      }
+      if (older.link() != null && !newer.lineage().includes(writer, archiveEnd(writer))) {
+        return "do not descend from the last restore point of cluster " + writer.label();
+      }
     }
     // A base backup is usable only from the next restore point on.
     long usableMillis =
@@ -142,9 +154,8 @@ public final class Retention {
     }
     if (older.link() != null
         && newer.link() == null
-        && newer.lineage().continues(older.lineage())
-        && archiveEnds.getOrDefault(older.lineage().archive(), 0L)
-            > newer.cut() - ARCHIVE_IDLE_MILLIS) {
+        && newer.lineage().continues(writer)
+        && archiveEnd(writer) > newer.cut() - ARCHIVE_IDLE_MILLIS) {
       return "are not base backups of its restore points";
     }
     if (policy.horizonMillis() != Long.MAX_VALUE && newer.isOfCluster() && newer.isComplete()) {

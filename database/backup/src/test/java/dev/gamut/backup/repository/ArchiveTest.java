@@ -7,7 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.storage.Layout;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -155,5 +160,148 @@ final class ArchiveTest {
     archive.point(40);
     var _ = pruneUntil(37);
     assertEquals("a=2 c=3", archive.read(37));
+  }
+
+  private BackupSelector selector() {
+    return new BackupSelector(archive.backups, null, BackupSelector.Incomplete.REJECT);
+  }
+
+  /// Restores a copy from a restore point, and backs it up.
+  private String backUpCopy(RestorePoint fork, int seconds) throws IOException {
+    Lineage copy =
+        Lineage.parse("copy", "2", Lineage.flagAfterRestoring(fork.id(), fork.manifest()).value());
+    archive.repository.advance(Duration.ofSeconds(seconds - 1));
+    return archive.repository.backUp(copy, "t=copy");
+  }
+
+  @Test
+  void theUserChoosesIfTheOriginalHasArchivedSinceABackupOfItsCopy() throws IOException {
+    String copy = backUpCopy(archive.points.getLast(), 35);
+    assertEquals(copy, selector().forCluster().id());
+    assertEquals(List.of(), selector().forCluster().skipped());
+
+    archive.point(40);
+    String point = archive.points.getLast().id();
+    String remedy = assertThrows(BackupException.class, selector()::forCluster).remedy();
+    assertTrue(remedy.contains(copy) && remedy.contains(point), remedy);
+    assertRejected(-1, "backups of 2 clusters");
+    assertEquals(point, selector().forTables(List.of("t"), TestRepository.CLUSTER).id());
+
+    Lineage lineage = archive.backups.read(copy).lineage();
+    archive.repository.advance(Duration.ofHours(1));
+    String later = archive.repository.backUp(lineage, "t=later");
+    assertThrows(BackupException.class, selector()::forCluster);
+    assertEquals(later, selector().forTables(List.of("t"), lineage).id());
+  }
+
+  @Test
+  void thePointsThatARestoredClusterLeftBehindAreReportedAsSkipped() throws IOException {
+    String copy = backUpCopy(archive.points.get(2), 35);
+    BackupSelector.Selection selection = selector().forCluster();
+    assertEquals(copy, selection.id());
+    assertTrue(selection.skipped().toString().contains(archive.points.getLast().id()));
+  }
+
+  @Test
+  void unusablePointsAfterTheChosenBackupAreReportedAsSkipped() throws IOException {
+    String base = archive.base(35);
+    archive.point(40, "n3 is down");
+    BackupSelector.Selection selection = selector().forCluster();
+    assertEquals(base, selection.id());
+    assertTrue(selection.skipped().toString().contains("n3 is down"), selection.toString());
+  }
+
+  @Test
+  void pruningKeepsThePointsThatARestoredClusterLacksUntilTheOriginalIsForgotten()
+      throws IOException {
+    String copy = backUpCopy(archive.points.getLast(), 35);
+    archive.write("d", "4");
+    archive.point(40);
+    assertEquals(List.of(), archive.repository.prune(1).decision().removed());
+    assertEquals("a=2 c=3 d=4", archive.read(40));
+
+    archive.repository.prune(
+        archive.backups.storage(), new Retention.Policy(1, Set.of(), Set.of("a")));
+    assertEquals(List.of(copy), archive.backups.ids());
+    assertEquals(2, archive.repository.files.size(), "the manifest and the chunk of the copy");
+  }
+
+  @Test
+  void aClusterRestoredFromTheLastPointReplacesTheArchive() throws IOException {
+    String successor = backUpCopy(archive.points.getLast(), 35);
+    archive.repository.prune(1);
+    assertEquals(List.of(successor), archive.backups.ids());
+    assertEquals(2, archive.repository.files.size());
+  }
+
+  @Test
+  void aBaseThatIsRetainedForADroppedTableKeepsItsPoints() throws IOException {
+    String retained = archive.base(35, "dropped");
+    archive.write("d", "4");
+    archive.point(40);
+    archive.point(50);
+    var _ = archive.base(55);
+    archive.point(60);
+    String newest = archive.base(65);
+    archive.point(70);
+    archive.repository.prune(1);
+    assertEquals(List.of(retained, newest), archive.backups.ids());
+    assertEquals("a=2 c=3 d=4", archive.read(40));
+    assertEquals(List.of("40-70"), archive.windows());
+    assertEquals(List.of(), faults());
+
+    archive.repository.prune(
+        archive.backups.storage(), new Retention.Policy(1, Set.of("dropped"), Set.of()));
+    assertEquals(List.of("70-70"), archive.windows());
+  }
+
+  private List<String> readKeys(BackupSelector.Selection selection) throws IOException {
+    List<String> keys = new ArrayList<>();
+    new SavedTables(archive.backups, null, null)
+        .read(selection, "t", item -> keys.add(item.key().partitionKey().toUtf8()));
+    return keys.stream().sorted().toList();
+  }
+
+  @Test
+  void aPointIsReadFromAnOlderBaseIfTheNewestIsDamaged() throws IOException {
+    archive.repository.flipBit(archive.repository.firstPiece(archive.base(35)));
+    archive.write("d", "4");
+    archive.point(40);
+    assertEquals(List.of("a", "c", "d"), readKeys(selector().forCluster()));
+  }
+
+  @Test
+  void aFallbackInTheMiddleOfATableRepeatsNoItem() throws IOException {
+    IntStream.range(0, 20).forEach(i -> archive.write("k" + i, "1"));
+    archive.point(40);
+    Manifest base = archive.backups.read(archive.base(45));
+    archive.point(50);
+    BackupSelector.Selection point = selector().forCluster();
+    List<String> expected = readKeys(point);
+
+    // The base is divided into two regions, of which the second is damaged.
+    Manifest.TableBackup table = point.manifest().tables().getFirst();
+    List<String> lines = new Pieces(archive.backups.storage()).lines(table.regions().getFirst());
+    PieceWriter writer =
+        new PieceWriter(archive.backups.storage(), PieceWriter.Verify.size, Set.of(), List.of());
+    List<Manifest.Region> regions =
+        List.of(writer.store("0", lines.subList(0, 10), Map.of()), table.regions().getFirst());
+    archive.repository.flipBit(base.pieces().iterator().next().file());
+    Manifest divided =
+        point.manifest().with(List.of(table.with(regions, List.of(), table.tracking())));
+    assertEquals(
+        expected,
+        readKeys(
+            new BackupSelector.Selection(
+                point.id(), divided, List.of(), List.of(), point.startedMillis())));
+  }
+
+  @Test
+  void aPointThatNoBaseReachesIsReportedWithTheLastIntactBackup() throws IOException {
+    String base = archive.backups.ids().getLast();
+    archive.repository.flipBit(archive.points.get(2).manifest().pieces().iterator().next().file());
+    String remedy =
+        assertThrows(BackupException.class, () -> readKeys(selector().forCluster())).remedy();
+    assertTrue(remedy.contains("--at") && remedy.contains(base), remedy);
   }
 }

@@ -28,12 +28,12 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// A continuous archive of one table, `t`, whose points and base backups a test writes. Times are
 /// seconds from an arbitrary start.
-final class TestArchive {
+public final class TestArchive {
   private static final long START_MILLIS = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
   private static final TableSpec SPEC = TableSpec.consensus("t").forNodes(1);
   private static final int TABLE = 7;
 
-  final TestRepository repository = new TestRepository();
+  public final TestRepository repository = new TestRepository();
   final Backups backups = repository.backups;
   final List<RestorePoint> points = new ArrayList<>();
   private final TreeMap<Bytes, String> items = new TreeMap<>();
@@ -45,7 +45,7 @@ final class TestArchive {
   }
 
   /// @param value null to delete the item
-  void write(String key, @Nullable String value) {
+  public void write(String key, @Nullable String value) {
     Bytes place = Key.of(key).place(SPEC.partitionBy());
     String line =
         value == null
@@ -63,7 +63,7 @@ final class TestArchive {
   }
 
   /// @param reasons why the table is incomplete
-  void point(int seconds, String... reasons) throws IOException {
+  public void point(int seconds, String... reasons) throws IOException {
     BackupStorage storage = backups.storage();
     List<Tracking.Changes> chunks = new ArrayList<>();
     if (!changes.isEmpty()) {
@@ -86,14 +86,24 @@ final class TestArchive {
   }
 
   /// Adds a base backup that follows the last point, and returns its id.
-  String base(int seconds) throws IOException {
+  ///
+  /// @param dropped the names of empty tables that only this backup contains
+  public String base(int seconds, String... dropped) throws IOException {
     try (BackupWriter writer =
         BackupWriter.open(
             backups.storage(), List.of(), PieceWriter.Verify.checksum, repository.clock)) {
       PieceWriter pieces = writer.pieces();
       Region region = pieces.store("0", List.copyOf(items.values()), pieces.earlierRegions("t"));
+      Manifest manifest = manifest(seconds, List.of(region), List.of(), List.of());
+      List<TableBackup> tables = new ArrayList<>(manifest.tables());
+      for (String name : dropped) {
+        tables.add(
+            new TableBackup(
+                SPEC.named(name), List.of(), List.of(), List.of(), null, SavedFences.NONE));
+      }
       return writer.commit(
-          manifest(seconds, List.of(region), List.of(), List.of())
+          manifest
+              .with(tables)
               .with(
                   new Manifest.ArchiveLink(points.getLast().id(), Map.of(TABLE, millis(seconds)))));
     }

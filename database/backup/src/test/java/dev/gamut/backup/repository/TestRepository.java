@@ -48,7 +48,7 @@ public final class TestRepository {
     return backUp(backups.storage(), lineage, true, tables);
   }
 
-  String backUpTables(String... tables) throws IOException {
+  public String backUpTables(String... tables) throws IOException {
     return backUp(backups.storage(), CLUSTER, false, tables);
   }
 
@@ -113,7 +113,7 @@ public final class TestRepository {
   }
 
   /// Returns the file name of the first piece of a backup.
-  String firstPiece(String id) throws IOException {
+  public String firstPiece(String id) throws IOException {
     return backups.read(id).pieces().iterator().next().file();
   }
 

@@ -13,6 +13,7 @@ import dev.gamut.backup.repository.Pieces;
 import dev.gamut.backup.repository.Tracking;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Concurrently;
+import dev.gamut.backup.storage.KeyRing;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,7 +40,9 @@ import picocli.CommandLine.Option;
       "",
       "Reads every file of the backup and compares its SHA-256 checksum. With --trial, also"
           + " restores the backup into a temporary cluster on this machine and compares every item."
-          + " The restore points after the backup are verified too. The location is never modified."
+          + " Without --backup or --at, also verifies the files that `gamut restore --cluster`"
+          + " would read, the last base backup and its restore points. The location is never"
+          + " modified."
     },
     footer = {
       "",
@@ -55,7 +59,9 @@ final class BackupCheckCommand extends RepositoryCommand {
   @Option(
       names = "--backup",
       paramLabel = "ID",
-      description = "The backup to check: its ID, or a prefix of it. Default: the newest.")
+      description =
+          "The backup's ID or a prefix of it, or the ID of a restore point."
+              + " Default: the newest backup.")
   private @Nullable String id;
 
   @Option(names = "--all", description = "Check all backups in the location.")
@@ -80,14 +86,17 @@ final class BackupCheckCommand extends RepositoryCommand {
   private final Set<Manifest.Piece> checkedChanges = new HashSet<>();
   private final List<String> faults = new ArrayList<>();
   private final List<String> missing = new ArrayList<>();
-  private final List<String> damaged = new ArrayList<>();
+  private final Set<String> damaged = new LinkedHashSet<>();
   private long items;
   private int points;
   private long changes;
+  private long itemsRead;
+  private boolean isArchiveAffected;
 
   @Override
   ExitCode run(Backups backups) throws IOException, InterruptedException {
-    Selection point = at.isGiven() ? point(backups) : null;
+    Selection point =
+        at.isGiven() || (id != null && !all && isPoint(backups, id)) ? point(backups) : null;
     List<String> ids = point == null ? ids(backups) : List.of(point.id());
     Pieces pieces = new Pieces(backups.storage());
     for (String each : ids) {
@@ -98,7 +107,7 @@ final class BackupCheckCommand extends RepositoryCommand {
         changes += manifest.changeCount();
         manifest.missing().forEach(what -> missing.add(prefix + what));
         for (TableBackup table : manifest.tables()) {
-          check(table, pieces, found);
+          items += check(table, pieces, found);
         }
         if ((isTried || trialDirectory != null) && found.isEmpty()) {
           found.addAll(new TrialRestore(pieces, output, trialDirectory).run(manifest));
@@ -112,10 +121,22 @@ final class BackupCheckCommand extends RepositoryCommand {
       }
     }
     if (id == null && point == null) {
-      checkArchives(backups);
+      checkRestorable(backups, pieces);
     }
     output.endProgress();
+    int keyFiles = KeyRing.files(backups.storage()).size();
+    if (keyFiles > 1) {
+      output.progress(
+          Text.format(
+              "warning: %s has %d key files, so an earlier key may still open it; complete the"
+                  + " `gamut backup key rotate` that was interrupted",
+              location, keyFiles));
+    }
     return report(ids);
+  }
+
+  private static boolean isPoint(Backups backups, String id) throws IOException {
+    return !backups.ids().contains(id) && BackupSelector.exists(backups, id);
   }
 
   private Selection point(Backups backups) throws IOException {
@@ -129,19 +150,72 @@ final class BackupCheckCommand extends RepositoryCommand {
     return point;
   }
 
-  /// Verifies the restore points after the newest base backup, or with `--all` all that are usable.
-  private void checkArchives(Backups backups) throws IOException {
+  /// Verifies what a restore would read. The newest backup may be of some tables only, or not be
+  /// the one on which the restore points build.
+  private void checkRestorable(Backups backups, Pieces pieces) throws IOException {
+    List<Selection> states = all ? List.of() : newestStates(backups);
+    Set<String> names = new HashSet<>();
+    states.forEach(each -> names.add(each.manifest().lineage().archive()));
     List<Archive> archives = Archive.of(backups, backups.outlines().readable());
-    for (Archive archive : all || archives.isEmpty() ? archives : List.of(archives.getLast())) {
-      Backups.Saved base = archive.bases().getLast();
-      for (Backups.Saved older : all ? archive.bases().reversed() : List.<Backups.Saved>of()) {
+    for (Archive archive : archives) {
+      if (all || names.contains(archive.name()) || archive.equals(archives.getLast())) {
+        checkArchive(archive, pieces);
+      }
+    }
+    for (Selection state : states) {
+      checkAlso(state.id(), state.manifest(), pieces);
+    }
+    isArchiveAffected = !archives.isEmpty() && !faults.isEmpty();
+  }
+
+  private List<Selection> newestStates(Backups backups) throws IOException {
+    try {
+      List<Selection> states =
+          new BackupSelector(backups, null, BackupSelector.Incomplete.AS_LAST_RESORT)
+              .forEachCluster();
+      if (states.size() > 1) {
+        output.progress(
+            "a restore needs an id, because several clusters use this location; checking "
+                + String.join(" and ", states.stream().map(Selection::id).toList()));
+      }
+      return states;
+    } catch (BackupException failure) {
+      addUnlessKnown("", failure.text());
+      return List.of();
+    }
+  }
+
+  /// Verifies the newest base backup and its restore points, or with `--all` all usable points.
+  private void checkArchive(Archive archive, Pieces pieces) throws IOException {
+    Backups.Saved base = archive.bases().getLast();
+    if (all) {
+      for (Backups.Saved older : archive.bases().reversed()) {
         base = archive.has(Archive.follows(older)) ? older : base;
       }
-      ArchiveCheck.Result result =
-          ArchiveCheck.after(
-              archive, base, count -> show(Text.format("%,d restore points", count)));
-      points += result.points();
-      faults.addAll(result.faults());
+    } else {
+      checkAlso(base.id(), archive.backups().read(base.id()), pieces);
+    }
+    ArchiveCheck.Result result =
+        ArchiveCheck.after(archive, base, count -> show(Text.format("%,d restore points", count)));
+    points += result.points();
+    result.faults().forEach(fault -> addUnlessKnown("", fault));
+  }
+
+  private void checkAlso(String backup, Manifest manifest, Pieces pieces) throws IOException {
+    List<String> found = new ArrayList<>();
+    for (TableBackup table : manifest.tables()) {
+      var _ = check(table, pieces, found);
+    }
+    found.forEach(fault -> addUnlessKnown(backup + ": ", fault));
+    if (!found.isEmpty()) {
+      damaged.add(backup);
+    }
+  }
+
+  /// A file that several of the verified backups and restore points need counts once.
+  private void addUnlessKnown(String prefix, String fault) {
+    if (faults.stream().noneMatch(each -> each.endsWith(fault) || fault.endsWith(each))) {
+      faults.add(prefix + fault);
     }
   }
 
@@ -163,18 +237,20 @@ final class BackupCheckCommand extends RepositoryCommand {
     return all ? ids : List.of(ids.getLast());
   }
 
-  private void check(TableBackup table, Pieces pieces, List<String> found) throws IOException {
+  /// Returns the number of items in the regions that had not been read before.
+  private long check(TableBackup table, Pieces pieces, List<String> found) throws IOException {
+    long before = itemsRead;
     for (Region region : table.regions()) {
       String fault = checked.get(region);
       if (fault == null) {
         try {
-          items += pieces.lines(region).size();
+          itemsRead += pieces.lines(region).size();
           fault = "";
         } catch (BackupException failure) {
           fault = failure.text();
         }
         checked.put(region, fault);
-        show(Text.format("%,d items", items));
+        show(Text.format("%,d items", itemsRead));
       }
       if (!fault.isEmpty()) {
         found.add("table " + table.name() + ": " + fault);
@@ -192,10 +268,16 @@ final class BackupCheckCommand extends RepositoryCommand {
         found.add("table " + table.name() + ": " + chunks.get(i).file() + " is missing or damaged");
       }
     }
+    return itemsRead - before;
   }
 
   private ExitCode report(List<String> ids) {
     faults.forEach(output::progress);
+    if (isArchiveAffected) {
+      output.progress(
+          "New restore points may need these files. If the cluster is running, repeat its `gamut"
+              + " backup schedule set` command with --wait: that takes a new base backup.");
+    }
     missing.forEach(each -> output.progress("missing: " + each));
     String restored = isTried ? ", and were restored" : "";
     String saved =
@@ -226,7 +308,7 @@ final class BackupCheckCommand extends RepositoryCommand {
             "faults",
             faults,
             "damaged",
-            damaged,
+            List.copyOf(damaged),
             "missing",
             missing));
     return !faults.isEmpty()

@@ -281,10 +281,11 @@ public final class RestoreCommand extends DataCommand {
             backups, chosen, at.time(), allowsIncomplete ? Incomplete.ALLOW : Incomplete.REJECT);
     Selection selected =
         isOfCluster ? selector.forCluster() : selector.forTables(names, Lineage.of(catalog));
-    if (replaces && selected.isPoint() && chosen == null && !at.isGiven()) {
+    if (replaces && chosen == null && !at.isGiven() && selector.isArchived(selected)) {
       throw CommandException.usage(
-          "--replace needs a time, because the newest restore point has the current data",
-          "Add --at TIME with a time before the mistake, or --at now.");
+          "--replace needs a time, because the newest backup or restore point has the current data",
+          "Add --at TIME with a time before the mistake, or --backup ID. The newest is "
+              + selected.id());
     }
     return selected;
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.repository.SavedTables;
+import dev.gamut.backup.repository.TestArchive;
 import dev.gamut.backup.repository.TestRepository;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Layout;
@@ -157,5 +158,35 @@ final class FolderRepositoryTest {
     }
     assertEquals(ExitCode.REFUSED.code(), Run.gamut("backup", "list", "./gs://bucket").exit());
     assertEquals(ExitCode.REFUSED.code(), Run.gamut("backup", "list", "nightly-02:30").exit());
+  }
+
+  /// Copies a repository into the directory, without the first chunk of one backup.
+  private void copyDamaged(TestRepository repository, String backup) throws IOException {
+    for (Map.Entry<String, byte[]> file : repository.files.entrySet()) {
+      Files.write(create(file.getKey(), ""), file.getValue());
+    }
+    Files.delete(root.resolve(repository.firstPiece(backup)));
+  }
+
+  @Test
+  void aCheckCoversTheBaseOfTheRestorePointsAfterABackupOfOtherTables() throws IOException {
+    TestArchive archive = new TestArchive();
+    archive.point(0);
+    archive.write("a", "1");
+    String base = archive.base(5);
+    archive.point(10);
+    String manual = archive.repository.backUpTables("other=1");
+    copyDamaged(archive.repository, base);
+    String errors = run(1, "check").err();
+    assertTrue(errors.contains(base) && errors.contains("schedule set"), errors);
+    run(0, "check", "--backup", manual);
+  }
+
+  @Test
+  void aCheckCoversTheLastBackupOfTheClusterAfterABackupOfSomeTables() throws IOException {
+    String cluster = writer.backUp(writer.backups.storage(), TestRepository.CLUSTER, true, "a=1");
+    writer.backUpTables("other=2");
+    copyDamaged(writer, cluster);
+    assertTrue(run(1, "check", "-o", "json").out().contains("\"damaged\":[\"" + cluster));
   }
 }

@@ -3,9 +3,16 @@ package dev.gamut.cli.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.backup.ClusterClient;
+import dev.gamut.backup.archive.ScheduleHost;
+import dev.gamut.backup.archive.ScheduleRun;
+import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.Run;
 import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Table;
+import dev.gamut.model.BackupSchedule;
+import dev.gamut.model.BackupState;
+import dev.gamut.model.Priority;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -138,6 +146,85 @@ final class ScheduleTest {
       var _ = awaitPoint(fixture);
       fixture.run("restore", location, "t", "--as", "copy");
       assertEquals(Map.of("during", "1"), fixture.items("copy"));
+    }
+  }
+
+  @Test
+  void aDamagedBaseIsBypassedAndSettingTheScheduleAgainReplacesIt() throws Exception {
+    String location = path("backups");
+    String[] set = {"backup", "schedule", "set", "--to", location, "--continuous", "--wait"};
+    try (RestoreFixture fixture = new RestoreFixture(EmbeddedConfig.inMemory())) {
+      Table table = fixture.client().openTable(TableSpec.consensus("t").withPartitions(1));
+      table.put("a", "1");
+      fixture.run(set);
+      table.put("b", "2");
+      fixture.client().openTable(TableSpec.consensus("only-in-new-base")).put("c", "3");
+      fixture.run(set);
+      assertEquals(1, fixture.attempt("locks", "release", BackupSchedule.LOCK).exit());
+      RestoreFixture.withoutLastPiece(
+          location,
+          "t",
+          () -> {
+            assertEquals(1, Run.gamut("backup", "check", location).exit());
+            try (RestoreFixture other = new RestoreFixture(EmbeddedConfig.inMemory())) {
+              Run run = other.run("restore", location, "--cluster");
+              assertTrue(run.err().contains("from an older backup"), run.err());
+              assertEquals(Map.of("a", "1", "b", "2"), other.items("t"));
+              assertEquals(Map.of("c", "3"), other.items("only-in-new-base"));
+            }
+            table.put("d", "4");
+            fixture.run(set);
+            assertEquals(0, Run.gamut("backup", "check", location).exit());
+          });
+
+      fixture.run("backup", location);
+      assertEquals(2, fixture.attempt("restore", location, "t", "--replace").exit(), "no time");
+    }
+  }
+
+  @Test
+  void aNodeThatRunsOutOfMemoryReportsItAndYieldsTheSchedule() throws Exception {
+    try (RestoreFixture fixture = new RestoreFixture(EmbeddedConfig.inMemory())) {
+      ConnectionOptions connection =
+          CommandLine.populateCommand(
+              new ConnectionOptions(), "--server", fixture.cluster.addresses().getFirst());
+      var host =
+          new ExhaustedHost(new CommandClient(connection.open(), connection), new ArrayList<>());
+      var schedule = new BackupSchedule(1, path("backups"), 10_000, 0, false, "");
+      ScheduleRun.run(host, schedule, BackupState.NONE);
+      assertTrue(host.warnings().toString().contains("OutOfMemoryError"), host::toString);
+    }
+  }
+
+  /// A node whose heap is full by the time that it reads its clock.
+  private record ExhaustedHost(ClusterClient client, List<String> warnings)
+      implements ScheduleHost {
+    @Override
+    public String name() {
+      return "n1";
+    }
+
+    @Override
+    public ClusterClient connect(Priority priority) {
+      return client;
+    }
+
+    @Override
+    public boolean isCurrent() {
+      return true;
+    }
+
+    @Override
+    public long millis() {
+      throw new OutOfMemoryError();
+    }
+
+    @Override
+    public void info(String line) {}
+
+    @Override
+    public void warn(String line) {
+      warnings.add(line);
     }
   }
 
