@@ -181,6 +181,8 @@ public final class ServeCommand implements Callable<Integer> {
       command.add("-XX:-UseAdaptiveSizePolicy");
       command.add("-XX:-UseCompactObjectHeaders");
       command.add("-XX:+ExitOnOutOfMemoryError");
+      // Disables Brotli, whose library a killed node would leave in the temporary directory.
+      command.add("-Dbrotli4j.library.path=");
       command.add("-D" + LogSetup.PROPERTY + "=" + LogSetup.NODE);
       String build = System.getProperty("gamut.build");
       if (build != null) {

@@ -46,4 +46,12 @@ class NodeJvmTest {
     assertTrue(
         NodeJvm.allocatorSettings(Map.of("MALLOC_ARENA_MAX", "4")).contains("MALLOC_ARENA_MAX=4"));
   }
+
+  @Test
+  void aNodeUnpacksNoBrotliLibraryIntoTheTemporaryDirectory() throws IOException {
+    List<String> command =
+        new NodeJvm(List.of(), NodeJvm.NODE).command(Path.of("node.json"), MemoryPlan.of(768, 1));
+
+    assertTrue(command.contains("-Dbrotli4j.library.path="), command::toString);
+  }
 }
