@@ -16,7 +16,8 @@ import java.util.concurrent.TimeoutException;
 /// delivered in the order in which they were made. Not thread-safe.
 ///
 /// The reader waits while nodes are unreachable. If it cannot continue, its methods throw a
-/// [GamutException], such as a [GamutException.ChangesGoneException].
+/// [GamutException], such as a [GamutException.ChangesGoneException] or a
+/// [GamutException.ClusterReplacedException].
 public final class Changes implements Iterable<ChangeEvent>, AutoCloseable {
   private static final Duration LOOK = Duration.ofSeconds(1);
 

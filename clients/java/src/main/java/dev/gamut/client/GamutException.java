@@ -64,6 +64,16 @@ public abstract sealed class GamutException extends RuntimeException {
     }
   }
 
+  /// Thrown when the client's addresses lead only to another cluster, as after disaster recovery. A
+  /// client never switches clusters: close it and connect again.
+  public static final class ClusterReplacedException extends UnavailableException {
+    private static final long serialVersionUID = 1;
+
+    ClusterReplacedException(String message) {
+      super(message);
+    }
+  }
+
   /// Thrown when the cluster or this client is overloaded. The call was not executed.
   public static final class OverloadedException extends GamutException {
     private static final long serialVersionUID = 1;
@@ -304,13 +314,15 @@ public abstract sealed class GamutException extends RuntimeException {
   /// reach, busy or without room. For work that does no harm when it is done again.
   final boolean mayPass() {
     return this instanceof UnknownOutcomeException
-        || (refusal.retry() == Refusal.Retry.LATER && !(this instanceof ClosedException));
+        || (refusal.retry() == Refusal.Retry.LATER
+            && !(this instanceof ClosedException || this instanceof ClusterReplacedException));
   }
 
   static GamutException of(Failure failure) {
     String message = failure.message();
     return switch (failure.reason()) {
       case UNAVAILABLE -> new UnavailableException(message);
+      case CLUSTER_REPLACED -> new ClusterReplacedException(message);
       case OVERLOADED -> new OverloadedException(message);
       case READ_ONLY -> new ReadOnlyException(message);
       case NO_SUCH_TABLE -> new NoSuchTableException(message);

@@ -65,6 +65,9 @@ public interface Connection {
 
     /// Comes before `closed` if the attempt through a relay failed too.
     default void relayFailed(String reason) {}
+
+    /// Comes before `closed` if the address, or the relay, led to a node of another cluster.
+    default void otherCluster() {}
   }
 
   /// The interface through which a client reaches nodes.

@@ -44,6 +44,7 @@ public final class RequestChannel {
   boolean isDirty;
   private boolean isUnknownHost;
   private boolean isRefusing;
+  private boolean hasMetOtherCluster;
 
   /// The attempt to reach a node, and the connection that comes of it. What an older one still
   /// reports is not ours.
@@ -71,6 +72,7 @@ public final class RequestChannel {
       }
       isUnknownHost = false;
       isRefusing = false;
+      hasMetOtherCluster = false;
       health.askedNothing();
       channels.markDirty(RequestChannel.this);
     }
@@ -87,6 +89,11 @@ public final class RequestChannel {
     @Override
     public void nobodyThere() {
       isUnknownHost = true;
+    }
+
+    @Override
+    public void otherCluster() {
+      hasMetOtherCluster = true;
     }
 
     @Override
@@ -146,6 +153,12 @@ public final class RequestChannel {
   /// Whether the last connection that was tried could not be made.
   public boolean isRefusing() {
     return isRefusing;
+  }
+
+  /// Returns whether an attempt to connect has reached another cluster, and none has succeeded
+  /// since.
+  public boolean hasMetOtherCluster() {
+    return hasMetOtherCluster;
   }
 
   /// Whether a request given now can hope: not while it rests after a failure to connect.

@@ -182,6 +182,7 @@ public final class Upserts {
   /// Returns whether the same call may succeed later.
   public static boolean isTransient(GamutException failure) {
     return failure.refusal().retry() == Refusal.Retry.LATER
-        && !(failure instanceof GamutException.ClosedException);
+        && !(failure instanceof GamutException.ClosedException)
+        && !(failure instanceof GamutException.ClusterReplacedException);
   }
 }

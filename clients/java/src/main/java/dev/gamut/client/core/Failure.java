@@ -33,6 +33,8 @@ public record Failure(Reason reason, String message) {
     FORBIDDEN(Refusal.FORBIDDEN),
     /// Changes that are asked for are no longer kept, see [Reply.ChangesGone].
     CHANGES_GONE(Refusal.CHANGES_GONE),
+    /// The addresses that this client knows lead only to another cluster.
+    CLUSTER_REPLACED(Refusal.UNAVAILABLE),
     /// This client was closed.
     CLOSED(Refusal.UNAVAILABLE);
 

@@ -295,7 +295,7 @@ public final class ClusterSnapshot implements AutoCloseable {
       return 0;
     }
     return switch (failure.reason()) {
-      case FORBIDDEN, CLOSED -> throw client.failure(reply);
+      case FORBIDDEN, CLOSED, CLUSTER_REPLACED -> throw client.failure(reply);
       case OVERLOADED -> RETRIES_OF_BUSY_MAX;
       case UNAVAILABLE -> RETRIES_MAX;
       default -> 0;

@@ -22,7 +22,11 @@ final class ClientHandshake implements SocketOwner {
   /// Why no connection was established.
   ///
   /// @param refusal the node's response, or null if there was none
-  record Failure(String reason, @Nullable Refused refusal, boolean isUnknownHost) {}
+  record Failure(String reason, @Nullable Refused refusal, boolean isUnknownHost) {
+    boolean isOtherCluster() {
+      return refusal != null && refusal.reason() == Refused.Reason.WRONG_CLUSTER;
+    }
+  }
 
   /// Receives the outcome on the socket's loop.
   interface Listener {

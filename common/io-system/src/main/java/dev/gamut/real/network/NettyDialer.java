@@ -176,6 +176,9 @@ public final class NettyDialer implements Connection.Dialer {
       if (relayFailure != null) {
         handler.relayFailed(relayFailure.reason());
       }
+      if (direct.isOtherCluster() || (relayFailure != null && relayFailure.isOtherCluster())) {
+        handler.otherCluster();
+      }
       handler.closed(socket, direct.reason());
     }
   }

@@ -73,11 +73,24 @@ public final class CatalogCache extends TimedTask {
 
   /// The reply to who waited for a catalog in vain: how far it got.
   public Reply.Failed unavailable() {
+    Reply.Failed replaced = failureIfReplaced();
+    if (replaced != null) {
+      return replaced;
+    }
     List<RequestChannel> sources = sources(dispatcher.now());
     return ErrorMessages.noCatalog(
         lastError,
         sources.stream().filter(RequestChannel::isOpen).map(RequestChannel::address).toList(),
         sources.stream().map(RequestChannel::address).toList());
+  }
+
+  /// Returns a failure if the search for each member has led to another cluster, or else null. One
+  /// reused address is not enough while any member responds.
+  Reply.@Nullable Failed failureIfReplaced() {
+    CatalogView known = view;
+    return known != null && known.members().stream().allMatch(RequestChannel::hasMetOtherCluster)
+        ? ErrorMessages.clusterReplaced(known.catalog().cluster())
+        : null;
   }
 
   /// A change made this version: an older catalog is no news any more.
@@ -172,8 +185,12 @@ public final class CatalogCache extends TimedTask {
       }
       return;
     }
-    if (reply instanceof Reply.Part(Result.CatalogResult(Bytes encoded))) {
-      take(encoded);
+    if (reply instanceof Reply.Part(Result.CatalogResult(Bytes encoded))
+        && !take(encoded)
+        && isAsNewAsWanted()) {
+      // An invalid catalog, or that of another cluster, does not confirm the cached one.
+      failed(now);
+      return;
     }
     if (view != null || !sites.isProbing()) {
       settle(now);

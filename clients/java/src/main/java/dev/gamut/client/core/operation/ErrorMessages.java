@@ -18,6 +18,7 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Result;
 import java.util.Collection;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Messages of the client for calls that it cannot carry out: what happened, why, and what to do.
@@ -135,6 +136,15 @@ public final class ErrorMessages {
                     ? "stores counters: concurrent increments are all counted, so none is lost"
                     : "stores concurrent values as siblings, so none is lost: a read returns"
                         + " all of them"));
+  }
+
+  static Reply.Failed clusterReplaced(UUID cluster) {
+    return Reply.Failed.of(
+        Reason.CLUSTER_REPLACED,
+        "not executed: no node of cluster "
+            + cluster
+            + " is reachable, and its addresses lead to another cluster; if the cluster was"
+            + " recreated, restart the client");
   }
 
   public static Reply closed() {

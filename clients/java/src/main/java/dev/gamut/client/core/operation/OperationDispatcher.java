@@ -321,6 +321,10 @@ public final class OperationDispatcher {
   }
 
   private Reply unavailable(PendingOperation pending) {
+    Reply replaced = catalog.failureIfReplaced();
+    if (replaced != null) {
+      return replaced;
+    }
     CatalogView view = catalog.view();
     String answering =
         view == null || pending.node != null
