@@ -145,7 +145,8 @@ public final class ClientOptions {
   /// Returns a copy of these options that enables TLS and authenticates with the credentials in a
   /// directory. `gamut user create ann --save ann` creates such a directory: `ca.crt` contains the
   /// trusted certificate authorities, and `token` contains the user's token. Both files are read
-  /// again for each new connection.
+  /// again for each new connection, and the client reconnects if a node rejects a token that has
+  /// since been replaced in the directory.
   public ClientOptions withCredentials(Path folder) {
     Credentials found = Credentials.in(Invariant.requireGiven(folder, "folder").toString());
     return new ClientOptions(config, api, deadline, watchers, found);

@@ -43,6 +43,10 @@ public interface Connection {
     return false;
   }
 
+  /// Reports that the node does not know the token of this connection. If the credentials have
+  /// another one by now, [Handler#tokenReplaced] follows.
+  default void tokenRejected() {}
+
   /// The node that a client wants to reach at an address.
   ///
   /// @param relay returns the address of any node of the cluster, through which to connect if the
@@ -62,6 +66,9 @@ public interface Connection {
 
     /// The node, or the relay to it, is shutting down and asks its client to close the connection.
     default void draining() {}
+
+    /// A new connection would present another token than this one did.
+    default void tokenReplaced() {}
 
     /// Comes before `closed` if the attempt through a relay failed too.
     default void relayFailed(String reason) {}

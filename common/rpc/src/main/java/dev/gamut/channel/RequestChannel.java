@@ -56,8 +56,8 @@ public final class RequestChannel {
 
     String relayError = "";
 
-    /// Whether the other end is shutting down. Nothing more is sent then.
-    boolean isDraining;
+    /// Why nothing more is sent on this connection; null while it is in use.
+    @Nullable String drainCause;
 
     @Override
     public void opened(Connection connection) {
@@ -98,7 +98,16 @@ public final class RequestChannel {
 
     @Override
     public void draining() {
-      isDraining = true;
+      drain("it is shutting down");
+    }
+
+    @Override
+    public void tokenReplaced() {
+      drain("reconnecting with a new token");
+    }
+
+    private void drain(String cause) {
+      drainCause = cause;
       channels.markDirty(RequestChannel.this);
     }
 
@@ -233,10 +242,10 @@ public final class RequestChannel {
     if (current == null || current.connection == null) {
       return;
     }
-    if (current.isDraining) {
+    if (current.drainCause != null) {
       // A lost write can have an unknown outcome. Other requests are repeated, and may take long.
       if (slots.all().stream().noneMatch(ChannelRequest::isQuick)) {
-        close("it is shutting down");
+        close(current.drainCause);
       }
       return;
     }
@@ -303,6 +312,7 @@ public final class RequestChannel {
       }
       while (in.remaining() > 0) {
         Response answer = Response.read(new ByteReader(MessageBatch.next(in)));
+        noteRejectedToken(answer.result());
         ChannelRequest request = slots.remove(answer.requestId());
         if (request != null) {
           ended(request);
@@ -312,6 +322,17 @@ public final class RequestChannel {
       }
     } catch (MalformedException e) {
       disconnect("it sent a malformed response: " + e.getMessage());
+    }
+  }
+
+  /// Unlike a missing privilege, an unknown token comes with a retry delay.
+  private void noteRejectedToken(Result result) {
+    if (result instanceof Result.Refused refused
+        && refused.reason() == Result.Reason.FORBIDDEN
+        && refused.retryAfterMillis() > 0
+        && link != null
+        && link.connection != null) {
+      link.connection.tokenRejected();
     }
   }
 
@@ -327,7 +348,7 @@ public final class RequestChannel {
   private void ended(ChannelRequest request) {
     request.becomeEnded();
     inFlight.release(request.table(), request.size());
-    if (!waiting.isEmpty() || (link != null && link.isDraining)) {
+    if (!waiting.isEmpty() || (link != null && link.drainCause != null)) {
       channels.markDirty(this);
     }
   }

@@ -120,6 +120,11 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
   }
 
   @Override
+  public void tokenRejected() {
+    owner.tokenRejected();
+  }
+
+  @Override
   public boolean isRelayed() {
     return isRelayed;
   }

@@ -111,11 +111,9 @@ public final class NettyDialer implements Connection.Dialer {
     }
 
     private void open(String route, boolean isRelay) {
+      Attempt attempt = new Attempt(isRelay);
       ClientHandshake handshake =
-          new ClientHandshake(
-              () -> hello.withToken(tls == null ? "" : tls.token()),
-              self.handshakeNanosMax(),
-              new Attempt(isRelay));
+          new ClientHandshake(attempt::greeting, self.handshakeNanosMax(), attempt);
       FrameSocket socket = new FrameSocket(loop, handshake, route);
       attempts.add(socket);
       opener.open(route, null, socket);
@@ -123,9 +121,15 @@ public final class NettyDialer implements Connection.Dialer {
 
     private final class Attempt implements ClientHandshake.Listener {
       private final boolean isRelay;
+      private String token = "";
 
       Attempt(boolean isRelay) {
         this.isRelay = isRelay;
+      }
+
+      Hello greeting() {
+        token = tls == null ? "" : tls.token();
+        return hello.withToken(token);
       }
 
       @Override
@@ -141,7 +145,7 @@ public final class NettyDialer implements Connection.Dialer {
         List.copyOf(attempts).forEach(other -> other.close("connected by another route"));
         socket.accepted(welcome, isRelay);
         socket.open(self.payloadSizeMax(), welcome.payloadSizeMax(), self.outputBytesMax());
-        socket.owner(new Line(handler));
+        socket.owner(new Line(handler, token));
         handler.opened(socket);
       }
 
@@ -184,7 +188,32 @@ public final class NettyDialer implements Connection.Dialer {
   }
 
   /// The owner of a connection after its handshake.
-  private record Line(Connection.Handler handler) implements SocketOwner {
+  private final class Line implements SocketOwner {
+    private final Connection.Handler handler;
+    private final String token;
+    private boolean isReloading;
+
+    Line(Connection.Handler handler, String token) {
+      this.handler = handler;
+      this.token = token;
+    }
+
+    @Override
+    public void tokenRejected() {
+      if (tls == null || token.isEmpty() || isReloading) {
+        return;
+      }
+      isReloading = true;
+      tls.reloadToken(current -> loop.post(() -> reloaded(current)));
+    }
+
+    private void reloaded(String current) {
+      isReloading = false;
+      if (!current.equals(token)) {
+        handler.tokenReplaced();
+      }
+    }
+
     @Override
     public void receive(FrameSocket socket, FrameKind kind, Bytes payload)
         throws MalformedException {

@@ -22,6 +22,9 @@ interface SocketOwner {
   /// See [FrameSocket#announceDrain].
   default void draining() {}
 
+  /// See [FrameSocket#tokenRejected].
+  default void tokenRejected() {}
+
   /// No host has this name: told before the socket ends.
   default void unknownHost() {}
 

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A credentials folder, whose files may be replaced at any time: they are read again at most once
-/// a second, and only when somebody asks ([#refresh]). While they are wrong, because only half of
-/// them are new for example, what they said before goes on. From any thread.
+/// A credentials folder, whose files may be replaced at any time: they are read again only when
+/// somebody asks, and usually at most once a second ([#refresh]). While they are wrong, because
+/// only half of them are new for example, what they said before goes on. From any thread.
 final class CredentialsFolder {
   private static final Logger LOG = LoggerFactory.getLogger(CredentialsFolder.class);
   private static final List<String> NAMES =
@@ -131,9 +131,14 @@ final class CredentialsFolder {
   /// Reads the files again, unless they are fresh. Returns once they are, so it is not for event
   /// loops.
   void refresh() {
+    refresh(false);
+  }
+
+  /// Like [#refresh()], but a forced refresh also reads files that are fresh.
+  void refresh(boolean isForced) {
     reading.lock();
     try {
-      if (!isFresh()) {
+      if (isForced || !isFresh()) {
         readAgain();
         readNanos = nanoTime.getAsLong();
       }

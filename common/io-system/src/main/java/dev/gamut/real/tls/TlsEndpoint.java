@@ -143,6 +143,18 @@ public final class TlsEndpoint {
         });
   }
 
+  /// Has a worker read the files again, even if they are fresh, and pass on the current [#token].
+  public void reloadToken(Consumer<String> then) {
+    TlsWorkers.SHARED.execute(
+        () -> {
+          try {
+            folder.refresh(true);
+          } finally {
+            then.accept(token());
+          }
+        });
+  }
+
   /// Whether connections that are not encrypted are accepted, and dialled where encrypted ones
   /// fail: while a cluster changes over.
   public boolean acceptsPlain() {

@@ -43,6 +43,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
@@ -51,6 +52,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -202,6 +204,25 @@ final class RevocationTest {
         ended == Status.Code.PERMISSION_DENIED
             || (!loss.keepsToken() && ended == Status.Code.UNAUTHENTICATED),
         ended.name());
+  }
+
+  @Test
+  void aConnectedClientUsesTheTokenThatHasReplacedARejectedOne(@TempDir Path saved)
+      throws IOException {
+    Files.copy(authority.none().resolve("ca.crt"), saved.resolve("ca.crt"));
+    Files.writeString(saved.resolve("token"), name);
+    try (Gamut user = Gamut.connect(options().withCredentials(saved))) {
+      Table own = user.table(name);
+      assertTrue(own.put("k", "1").isApplied());
+      inflict(Loss.TOKEN_REPLACED);
+      assertThrows(GamutException.ForbiddenException.class, () -> own.put("k", "2"));
+      Files.writeString(saved.resolve("token"), "new " + name);
+      // The files are read in the background, so the retries of one call may end too early.
+      assertTrue(
+          IntStream.range(0, 20)
+              .anyMatch(
+                  _ -> own.async().put("k", "3").handle((_, failure) -> failure == null).join()));
+    }
   }
 
   @Test
