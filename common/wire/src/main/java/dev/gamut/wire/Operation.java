@@ -363,16 +363,6 @@ public sealed interface Operation
     }
   }
 
-  /// The steps of a cut, in their order. The numbers are part of the wire format.
-  enum CutStep {
-    /// Decide no transaction from now on; answered once all that were decided before are finished.
-    HOLD,
-    /// Open a view; answered with a [Result.ViewResult].
-    OPEN,
-    /// Decide them again; refused if one may have been decided since.
-    RELEASE
-  }
-
   /// A page of a view that is open at the node, and keeps it open for longer.
   ///
   /// @param from the first encoded key

@@ -43,7 +43,7 @@ final class ViewCodec {
   private static Operation.OfCut readCut(ByteReader in, boolean isScoped)
       throws MalformedException {
     long cut = in.i64();
-    Operation.CutStep step = in.constant("step of a cut", Operation.CutStep.values());
+    CutStep step = in.constant("step of a cut", CutStep.values());
     List<PartitionId> scope = isScoped ? in.list(1, OperationCodec::readPartition) : List.of();
     if (isScoped && scope.isEmpty()) {
       throw new MalformedException("a cut with an empty scope");

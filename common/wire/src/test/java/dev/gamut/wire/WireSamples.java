@@ -254,7 +254,7 @@ final class WireSamples {
       case 7 ->
           new Operation.OfCut(
               number(entropy),
-              Operation.CutStep.values()[entropy.below(Operation.CutStep.values().length)],
+              CutStep.values()[entropy.below(CutStep.values().length)],
               list(entropy.below(3), () -> new PartitionId(positive(entropy))));
       case 8 ->
           new Operation.ReadView(

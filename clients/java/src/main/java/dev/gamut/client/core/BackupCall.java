@@ -19,11 +19,17 @@ public sealed interface BackupCall extends Call {
   ///
   /// @param tables their names; null for all user tables, including any that is created meanwhile
   /// @param cut a number that nobody else uses: random
-  record OpenViews(@Nullable List<String> tables, long cut, long timeoutNanos)
+  /// @param isBackup whether it may use the views that nodes reserve for backups
+  record OpenViews(@Nullable List<String> tables, long cut, boolean isBackup, long timeoutNanos)
       implements BackupCall {
     public OpenViews {
       tables = tables == null ? null : requireAllGiven(tables, "tables");
       Call.requireTime(timeoutNanos);
+    }
+
+    /// Creates a call that counts as a backup only if it covers all tables.
+    public OpenViews(@Nullable List<String> tables, long cut, long timeoutNanos) {
+      this(tables, cut, tables == null, timeoutNanos);
     }
   }
 

@@ -50,6 +50,7 @@ public final class ClusterSnapshot implements AutoCloseable {
   public static final String DROPPED = "it was dropped or renamed while it was being read";
 
   private final SnapshotCalls client;
+  private final boolean isBackup;
   private final long timeoutNanos;
   private final long begun = System.currentTimeMillis();
   private final Omissions omissions = new Omissions();
@@ -95,8 +96,18 @@ public final class ClusterSnapshot implements AutoCloseable {
   public record Contents(String state, long millis) {}
 
   public ClusterSnapshot(SnapshotCalls client) {
+    this(client, false);
+  }
+
+  private ClusterSnapshot(SnapshotCalls client, boolean isBackup) {
+    this.isBackup = isBackup;
     this.client = client;
     this.timeoutNanos = client.timeoutNanos();
+  }
+
+  /// Returns a snapshot that can be taken even if other snapshots have reached a partition's limit.
+  public static ClusterSnapshot forBackup(SnapshotCalls client) {
+    return new ClusterSnapshot(client, true);
   }
 
   /// Returns the tables of a full backup: locks end with their holders, and indexes are rebuilt.
@@ -125,7 +136,7 @@ public final class ClusterSnapshot implements AutoCloseable {
       requireSnapshots();
     }
     long cut = new SecureRandom().nextLong() | 1;
-    Reply reply = client.ask(new BackupCall.OpenViews(names, cut, openNanos));
+    Reply reply = client.ask(new BackupCall.OpenViews(names, cut, isBackup, openNanos));
     if (!(reply instanceof Reply.Views opened)) {
       throw client.failure(reply);
     }

@@ -136,7 +136,7 @@ public final class BackupRun {
       selected.put(name, requireNonNull(first.table(name)));
     }
     for (int attempt = 1; ; attempt++) {
-      try (ClusterSnapshot reader = new ClusterSnapshot(client)) {
+      try (ClusterSnapshot reader = ClusterSnapshot.forBackup(client)) {
         reader.openNamed(wanted);
         Snapshots.requireNoRestore(reader.catalog());
         List<Table> tables = ClusterSnapshot.selected(reader.catalog(), wanted);

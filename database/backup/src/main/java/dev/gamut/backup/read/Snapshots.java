@@ -111,7 +111,7 @@ public final class Snapshots {
   /// @throws BackupException if a partition is unavailable
   public static FencingTokens fences(ClusterClient client, String name)
       throws InterruptedException {
-    try (ClusterSnapshot reader = new ClusterSnapshot(client)) {
+    try (ClusterSnapshot reader = ClusterSnapshot.forBackup(client)) {
       reader.openNamed(List.of(name));
       Table table = reader.table(name);
       if (table == null || table.spec().strategy().hasQuorums()) {

@@ -23,6 +23,7 @@ import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.CutStep;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
@@ -222,10 +223,12 @@ public final class Access {
   /// The same request, which says whose it is if its answer depends on that: the node that answers
   /// may be another one, and knows the caller by this name only.
   public Request named(Caller caller, Request request) {
-    boolean isOfCatalog =
+    boolean dependsOnUser =
         request.operation() instanceof Operation.GetCatalog
-            || request.operation() instanceof Operation.NewestCatalog;
-    return isOfCatalog && caller instanceof Caller.User(Bytes digest)
+            || request.operation() instanceof Operation.NewestCatalog
+            || (request.operation() instanceof Operation.OfCut of
+                && of.step() == CutStep.OPEN_FOR_BACKUP);
+    return dependsOnUser && caller instanceof Caller.User(Bytes digest)
         ? new Request(request.envelope().inNameOf(nameOf(digest)), request.operation())
         : request;
   }
@@ -329,7 +332,7 @@ public final class Access {
   /// A hold with a scope reveals nothing of the partition that it is sent to, and delays only
   /// transactions that involve the scope.
   private Result.@Nullable Refused ofCut(User user, PartitionId partition, Operation.OfCut step) {
-    if (!step.isScoped() || step.step() == Operation.CutStep.OPEN) {
+    if (!step.isScoped() || step.step().opensView()) {
       return of(user, Right.READ, partition);
     }
     for (PartitionId viewed : step.scope()) {

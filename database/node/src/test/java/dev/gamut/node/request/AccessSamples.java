@@ -27,6 +27,7 @@ import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.CopyStep;
 import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.CutStep;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.ReadViewChanges;
@@ -174,10 +175,11 @@ final class AccessSamples {
             Need.CLUSTER));
     all.add(new Sample(new CatalogChange.RemoveUser("eve"), Need.CLUSTER));
     all.add(new Sample(new CatalogChange.CountFrom(1, 1, 1), Need.CLUSTER));
-    all.add(new Sample(new Operation.OfCut(1, Operation.CutStep.HOLD, List.of()), Need.READ));
+    all.add(new Sample(new Operation.OfCut(1, CutStep.HOLD, List.of()), Need.READ));
+    all.add(new Sample(new Operation.OfCut(1, CutStep.HOLD, List.of(PARTITION)), Need.READ));
+    all.add(new Sample(new Operation.OfCut(1, CutStep.OPEN, List.of()), Need.READ));
     all.add(
-        new Sample(new Operation.OfCut(1, Operation.CutStep.HOLD, List.of(PARTITION)), Need.READ));
-    all.add(new Sample(new Operation.OfCut(1, Operation.CutStep.OPEN, List.of()), Need.READ));
+        new Sample(new Operation.OfCut(1, CutStep.OPEN_FOR_BACKUP, List.of(PARTITION)), Need.READ));
     all.add(new Sample(new Operation.ReadView(PARTITION, 1, Bytes.EMPTY, 1, 1), Need.READ));
     all.add(new Sample(new Operation.CloseView(PARTITION, 1), Need.READ));
     all.add(

@@ -22,7 +22,9 @@ import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.Table;
+import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
 import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.model.Flag;
 import dev.gamut.model.StrategyKind;
@@ -142,6 +144,20 @@ final class BackupRunTest {
     TableBackup table = requireNonNull(manifest.table(name), name);
     assertEquals(status, table.status(), name + ": " + table.reasons());
     return table;
+  }
+
+  @Test
+  void aBackupIsCompleteAlthoughSnapshotsHaveReachedTheirLimit() throws Exception {
+    fill("orders", "--strategy local --partitions 1");
+    Call open = new BackupCall.OpenViews(List.of("orders"), 1, TimeUnit.SECONDS.toNanos(3));
+    while (!(cluster.client().call(open) instanceof Reply.Views opened
+        && opened.gaps().toString().contains("already open"))) {
+      // Each call leaves a view open.
+    }
+
+    Run backup = attempt("backup " + folder.resolve("backups") + " orders");
+
+    assertEquals(0, backup.exit(), backup.err());
   }
 
   @Test

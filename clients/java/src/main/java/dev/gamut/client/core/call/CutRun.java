@@ -15,8 +15,8 @@ import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Level;
+import dev.gamut.wire.CutStep;
 import dev.gamut.wire.Operation;
-import dev.gamut.wire.Operation.CutStep;
 import dev.gamut.wire.Result;
 import dev.gamut.world.Loop;
 import dev.gamut.world.Steps;
@@ -274,12 +274,13 @@ final class CutRun {
       if (isLate) {
         release.run();
       }
+      CutStep open = call.isBackup() && isScoped ? CutStep.OPEN_FOR_BACKUP : CutStep.OPEN;
       List<Reply> opened =
           send(
               viewed,
               each -> {
                 boolean isHeld = each.isTransactional() && !failures.containsKey(each.id());
-                return step(isHeld && !isLate ? cut : 0, CutStep.OPEN, List.of(each.id()));
+                return step(isHeld && !isLate ? cut : 0, open, List.of(each.id()));
               });
       if (!isLate) {
         release.run();

@@ -15,6 +15,7 @@ import dev.gamut.node.statemachine.Fences;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
+import dev.gamut.wire.CutStep;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadViewChanges;
 import dev.gamut.wire.Result;
@@ -34,6 +35,10 @@ import org.jspecify.annotations.Nullable;
 /// change them. A view that nobody reads for some minutes is closed.
 public final class OpenViews {
   private static final int COUNT_MAX = 100;
+
+  /// Beyond [#COUNT_MAX], the backups of each user may have this many views.
+  private static final int RESERVED_COUNT = 10;
+
   private static final long IDLE_NANOS = 300_000_000_000L;
 
   private static final Result.Refused GONE =
@@ -61,7 +66,7 @@ public final class OpenViews {
   private long lastId;
   private Cuts cuts =
       (call, of, view) -> {
-        if (of.step() == Operation.CutStep.OPEN) {
+        if (of.step().opensView()) {
           view.accept(List.of());
         } else {
           call.answer(new Result.Missing(), null);
@@ -81,6 +86,9 @@ public final class OpenViews {
     final Store.View items;
     final long millis;
     long usedNanos;
+
+    /// The user whose backup reads it; null for another snapshot.
+    @Nullable String backupUser;
 
     /// A view of the change feed at the same moment; null if changes are not tracked.
     Store.@Nullable View records;
@@ -122,13 +130,21 @@ public final class OpenViews {
   }
 
   void serve(NodeCall call, Operation.OfCut of, PartitionDescriptor partition) {
-    cuts.serve(call, of, homes -> open(call, partition, of.isScoped() ? homes : null));
+    cuts.serve(call, of, homes -> open(call, of, partition, homes));
   }
 
-  /// @param homes null for a client that does not expect details
+  private boolean hasRoomFor(@Nullable String backupUser) {
+    return open.size() < COUNT_MAX
+        || (backupUser != null
+            && open.values().stream().filter(view -> backupUser.equals(view.backupUser)).count()
+                < RESERVED_COUNT);
+  }
+
   private void open(
-      NodeCall call, PartitionDescriptor partition, @Nullable List<PartitionId> homes) {
-    if (open.size() >= COUNT_MAX) {
+      NodeCall call, Operation.OfCut of, PartitionDescriptor partition, List<PartitionId> homes) {
+    String backupUser =
+        of.step() == CutStep.OPEN_FOR_BACKUP ? call.request().envelope().principal() : null;
+    if (!hasRoomFor(backupUser)) {
       call.answer(TOO_MANY, null);
       return;
     }
@@ -140,6 +156,7 @@ public final class OpenViews {
                     StoreKeys.item(partition.table(), partition.from()),
                     StoreKeys.itemsTo(partition)),
             expiry.now());
+    view.backupUser = backupUser;
     view.usedNanos = host.monotonicNanos();
     if (feed != null && feed.isTracked()) {
       Store.Range all = ChangeFeed.all(partition);
@@ -153,7 +170,8 @@ public final class OpenViews {
     }
     long id = ++lastId;
     open.put(id, view);
-    if (homes == null) {
+    if (!of.isScoped()) {
+      // A client of release 0.4.0 does not expect details.
       call.answer(new Result.ViewResult(host.self(), id, view.millis, null), null);
       return;
     }

@@ -8,6 +8,7 @@ import dev.gamut.node.statemachine.Transactions;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OpenViews;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.wire.CutStep;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.world.Loop;
@@ -83,7 +84,7 @@ final class DecisionHold implements OpenViews.Cuts {
 
   /// A step has reached the leader. What is proposed from now on is behind what it will see.
   void arrived(Operation.OfCut of) {
-    if (of.step() != Operation.CutStep.HOLD || holds.containsKey(of.cut())) {
+    if (of.step() != CutStep.HOLD || holds.containsKey(of.cut())) {
       return;
     }
     long now = host.monotonicNanos();
@@ -110,8 +111,8 @@ final class DecisionHold implements OpenViews.Cuts {
     Hold hold = holds.get(of.cut());
     if (hold == null) {
       if (of.cut() != 0 && !Defect.CUT_WITHOUT_HOLD.isPlanted()) {
-        call.answer(of.step() == Operation.CutStep.HOLD ? LATER : ENDED, null);
-      } else if (of.step() == Operation.CutStep.OPEN) {
+        call.answer(of.step() == CutStep.HOLD ? LATER : ENDED, null);
+      } else if (of.step().opensView()) {
         view.accept(List.of());
       } else {
         call.answer(new Result.Missing(), null);
@@ -123,7 +124,7 @@ final class DecisionHold implements OpenViews.Cuts {
         hold.waiting().add(call);
         look();
       }
-      case OPEN -> view.accept(List.copyOf(hold.homes()));
+      case OPEN, OPEN_FOR_BACKUP -> view.accept(List.copyOf(hold.homes()));
       case RELEASE -> {
         release(of.cut());
         call.answer(new Result.Missing(), null);
