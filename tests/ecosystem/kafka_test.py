@@ -17,6 +17,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import gamutdb
 from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka.admin import AdminClient, NewTopic
 
 from testbed import HOME, Testbed, expect, free_ports, kill, step, wait_for
 
@@ -229,6 +230,9 @@ def check(testbed, db, kafka):
     step("start Kafka")
     kafka.start_broker()
     kafka.start_worker()
+    admin = AdminClient({"bootstrap.servers": kafka.servers})
+    queue = NewTopic("gamut-dead-letters", 1, config={"max.message.bytes": "16777216"})
+    admin.create_topics([queue])[queue.topic].result()
     expect(kafka.deploy("source", tables="carts")[0], 400, "exactly-once for a leaderless table")
     status, body = kafka.deploy("source")
     expect(status, 201, body)
@@ -259,8 +263,8 @@ def check(testbed, db, kafka):
         expect(values, writers.expected[key], f"the records of {key}")
     step(f"{topic.count()} records match; {kafka.restarted_tasks} task restarts")
 
-    producer = Producer({"bootstrap.servers": kafka.servers})
-    producer.produce("gamut.orders", b'{"no": "event"}', b'"bad"')
+    producer = Producer({"bootstrap.servers": kafka.servers, "message.max.bytes": 16 << 20})
+    producer.produce("gamut.orders", json.dumps({"no": "event" * 300_000}), b'"bad"')
     producer.flush(30)
     final = {key: values[-1] for key, values in writers.expected.items() if values[-1] != TOMBSTONE}
     wait_for(

@@ -14,6 +14,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -68,16 +70,16 @@ public final class GamutSinkTask extends SinkTask {
         bad.add(bad(record, e.getMessage()));
       }
     }
-    // Without tolerance, no record after a bad one should be written.
+    // A record above a size limit is detected only when the batch is written.
     if (!settings.toleratesErrors()) {
-      bad.forEach(this::report);
+      report(bad);
     }
     batches.forEach(
         (table, batch) ->
             apply(table, batch.writes())
                 .forEach((index, reason) -> bad.add(bad(batch.records().get(index), reason))));
     // Reporting comes last, because a batch that times out is delivered again.
-    bad.forEach(this::report);
+    report(bad);
   }
 
   private SortedMap<Integer, String> apply(String table, List<Upserts.Write> writes) {
@@ -107,15 +109,42 @@ public final class GamutSinkTask extends SinkTask {
                 reason)));
   }
 
-  private void report(BadRecord bad) {
+  private void report(List<BadRecord> records) {
+    if (records.isEmpty()) {
+      return;
+    }
     ErrantRecordReporter reporter = context.errantRecordReporter();
-    if (!requireNonNull(config).toleratesErrors()) {
-      throw bad.error();
-    } else if (reporter == null) {
-      LOG.warn("skipping {}", bad.error().getMessage());
-    } else {
-      // Kafka Connect awaits the result before it commits offsets.
-      var unused = reporter.report(bad.record(), bad.error());
+    List<Future<Void>> reports = new ArrayList<>();
+    for (BadRecord bad : records) {
+      if (!requireNonNull(config).toleratesErrors()) {
+        throw bad.error();
+      } else if (reporter == null) {
+        LOG.warn("skipping {}", bad.error().getMessage());
+      } else {
+        reports.add(reporter.report(bad.record(), bad.error()));
+      }
+    }
+    // Kafka Connect ignores a report that has already failed when it is returned.
+    for (int i = 0; i < reports.size(); i++) {
+      await(reports.get(i), records.get(i));
+    }
+  }
+
+  private static void await(Future<Void> report, BadRecord bad) {
+    try {
+      report.get();
+    } catch (ExecutionException e) {
+      throw new ConnectException(
+          "the dead letter queue did not accept "
+              + bad.error().getMessage()
+              + " ("
+              + e.getCause()
+              + "). Check the privileges on its topic, the topic's max.message.bytes and"
+              + " producer.override.max.request.size, and restart the task.",
+          e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new RetriableException("interrupted while writing to the dead letter queue", e);
     }
   }
 

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -56,9 +57,15 @@ final class SinkTest {
   }
 
   private void put(String table, String format, String tolerance) {
-    ErrantRecordReporter reporter =
+    put(
+        table,
+        format,
+        tolerance,
         (record, error) ->
-            CompletableFuture.runAsync(() -> deadLetters.add(record.kafkaOffset()), Runnable::run);
+            CompletableFuture.runAsync(() -> deadLetters.add(record.kafkaOffset()), Runnable::run));
+  }
+
+  private void put(String table, String format, String tolerance, ErrantRecordReporter reporter) {
     GamutSinkTask task = new GamutSinkTask();
     task.initialize(SourceWorker.context(SinkTaskContext.class, "errantRecordReporter", reporter));
     task.start(
@@ -180,5 +187,17 @@ final class SinkTest {
     assertThrows(ConnectException.class, () -> put("missing", "json", "all"));
     assertThrows(ConnectException.class, () -> put("likes", "json", "all"));
     assertEquals(List.of(), deadLetters);
+  }
+
+  @Test
+  void aRecordThatTheDeadLetterQueueRejectsFailsTheTask() {
+    GAMUT.createTable(TableSpec.consensus("rejected").withPartitions(1));
+    add("a", "x".repeat(2 << 20));
+    ErrantRecordReporter reporter =
+        (record, error) -> CompletableFuture.failedFuture(new RecordTooLargeException());
+    ConnectException failure =
+        assertThrows(ConnectException.class, () -> put("rejected", "auto", "all", reporter));
+    assertEquals(ConnectException.class, failure.getClass());
+    assertTrue(String.valueOf(failure.getMessage()).contains("did not accept offset 0 of topic-0"));
   }
 }
