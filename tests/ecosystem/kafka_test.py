@@ -132,6 +132,10 @@ class Kafka:
         config["gamut.credentials"] = str(self.testbed.credentials)
         return self.rest("PUT", f"/connectors/{name}/config", config | changes)
 
+    def running(self, name):
+        """Counts the connector and its tasks."""
+        return self.rest("GET", f"/connectors/{name}/status")[1].count('"RUNNING"')
+
     def restart_failed_tasks(self):
         """Kafka Connect fails a task whose transaction a broker outage has interrupted."""
         status, body = self.rest("GET", "/connectors?expand=status")
@@ -234,12 +238,14 @@ def check(testbed, db, kafka):
     queue = NewTopic("gamut-dead-letters", 1, config={"max.message.bytes": "16777216"})
     admin.create_topics([queue])[queue.topic].result()
     expect(kafka.deploy("source", tables="carts")[0], 400, "exactly-once for a leaderless table")
+    # The sink must not create the source's topic, which would then have the default size limit.
+    status, body = kafka.deploy("sink")
+    expect(status, 201, body)
+    wait_for("the sink's tasks", lambda: kafka.running("sink") == 3)
     status, body = kafka.deploy("source")
     expect(status, 201, body)
     progress = Topic(kafka, "gamut-connect-progress", 4)
     wait_for("the snapshot", lambda: progress.count() == 2 * PARTITIONS)
-    status, body = kafka.deploy("sink")
-    expect(status, 201, body)
     topic = Topic(kafka, "gamut.orders", 4)
 
     def catch_up():
