@@ -5,17 +5,20 @@ import dev.gamut.model.ChangePosition;
 import dev.gamut.model.TableId;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.UUID;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 
 /// The source offset of one partition. Its form in Kafka Connect is a stored format: see
 /// `docs/internals/formats/kafka-offsets.md`.
 ///
+/// @param cluster table IDs and positions are valid only within it
 /// @param table changes with each online migration
 /// @param partitions the number of partitions of that table
 /// @param position in the change feed; null before the first snapshot
 /// @param cursor during a snapshot, the last encoded key that was published; empty for none
 record Offset(
+    UUID cluster,
     TableId table,
     int partitions,
     Start start,
@@ -57,21 +60,23 @@ record Offset(
   }
 
   Offset in(Phase next) {
-    return new Offset(table, partitions, start, next, position, Bytes.EMPTY);
+    return new Offset(cluster, table, partitions, start, next, position, Bytes.EMPTY);
   }
 
   Offset at(ChangePosition next) {
-    return new Offset(table, partitions, start, phase, next.toString(), cursor);
+    return new Offset(cluster, table, partitions, start, phase, next.toString(), cursor);
   }
 
   Offset after(Bytes encodedKey) {
-    return new Offset(table, partitions, start, phase, position, encodedKey);
+    return new Offset(cluster, table, partitions, start, phase, position, encodedKey);
   }
 
   Map<String, Object> toMap() {
     return Map.of(
         "format",
         FORMAT,
+        "cluster",
+        cluster.toString(),
         "tableId",
         table.value(),
         "partitions",
@@ -93,6 +98,7 @@ record Offset(
     }
     String position = String.valueOf(map.get("position"));
     return new Offset(
+        UUID.fromString(String.valueOf(map.get("cluster"))),
         new TableId(Integer.parseInt(String.valueOf(map.get("tableId")))),
         Integer.parseInt(String.valueOf(map.get("partitions"))),
         Start.valueOf(String.valueOf(map.get("start"))),

@@ -24,6 +24,8 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Publishes the snapshot of one partition, and then its changes.
 ///
@@ -31,7 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// does not survive a restart, so the reader takes a new one, publishes the changes that those keys
 /// have had in between, and continues after the cursor. No row or change is repeated or skipped.
 final class PartitionReader {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionReader.class);
   private static final Duration POLL = Duration.ofSeconds(1);
+  private static final int WARNING_POLLS = 30;
 
   private final Gamut gamut;
   private final SharedSnapshot snapshots;
@@ -39,6 +43,7 @@ final class PartitionReader {
   private final Events events;
   private final RecordQueue queue;
   private Offset offset;
+  private long silentPolls;
 
   /// @param name the name under which the table is read, also after it has been replaced
   /// @param isExactlyOnce whether records and offsets are known to be committed together
@@ -150,6 +155,7 @@ final class PartitionReader {
           || lastIndex == Long.MAX_VALUE
           || !hasReached(changes.position(), lastIndex)) {
         changes.poll(POLL).ifPresent(group::add);
+        warnIfStalled(!group.isEmpty() || changes.isCaughtUp());
         if (offset.start() == Offset.Start.EARLIEST) {
           checkStart(changes.position(), group.isEmpty());
         }
@@ -166,6 +172,19 @@ final class PartitionReader {
       if (!isAtEnd) {
         throw TableFollower.changesMissed(partition.name(), String.valueOf(e.getMessage()));
       }
+    } catch (GamutException.NoSuchTableException | GamutException.ClusterReplacedException e) {
+      throw TableFollower.explained(partition.name(), e);
+    }
+  }
+
+  private void warnIfStalled(boolean hasResponded) {
+    silentPolls = hasResponded ? 0 : silentPolls + 1;
+    if (silentPolls > 0 && silentPolls % WARNING_POLLS == 0) {
+      LOG.warn(
+          "partition {} of table {} has been unavailable for {} seconds; check gamut status",
+          partition.number(),
+          partition.name(),
+          silentPolls * POLL.toSeconds());
     }
   }
 

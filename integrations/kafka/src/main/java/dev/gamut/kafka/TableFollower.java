@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
@@ -41,7 +42,7 @@ final class TableFollower {
   private final RecordQueue queue;
 
   /// The table that the connector reads at present, and the committed offsets in it.
-  private record Stage(Table table, Offset.Start start, Map<Integer, Offset> saved) {
+  private record Stage(UUID cluster, Table table, Offset.Start start, Map<Integer, Offset> saved) {
     Offset offset(int partition) {
       Offset.Phase phase =
           start == Offset.Start.SNAPSHOT || start == Offset.Start.RESNAPSHOT
@@ -54,7 +55,8 @@ final class TableFollower {
             case CHANGES, RESNAPSHOT -> ChangePosition.of(table.id()).toString();
           };
       Offset first =
-          new Offset(table.id(), table.partitions().size(), start, phase, position, Bytes.EMPTY);
+          new Offset(
+              cluster, table.id(), table.partitions().size(), start, phase, position, Bytes.EMPTY);
       return saved.getOrDefault(partition, first);
     }
   }
@@ -92,14 +94,32 @@ final class TableFollower {
   /// Logs a transient failure, and throws any other.
   static void awaitRecovery(String table, GamutException failure) throws InterruptedException {
     if (!Upserts.isTransient(failure)) {
-      throw failure;
+      throw explained(table, failure);
     }
     LOG.warn("cannot read table {} at present; retrying: {}", table, failure.getMessage());
     Thread.sleep(PAUSE);
   }
 
+  /// Adds the remedy to a failure that a restart of the task does not cure.
+  static RuntimeException explained(String table, GamutException failure) {
+    return switch (failure) {
+      case GamutException.NoSuchTableException unused ->
+          changesMissed(table, "it was dropped or renamed");
+      case GamutException.ClusterReplacedException unused ->
+          changesMissed(table, "gamut.addresses now leads to another cluster");
+      default -> failure;
+    };
+  }
+
   private Stage stage(TableLineage lineage) {
     Map<Integer, Offset> saved = committed(lineage);
+    UUID cluster = gamut.catalog().cluster();
+    for (Offset each : saved.values()) {
+      if (!each.cluster().equals(cluster)) {
+        throw changesMissed(
+            name, "they belong to cluster " + each.cluster() + ", not to " + cluster);
+      }
+    }
     Offset latest = saved.values().stream().max(Comparator.comparing(Offset::table)).orElse(null);
     if (latest == null) {
       Table initial =
@@ -107,6 +127,7 @@ final class TableFollower {
               ? lineage.at(ChangePosition.of(config.initialId(name)))
               : null;
       return new Stage(
+          cluster,
           requireNonNullElse(initial, lineage.oldest()),
           config.startsWithSnapshot() ? Offset.Start.SNAPSHOT : Offset.Start.EARLIEST,
           Map.of());
@@ -114,7 +135,7 @@ final class TableFollower {
     saved.values().removeIf(each -> !each.table().equals(latest.table()));
     if (saved.values().stream().filter(Offset::isFinal).count() < latest.partitions()) {
       return new Stage(
-          require(lineage.at(ChangePosition.of(latest.table()))), latest.start(), saved);
+          cluster, require(lineage.at(ChangePosition.of(latest.table()))), latest.start(), saved);
     }
     Table next =
         lineage.tables().stream()
@@ -124,7 +145,10 @@ final class TableFollower {
     boolean isComplete =
         saved.values().stream().allMatch(each -> each.phase() == Offset.Phase.ENDED);
     return new Stage(
-        require(next), isComplete ? Offset.Start.CHANGES : Offset.Start.RESNAPSHOT, Map.of());
+        cluster,
+        require(next),
+        isComplete ? Offset.Start.CHANGES : Offset.Start.RESNAPSHOT,
+        Map.of());
   }
 
   private Table require(@Nullable Table table) {

@@ -13,11 +13,14 @@ import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.connect.data.Struct;
@@ -27,6 +30,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class SourceTest {
   private static final EmbeddedCluster CLUSTER =
@@ -220,9 +224,51 @@ final class SourceTest {
       GAMUT.dropTable("recreated");
       filled(TableSpec.consensus("recreated"), 1);
       worker.restart(1);
-      ConnectException failure =
-          assertThrows(ConnectException.class, () -> worker.pollUntil(() -> false));
-      assertTrue(String.valueOf(failure.getMessage()).contains("reset its offsets"));
+      assertFails(worker, "its earlier changes are gone");
+    }
+  }
+
+  private static void assertFails(SourceWorker worker, String cause) {
+    String message =
+        String.valueOf(
+            assertThrows(ConnectException.class, () -> worker.pollUntil(() -> false)).getMessage());
+    assertTrue(message.contains(cause) && message.contains("reset its offsets"), message);
+  }
+
+  @Test
+  void aClusterThatIsRebuiltAtTheSameAddressFailsRunningAndRestartedTasks(
+      @TempDir Path lost, @TempDir Path rebuilt) throws Exception {
+    TableSpec spec = TableSpec.consensus("orders").withPartitions(1).withChanges(HOUR);
+    try (EmbeddedCluster first = Gamut.embedded(EmbeddedConfig.onDisk(lost))) {
+      Map<String, String> settings = new HashMap<>(settings("orders"));
+      settings.put("gamut.addresses", first.addresses().getFirst());
+      first.client().createTable(spec);
+      try (SourceWorker worker = new SourceWorker(settings)) {
+        worker.restart(1);
+        worker.pollUntil(() -> worker.inPhase(Offset.Phase.CHANGES) == 1);
+        first.stop(1);
+        String identity = Files.readString(lost.resolve("embedded"));
+        Files.writeString(
+            rebuilt.resolve("embedded"),
+            identity.replaceFirst("cluster .*", "cluster 0000000000000001"));
+        try (EmbeddedCluster second = Gamut.embedded(EmbeddedConfig.onDisk(rebuilt))) {
+          second.client().createTable(spec);
+          assertFails(worker, "leads to another cluster");
+          worker.restart(1);
+          assertFails(worker, "they belong to cluster");
+        }
+      }
+    }
+  }
+
+  @Test
+  void aTableThatIsDroppedWhileItIsReadFailsTheTask() throws Exception {
+    filled(TableSpec.consensus("dropped"), 1);
+    try (SourceWorker worker = new SourceWorker(settings("dropped"))) {
+      worker.restart(1);
+      worker.pollUntil(() -> worker.inPhase(Offset.Phase.CHANGES) == 3);
+      GAMUT.dropTable("dropped");
+      assertFails(worker, "dropped or renamed");
     }
   }
 
@@ -244,6 +290,8 @@ final class SourceTest {
         Map.of(
             "format",
             1L,
+            "cluster",
+            "00000000-0000-0000-0000-00000000002a",
             "tableId",
             7L,
             "partitions",
@@ -258,6 +306,7 @@ final class SourceTest {
             "610001");
     assertEquals(
         new Offset(
+            new UUID(0, 42),
             new TableId(7),
             8,
             Offset.Start.SNAPSHOT,
