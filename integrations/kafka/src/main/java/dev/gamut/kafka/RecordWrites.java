@@ -177,20 +177,32 @@ final class RecordWrites {
         if (bytes != null) {
           yield Base64.getEncoder().encodeToString(bytes.toByteArray());
         }
-        Map<String, Object> members = new LinkedHashMap<>();
-        fields(value)
-            .forEach(
-                (name, each) ->
-                    members.put(
-                        name,
-                        json(
-                            each,
-                            value instanceof Struct struct
-                                ? struct.schema().field(name).schema()
-                                : schema == null ? null : schema.valueSchema())));
-        yield members;
+        yield value instanceof Map<?, ?> map ? mapMembers(map, schema) : structMembers(value);
       }
     };
+  }
+
+  private static Map<String, Object> structMembers(Object struct) {
+    Map<String, Object> members = new LinkedHashMap<>();
+    fields(struct)
+        .forEach(
+            (name, each) ->
+                members.put(name, json(each, ((Struct) struct).schema().field(name).schema())));
+    return members;
+  }
+
+  /// Encodes the keys like values. One that is not a string becomes its JSON text.
+  private static Map<String, Object> mapMembers(Map<?, ?> map, @Nullable Schema schema) {
+    Map<String, Object> members = new LinkedHashMap<>();
+    for (Map.Entry<?, ?> each : map.entrySet()) {
+      Object key = json(each.getKey(), schema == null ? null : schema.keySchema());
+      String name = key instanceof String text ? text : Json.write(key);
+      if (members.put(name, json(each.getValue(), schema == null ? null : schema.valueSchema()))
+          != null) {
+        throw new DataException("two keys of a map have the same JSON name " + name);
+      }
+    }
+    return members;
   }
 
   private static Json.Raw number(Number number) {

@@ -200,4 +200,30 @@ final class SinkTest {
     assertEquals(ConnectException.class, failure.getClass());
     assertTrue(String.valueOf(failure.getMessage()).contains("did not accept offset 0 of topic-0"));
   }
+
+  @Test
+  void theKeysOfMapsAreEncodedLikeValues() {
+    Table table = GAMUT.createTable(TableSpec.consensus("maps").withPartitions(1));
+    Schema schema =
+        SchemaBuilder.struct()
+            .field("bytes", SchemaBuilder.map(Schema.BYTES_SCHEMA, Schema.INT32_SCHEMA).build())
+            .field(
+                "days",
+                SchemaBuilder.map(org.apache.kafka.connect.data.Date.SCHEMA, Schema.INT32_SCHEMA)
+                    .build())
+            .field("numbers", SchemaBuilder.map(Schema.INT32_SCHEMA, Schema.INT32_SCHEMA).build())
+            .build();
+    add(
+        "m",
+        new Struct(schema)
+            .put("bytes", Map.of(new byte[] {-1}, 1))
+            .put("days", Map.of(java.util.Date.from(Instant.EPOCH), 2))
+            .put("numbers", Map.of(7, 3)));
+    add("ambiguous", Map.of(1, "a", "1", "b"));
+    put("maps", "auto", "all");
+    assertEquals(
+        "{\"bytes\":{\"/w==\":1},\"days\":{\"1970-01-01\":2},\"numbers\":{\"7\":3}}",
+        table.get("m").text().orElseThrow());
+    assertEquals(List.of(1L), deadLetters);
+  }
 }
