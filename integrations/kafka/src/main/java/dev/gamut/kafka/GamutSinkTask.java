@@ -60,6 +60,10 @@ public final class GamutSinkTask extends SinkTask {
     for (SinkRecord record : records) {
       try {
         Upserts.Write write = RecordWrites.of(record, format);
+        String fault = write.value().fault();
+        if (fault != null) {
+          throw new DataException(fault);
+        }
         Batch batch =
             batches.computeIfAbsent(
                 settings.table(record.topic()),

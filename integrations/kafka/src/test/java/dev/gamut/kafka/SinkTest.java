@@ -226,4 +226,13 @@ final class SinkTest {
         table.get("m").text().orElseThrow());
     assertEquals(List.of(1L), deadLetters);
   }
+
+  @Test
+  void withoutToleranceNoRecordAfterInvalidJsonIsWritten() {
+    Table table = GAMUT.createTable(TableSpec.consensus("strict").withPartitions(1));
+    add("a", "{not json");
+    add("b", "1");
+    assertThrows(DataException.class, () -> put("strict", "json", "none"));
+    assertEquals(0, table.scan().stream().count());
+  }
 }
