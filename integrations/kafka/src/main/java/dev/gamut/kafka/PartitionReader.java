@@ -119,14 +119,21 @@ final class PartitionReader {
         publishChanges(index(position));
         offset = offset.at(position);
       }
-      publishRows(snapshot);
-      advanceTo(Offset.Phase.CHANGES);
+      publishRowsInTurn(snapshot);
       return true;
     } catch (GamutException e) {
       snapshots.discard(snapshot);
       TableFollower.awaitRecovery(partition.name(), e);
       return false;
     }
+  }
+
+  private void publishRowsInTurn(Snapshot snapshot) throws InterruptedException {
+    snapshots.inTurn(
+        () -> {
+          publishRows(snapshot);
+          advanceTo(Offset.Phase.CHANGES);
+        });
   }
 
   private void publishRows(Snapshot snapshot) throws InterruptedException {

@@ -2,11 +2,16 @@ package dev.gamut.kafka;
 
 import dev.gamut.client.Gamut;
 import dev.gamut.client.Snapshot;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// The snapshot that the partition readers of one task share. Thread-safe.
 final class SharedSnapshot implements AutoCloseable {
+  /// Each reader holds a page of up to 1 MiB, so their number bounds the memory of a task.
+  private static final int ACTIVE_READERS_MAX = 8;
+
+  private final Semaphore turns = new Semaphore(ACTIVE_READERS_MAX);
   private final Gamut gamut;
   private final String table;
 
@@ -20,6 +25,16 @@ final class SharedSnapshot implements AutoCloseable {
     this.gamut = gamut;
     this.table = table;
     this.readers = readers;
+  }
+
+  /// Waits until fewer than [#ACTIVE_READERS_MAX] others are reading, and then runs a reader.
+  void inTurn(RecordQueue.Reader reader) throws InterruptedException {
+    turns.acquire();
+    try {
+      reader.run();
+    } finally {
+      turns.release();
+    }
   }
 
   /// Returns the current snapshot, or takes a new one.

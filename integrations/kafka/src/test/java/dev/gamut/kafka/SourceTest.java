@@ -17,9 +17,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -128,6 +130,34 @@ final class SourceTest {
       modify(table, 4);
       awaitContents(worker, table, true);
       assertTrue(worker.published.stream().anyMatch(record -> record.value() == null));
+    }
+  }
+
+  @Test
+  void aTaskReadsOnlySomePartitionsOfTheSnapshotAtATime() throws Exception {
+    Table table =
+        GAMUT.createTable(TableSpec.consensus("wide").withPartitions(16).withChanges(HOUR));
+    for (int first = 0; first < LARGE / 2; first += 100) {
+      var writes =
+          IntStream.range(first, first + 100)
+              .mapToObj(i -> table.async().put("k" + i, PADDING))
+              .toList();
+      writes.forEach(write -> assertTrue(write.join().isApplied()));
+    }
+    Set<Object> reading = new HashSet<>();
+    try (SourceWorker worker = new SourceWorker(settings("wide"))) {
+      worker.commits =
+          record -> {
+            if (record.topic().startsWith("gamut.")) {
+              reading.add(record.sourcePartition());
+            } else {
+              reading.remove(record.sourcePartition());
+            }
+            assertTrue(reading.size() <= 8, reading::toString);
+            return true;
+          };
+      worker.restart(1);
+      worker.pollUntil(() -> worker.published.size() == LARGE / 2);
     }
   }
 
