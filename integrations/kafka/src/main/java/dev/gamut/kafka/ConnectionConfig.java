@@ -32,7 +32,7 @@ class ConnectionConfig extends AbstractConfig {
             ConfigDef.NO_DEFAULT_VALUE,
             new ConfigDef.NonEmptyString(),
             Importance.HIGH,
-            "The client ports of some nodes, as host:port, separated by commas.")
+            "The native ports of some nodes, as host:port, separated by commas.")
         .define(
             CREDENTIALS,
             ConfigDef.Type.STRING,
@@ -68,7 +68,7 @@ class ConnectionConfig extends AbstractConfig {
       } catch (GamutException.UnavailableException e) {
         problems.add(
             e.getMessage()
-                + ". Check gamut.addresses (client ports, not HTTP ports) and gamut.credentials");
+                + ". Check gamut.addresses (native ports, not HTTP ports) and gamut.credentials");
       } catch (GamutException | IllegalArgumentException | UncheckedIOException e) {
         problems.add(String.valueOf(e.getMessage()));
       }

@@ -12,7 +12,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /// The properties under `gamut`.
 ///
-/// @param addresses the client ports of some nodes, in the form `host:port`
+/// @param addresses the native ports of some nodes, in the form `host:port`
 /// @param credentials a directory with `ca.crt` and `token`, which enables TLS
 /// @param token replaces the token in `credentials`
 /// @param site the site whose nodes are preferred
