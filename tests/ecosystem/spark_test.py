@@ -119,9 +119,11 @@ class Checks:
         frame = self.reader().load("typed")
         expect({name: (in_sql[name], kind) for name, kind in frame.dtypes}, TYPES, "the types")
         copy = self.db.create_table("copy", partitions=2, strategy="leaderless")
+        ordered = frame.select("_key", "mixed", "huge")
         for _ in range(2):
             self.write(frame, "copy", jsonColumns="mixed,huge")
-        expect_failure("jsonColumns", lambda: self.write(frame, "copy"))
+        expect_failure("columns mixed,huge;", lambda: self.write(ordered, "copy"))
+        expect_failure("columns huge;", lambda: self.write(frame, "copy", jsonColumns="mixed"))
         expect_failure("not a string", lambda: self.write(frame, "copy", jsonColumns="mixd"))
         expect({i.key: i.value for i in copy.scan()}, DOCUMENTS, "documents written twice")
         expect(self.reader().load("copy").count(), 3, "rows of a leaderless table")
@@ -252,7 +254,11 @@ def main():
         spark, workers = start_spark(testbed, str(Path(sys.argv[1]).resolve()))
         try:
             checks = Checks(testbed, db, spark)
-            for check in (checks.types, checks.pushdown, checks.expiry):
+            for check in (
+                checks.types,
+                checks.pushdown,
+                checks.expiry,
+            ):
                 step(check.__name__)
                 check()
             checks.balances(workers)

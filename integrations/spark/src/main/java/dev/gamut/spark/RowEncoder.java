@@ -60,6 +60,7 @@ final class RowEncoder {
   private final Map<String, Integer> keyColumns = new HashMap<>();
   private final @Nullable List<String> jsonColumns;
   private final Set<String> stringPaths = new HashSet<>();
+  private final List<String> unlistedJsonPaths = new ArrayList<>();
   private final Encoder document;
 
   private interface Encoder {
@@ -90,6 +91,12 @@ final class RowEncoder {
           "the option jsonColumns lists %s, which is not a string column",
           path);
     }
+    // Metadata alone is not enough: expressions drop it, and a union takes it from one side.
+    Invariant.require(
+        unlistedJsonPaths.isEmpty() || List.of("").equals(jsonColumns),
+        "JSON text is in the columns %s; add them to the option jsonColumns to store their values,"
+            + " or set that option to an empty string to store the text of all such columns",
+        String.join(",", unlistedJsonPaths));
   }
 
   private int keyColumn(String name, String option) {
@@ -154,12 +161,10 @@ final class RowEncoder {
     List<Encoder> encoders =
         Stream.of(fields).map(field -> encoder(field.dataType(), prefix + field.name())).toList();
     for (int i = 0; i < fields.length; i++) {
-      // Metadata alone is not enough: expressions drop it, and a union takes it from one side.
-      Invariant.require(
-          jsonColumns != null || !origins.get(i).isJson(),
-          "the column %s contains JSON text; list it in the option jsonColumns to store its values,"
-              + " or set that option to an empty string to store the text",
-          prefix + fields[i].name());
+      String path = prefix + fields[i].name();
+      if (origins.get(i).isJson() && !isListedAsJson(path)) {
+        unlistedJsonPaths.add(path);
+      }
     }
     // Of repeated names, the one that takes effect must come last.
     List<Integer> order =
@@ -182,8 +187,11 @@ final class RowEncoder {
     };
   }
 
+  private boolean isListedAsJson(String path) {
+    return jsonColumns != null && jsonColumns.contains(path);
+  }
+
   private Encoder encoder(DataType type, String path) {
-    boolean isJson = jsonColumns != null && jsonColumns.contains(path);
     if (type instanceof StringType) {
       stringPaths.add(path);
     }
@@ -194,7 +202,7 @@ final class RowEncoder {
         yield value -> new JsonArray(elements((ArrayData) value, array.elementType(), element));
       }
       case MapType map -> map(map, path);
-      case StringType unused when isJson -> value -> json(value.toString());
+      case StringType unused when isListedAsJson(path) -> value -> json(value.toString());
       case StringType unused -> value -> new JsonString(value.toString());
       case BooleanType unused -> value -> (Boolean) value ? Literal.TRUE : Literal.FALSE;
       case DecimalType unused ->
