@@ -137,6 +137,17 @@ class Checks:
         self.db.create_table("empty", partitions=1)
         expect(self.reader().load("empty").collect(), [], "an empty table")
 
+    def keys(self):
+        self.db.create_table("binary", partitions=1)
+        row = "select X'FFFE' as _key, X'FF' as _sort, 'john' as customer, 'east' as region"
+        self.write(self.spark.sql(row), "binary")
+        frame = self.reader().load("binary")
+        self.write(frame, "binary")
+        expect(self.reader().load("binary").count(), 1, "rows with a rewritten binary key")
+        by_customer = self.db.create_table("by-customer", partitions=1)
+        self.write(frame, "by-customer", keyColumn="customer", sortColumn="region")
+        expect([item.key for item in by_customer.scan()], [("john", "east")], "the new key")
+
     def pushdown(self):
         self.db.create_table("ranged", partition_by="range", split_at=["3", "6"])
         self.write(self.spark.range(100).withColumn("n", F.col("id")), "ranged", keyColumn="id")
@@ -256,6 +267,7 @@ def main():
             checks = Checks(testbed, db, spark)
             for check in (
                 checks.types,
+                checks.keys,
                 checks.pushdown,
                 checks.expiry,
             ):

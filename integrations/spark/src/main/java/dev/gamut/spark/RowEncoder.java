@@ -79,11 +79,12 @@ final class RowEncoder {
             .toList();
     String sort =
         options.sortColumn().isEmpty() && names.contains("_sort") ? "_sort" : options.sortColumn();
-    for (String added : ItemRow.ADDED) {
-      keyColumns.put(added, names.indexOf(added));
-    }
+    keyColumns.put("_value_is_base64", names.indexOf("_value_is_base64"));
     keyColumns.put("_key", keyColumn(options.keyColumn(), "keyColumn"));
     keyColumns.put("_sort", sort.isEmpty() ? -1 : keyColumn(sort, "sortColumn"));
+    // A flag describes the column that it was read with, and no other column that is used as a key.
+    keyColumns.put("_key_is_base64", names.indexOf(options.keyColumn() + "_is_base64"));
+    keyColumns.put("_sort_is_base64", names.indexOf(sort + "_is_base64"));
     document = struct(schema, "");
     for (String path : jsonColumns == null ? List.<String>of() : jsonColumns) {
       Invariant.require(
