@@ -148,6 +148,22 @@ class Checks:
         self.write(frame, "by-customer", keyColumn="customer", sortColumn="region")
         expect([item.key for item in by_customer.scan()], [("john", "east")], "the new key")
 
+    def inserts(self):
+        table = self.db.create_table("inserted", partitions=1)
+        table.put("a", {"n": 1})
+        options = ", ".join(f"{name} '{value}'" for name, value in self.options.items())
+        source = f"using gamut options (table 'inserted', {options})"
+        self.spark.sql(f"create temporary view inferred {source}")
+        expect_failure(
+            "were inferred", lambda: self.spark.sql("insert into inferred values ('b', 2.75)")
+        )
+        self.spark.sql(f"create temporary view declared (_key string, n decimal(9, 2)) {source}")
+        self.spark.sql("insert into declared values ('b', 2.75)")
+        twice = self.spark.sql("select 'c' as _key, 1 as n, 2 as n")
+        expect_failure("several columns", lambda: self.write(twice, "inserted"))
+        expected = {"a": {"n": 1}, "b": {"n": Decimal("2.75")}}
+        expect({item.key: item.value for item in table.scan()}, expected, "inserted items")
+
     def pushdown(self):
         self.db.create_table("ranged", partition_by="range", split_at=["3", "6"])
         self.write(self.spark.range(100).withColumn("n", F.col("id")), "ranged", keyColumn="id")
@@ -268,6 +284,7 @@ def main():
             for check in (
                 checks.types,
                 checks.keys,
+                checks.inserts,
                 checks.pushdown,
                 checks.expiry,
             ):

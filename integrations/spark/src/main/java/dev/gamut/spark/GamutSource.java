@@ -39,6 +39,7 @@ public final class GamutSource implements TableProvider, DataSourceRegister {
     SourceOptions options = SourceOptions.of(properties);
     // By the first query, a name may refer to another snapshot.
     boolean isNamed = inferredFrom == null && !options.snapshotName().isEmpty();
-    return new SparkTable(options, schema, isNamed ? LeasedSnapshot.of(options) : inferredFrom);
+    return new SparkTable(
+        options, schema, inferredFrom != null, isNamed ? LeasedSnapshot.of(options) : inferredFrom);
   }
 }

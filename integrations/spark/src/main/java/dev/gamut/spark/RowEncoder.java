@@ -7,6 +7,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Value;
 import dev.gamut.schema.ItemRow;
 import dev.gamut.schema.JsonValue;
+import dev.gamut.schema.JsonValue.FieldName;
 import dev.gamut.schema.JsonValue.JsonArray;
 import dev.gamut.schema.JsonValue.JsonNumber;
 import dev.gamut.schema.JsonValue.JsonObject;
@@ -161,8 +162,13 @@ final class RowEncoder {
         Stream.of(fields).map(field -> FieldOrigin.of(field, prefix.isEmpty())).toList();
     List<Encoder> encoders =
         Stream.of(fields).map(field -> encoder(field.dataType(), prefix + field.name())).toList();
+    Set<FieldName> taken = new HashSet<>();
     for (int i = 0; i < fields.length; i++) {
       String path = prefix + fields[i].name();
+      Invariant.require(
+          taken.add(origins.get(i).name()),
+          "several columns would be written as the field %s; rename or drop all but one",
+          prefix + origins.get(i).name().text());
       if (origins.get(i).isJson() && !isListedAsJson(path)) {
         unlistedJsonPaths.add(path);
       }

@@ -1,5 +1,6 @@
 package dev.gamut.spark;
 
+import dev.gamut.base.Invariant;
 import java.util.Set;
 import org.apache.spark.sql.connector.catalog.SupportsRead;
 import org.apache.spark.sql.connector.catalog.SupportsWrite;
@@ -16,12 +17,18 @@ import org.jspecify.annotations.Nullable;
 final class SparkTable implements SupportsRead, SupportsWrite {
   private final SourceOptions options;
   private final StructType schema;
+  private final boolean isInferred;
   private @Nullable LeasedSnapshot snapshot;
 
   /// @param snapshot null to take one for the first query
-  SparkTable(SourceOptions options, StructType schema, @Nullable LeasedSnapshot snapshot) {
+  SparkTable(
+      SourceOptions options,
+      StructType schema,
+      boolean isInferred,
+      @Nullable LeasedSnapshot snapshot) {
     this.options = options;
     this.schema = schema;
+    this.isInferred = isInferred;
     this.snapshot = snapshot;
   }
 
@@ -49,6 +56,11 @@ final class SparkTable implements SupportsRead, SupportsWrite {
 
   @Override
   public WriteBuilder newWriteBuilder(LogicalWriteInfo info) {
+    Invariant.require(
+        !isInferred,
+        "cannot insert into a view of table %s whose types were inferred, because Spark would round"
+            + " the new values to them; declare the columns of the view, or write a DataFrame",
+        options.table());
     return new WriteBuilder() {
       @Override
       public Write build() {
