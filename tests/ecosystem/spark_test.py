@@ -164,6 +164,11 @@ class Checks:
         expected = {"a": {"n": 1}, "b": {"n": Decimal("2.75")}}
         expect({item.key: item.value for item in table.scan()}, expected, "inserted items")
 
+    def names(self):
+        self.db.create_table("cased", partitions=1).put("a", {"größe": 1, "GRÖßE": 2})
+        frame = self.reader().load("cased")
+        expect(tuple(frame.select("größe", "GRÖßE_1").first()), (1, 2), "names in two cases")
+
     def pushdown(self):
         self.db.create_table("ranged", partition_by="range", split_at=["3", "6"])
         self.write(self.spark.range(100).withColumn("n", F.col("id")), "ranged", keyColumn="id")
@@ -285,6 +290,7 @@ def main():
                 checks.types,
                 checks.keys,
                 checks.inserts,
+                checks.names,
                 checks.pushdown,
                 checks.expiry,
             ):

@@ -9,6 +9,15 @@ public final class Identifiers {
     return '"' + name.replace("\"", "\"\"") + '"';
   }
 
+  /// Returns the form in which Spark compares identifiers: it ignores the case of all letters.
+  public static String foldUnicode(String name) {
+    StringBuilder folded = new StringBuilder();
+    name.codePoints()
+        .forEach(
+            each -> folded.appendCodePoint(Character.toLowerCase(Character.toUpperCase(each))));
+    return folded.toString();
+  }
+
   /// Returns the form in which DuckDB compares identifiers: it ignores the case of ASCII letters.
   public static String fold(String name) {
     char[] letters = name.toCharArray();

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /// Chooses SQL types that hold every value of a table unchanged, and encodes rows for them.
 ///
@@ -53,9 +54,16 @@ public final class TableSchema {
   private static final int WIDTH_MAX = 4_000;
 
   private final Predicate<String> isExpanded;
+  private final UnaryOperator<String> fold;
 
   /// @param isExpanded the fields whose objects must be structs, because a query expands them
   public TableSchema(Predicate<String> isExpanded) {
+    this(isExpanded, Identifiers::fold);
+  }
+
+  /// @param fold returns the form in which the query engine compares names
+  public TableSchema(Predicate<String> isExpanded, UnaryOperator<String> fold) {
+    this.fold = fold;
     this.isExpanded = isExpanded;
   }
 
@@ -146,10 +154,10 @@ public final class TableSchema {
         || (names > fieldCountMax && members * SPARSE_RATIO < shape.count() * names);
   }
 
-  private static boolean needsRenaming(Shape shape) {
+  private boolean needsRenaming(Shape shape) {
     Set<String> taken = new HashSet<>();
     return !shape.fields().keySet().stream()
-        .allMatch(name -> isIdentifier(name.text()) && taken.add(Identifiers.fold(name.text())));
+        .allMatch(name -> isIdentifier(name.text()) && taken.add(fold.apply(name.text())));
   }
 
   private SqlType mapOf(Shape objects, Shape values) {
@@ -181,9 +189,9 @@ public final class TableSchema {
     return struct;
   }
 
-  /// Of names that DuckDB cannot tell apart, an added column keeps its name, or else the most
+  /// Of names that a query cannot tell apart, an added column keeps its name, or else the most
   /// frequent field. The others get a numeric suffix.
-  private static Map<FieldName, String> uniqueNames(
+  private Map<FieldName, String> uniqueNames(
       Map<FieldName, Shape> shapes, Collection<String> reserved) {
     Comparator<FieldName> precedence =
         Comparator.comparingInt(FieldName::repeats)
@@ -193,7 +201,7 @@ public final class TableSchema {
     Map<FieldName, String> names = new HashMap<>();
     List<FieldName> renamed = new ArrayList<>();
     for (FieldName name : shapes.keySet().stream().sorted(precedence).toList()) {
-      if (isIdentifier(name.text()) && taken.add(Identifiers.fold(name.text()))) {
+      if (isIdentifier(name.text()) && taken.add(fold.apply(name.text()))) {
         names.put(name, name.text());
       } else {
         renamed.add(name);
@@ -202,7 +210,7 @@ public final class TableSchema {
     for (FieldName name : renamed) {
       String stem = name.text().replace('\0', '_') + "_";
       int suffix = 1;
-      while (!taken.add(Identifiers.fold(stem + suffix))) {
+      while (!taken.add(fold.apply(stem + suffix))) {
         suffix++;
       }
       names.put(name, stem + suffix);

@@ -5,6 +5,7 @@ import dev.gamut.client.Row;
 import dev.gamut.client.Snapshot;
 import dev.gamut.client.SnapshotSplit;
 import dev.gamut.model.Item;
+import dev.gamut.schema.Identifiers;
 import dev.gamut.schema.ItemRow;
 import dev.gamut.schema.Shape;
 import dev.gamut.schema.SqlType;
@@ -46,7 +47,10 @@ final class SchemaInference {
         "table %s has more than %d top-level field names; select the columns with .schema(…)",
         options.table(),
         Shape.FIELD_COUNT_MAX);
-    return (StructType) sparkType(new TableSchema(name -> false).ofItems(rows, ItemRow::isAdded));
+    return (StructType)
+        sparkType(
+            new TableSchema(name -> false, Identifiers::foldUnicode)
+                .ofItems(rows, ItemRow::isAdded));
   }
 
   private static Shape shapeOf(SourceOptions options, String split) {
