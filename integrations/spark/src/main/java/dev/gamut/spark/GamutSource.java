@@ -1,6 +1,7 @@
 package dev.gamut.spark;
 
 import java.util.Map;
+import java.util.UUID;
 import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.connector.catalog.TableProvider;
 import org.apache.spark.sql.connector.expressions.Transform;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// inferred is also the one that its DataFrame reads.
 public final class GamutSource implements TableProvider, DataSourceRegister {
   private @Nullable LeasedSnapshot inferredFrom;
+  private @Nullable UUID cluster;
 
   @Override
   public String shortName() {
@@ -28,7 +30,8 @@ public final class GamutSource implements TableProvider, DataSourceRegister {
 
   @Override
   public StructType inferSchema(CaseInsensitiveStringMap given) {
-    SourceOptions options = SourceOptions.of(given);
+    SourceOptions options = SourceOptions.of(given, null);
+    cluster = options.cluster();
     inferredFrom = LeasedSnapshot.of(options);
     return SchemaInference.infer(options, inferredFrom.use());
   }
@@ -36,7 +39,7 @@ public final class GamutSource implements TableProvider, DataSourceRegister {
   @Override
   public Table getTable(
       StructType schema, Transform[] partitioning, Map<String, String> properties) {
-    SourceOptions options = SourceOptions.of(properties);
+    SourceOptions options = SourceOptions.of(properties, cluster);
     // By the first query, a name may refer to another snapshot.
     boolean isNamed = inferredFrom == null && !options.snapshotName().isEmpty();
     return new SparkTable(

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,12 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The options of a read or write.
 ///
+/// @param cluster the cluster to which the addresses led when the options were given
 /// @param snapshotName empty unless DataFrames share the snapshot
 /// @param snapshotTables the tables in that snapshot
 /// @param minSplits 0 for the default parallelism of the application
 /// @param jsonColumns the paths of the string columns that are written as JSON; null if not set
 record SourceOptions(
     ConnectionSettings connection,
+    UUID cluster,
     String table,
     String snapshotName,
     List<String> snapshotTables,
@@ -50,9 +53,14 @@ record SourceOptions(
           "jsonColumns");
 
   /// The clients of this JVM. Their threads do not prevent it from exiting.
-  private static final Map<ConnectionSettings, Gamut> CLIENTS = new ConcurrentHashMap<>();
+  private static final Map<Target, Gamut> CLIENTS = new ConcurrentHashMap<>();
 
-  static SourceOptions of(Map<String, String> given) {
+  /// A client never switches clusters, so a cluster that is rebuilt at the same addresses needs
+  /// another one.
+  private record Target(ConnectionSettings connection, UUID cluster) {}
+
+  /// @param cluster null to look it up
+  static SourceOptions of(Map<String, String> given, @Nullable UUID cluster) {
     Invariant.require(
         !given.containsKey("owner"),
         "catalog tables are not supported; use CREATE TEMPORARY VIEW … USING gamut");
@@ -79,6 +87,7 @@ record SourceOptions(
             options.getOrDefault("site", ""));
     return new SourceOptions(
         connection,
+        cluster == null ? clusterAt(connection) : cluster,
         table,
         snapshot,
         Stream.of(tables.split("[\\s,]+")).distinct().toList(),
@@ -91,6 +100,12 @@ record SourceOptions(
             : null);
   }
 
+  private static UUID clusterAt(ConnectionSettings connection) {
+    try (Gamut probe = connection.connect()) {
+      return probe.catalog().cluster();
+    }
+  }
+
   private static int count(CaseInsensitiveStringMap options, String name, int usual) {
     String text = options.getOrDefault(name, String.valueOf(usual));
     Invariant.require(
@@ -99,7 +114,7 @@ record SourceOptions(
   }
 
   Gamut client() {
-    return CLIENTS.computeIfAbsent(connection, ConnectionSettings::connect);
+    return CLIENTS.computeIfAbsent(new Target(connection, cluster), unused -> connection.connect());
   }
 
   /// Divides or combines splits into tasks. Call it on the driver.
