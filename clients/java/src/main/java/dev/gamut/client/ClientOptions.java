@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The connection settings and time limits of a client. Immutable and thread-safe.
@@ -184,6 +185,11 @@ public final class ClientOptions {
     Invariant.requireGiven(listener, "listener");
     Watchers changed = new Watchers(watchers.hasLoopNotices, listener);
     return new ClientOptions(config, api, deadline, changed, credentials);
+  }
+
+  /// Returns the listener that was set with [#withCallListener], if any.
+  public Optional<CallListener> callListener() {
+    return Optional.ofNullable(watchers.listener);
   }
 
   @Nullable ObservedCalls observedCalls() {

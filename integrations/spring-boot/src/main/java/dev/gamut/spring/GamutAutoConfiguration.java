@@ -8,13 +8,14 @@ import dev.gamut.client.Gamut;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -43,20 +44,23 @@ public final class GamutAutoConfiguration {
       ObjectProvider<CallListener> listeners,
       ObjectProvider<GamutOptionsCustomizer> customizers) {
     ClientOptions options = properties.options(embedded.orElse(null));
-    List<CallListener> all = listeners.orderedStream().toList();
-    if (!all.isEmpty()) {
-      options = options.withCallListener(all.size() == 1 ? all.getFirst() : new CallListeners(all));
-    }
     for (GamutOptionsCustomizer customizer : customizers.orderedStream().toList()) {
       options = customizer.customize(options);
+    }
+    // A customizer may set a listener that is also a bean.
+    List<CallListener> all =
+        Stream.concat(listeners.orderedStream(), options.callListener().stream())
+            .distinct()
+            .toList();
+    if (!all.isEmpty()) {
+      options = options.withCallListener(all.size() == 1 ? all.getFirst() : new CallListeners(all));
     }
     return Gamut.connect(options);
   }
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(HealthIndicator.class)
-  @ConditionalOnExpression(
-      "${management.health.gamut.enabled:${management.health.defaults.enabled:true}}")
+  @ConditionalOnEnabledHealthIndicator("gamut")
   static final class HealthConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "gamutHealthIndicator")

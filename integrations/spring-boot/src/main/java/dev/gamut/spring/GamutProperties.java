@@ -30,7 +30,11 @@ public record GamutProperties(
 
   ClientOptions options(@Nullable EmbeddedCluster cluster) {
     List<String> nodes = cluster == null ? addresses : cluster.addresses();
-    ClientOptions options = ClientOptions.of(nodes.toArray(String[]::new)).withDeadline(deadline);
+    ClientOptions options = ClientOptions.of(nodes.toArray(String[]::new));
+    if (deadline.compareTo(options.longestDeadline()) > 0) {
+      options = options.withLongestDeadline(deadline);
+    }
+    options = options.withDeadline(deadline);
     if (cluster != null) {
       return options;
     }

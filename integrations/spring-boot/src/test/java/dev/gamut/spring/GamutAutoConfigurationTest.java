@@ -19,6 +19,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -36,18 +37,7 @@ final class GamutAutoConfigurationTest {
   @Test
   void embeddedNodesServeTheClientItsMetricsAndItsHealth() {
     List<String> traced = new ArrayList<>();
-    CallListener tracer =
-        new CallListener() {
-          @Override
-          public @Nullable CallObserver begin(Call call) {
-            return null;
-          }
-
-          @Override
-          public CallObserver beginTransaction() {
-            return (reply, failure) -> traced.add("transaction");
-          }
-        };
+    CallListener tracer = onTransaction(() -> (reply, failure) -> traced.add("transaction"));
     runner
         .withPropertyValues("gamut.embedded.enabled=true")
         .withBean(CallListener.class, () -> tracer)
@@ -114,8 +104,70 @@ final class GamutAutoConfigurationTest {
         runner.withPropertyValues(
             "gamut.embedded.enabled=true", "management.health.defaults.enabled=false");
     off.run(context -> assertFalse(context.containsBean("gamutHealthIndicator")));
+    runner
+        .withPropertyValues("gamut.embedded.enabled=true", "management.health.gamut.enabled=off")
+        .run(context -> assertFalse(context.containsBean("gamutHealthIndicator")));
     off.withPropertyValues("management.health.gamut.enabled=true")
         .run(context -> assertTrue(context.containsBean("gamutHealthIndicator")));
+  }
+
+  private static CallListener onTransaction(Supplier<CallObserver> begin) {
+    return new CallListener() {
+      @Override
+      public @Nullable CallObserver begin(Call call) {
+        return null;
+      }
+
+      @Override
+      public CallObserver beginTransaction() {
+        return begin.get();
+      }
+    };
+  }
+
+  @Test
+  void metricsSurviveFailingListenersAndTheListenerOfACustomizer() {
+    List<String> traced = new ArrayList<>();
+    CallListener tracer =
+        onTransaction(
+            () ->
+                (reply, failure) -> {
+                  traced.add("ended");
+                  throw new IllegalStateException("at the end");
+                });
+    runner
+        .withPropertyValues("gamut.embedded.enabled=true")
+        .withBean(
+            CallListener.class,
+            () ->
+                onTransaction(
+                    () -> {
+                      throw new IllegalStateException("at the start");
+                    }))
+        .withBean(GamutOptionsCustomizer.class, () -> options -> options.withCallListener(tracer))
+        .run(
+            context -> {
+              MeterRegistry registry = new SimpleMeterRegistry();
+              context.getBean(MeterBinder.class).bindTo(registry);
+              Gamut gamut = context.getBean(Gamut.class);
+              Table stock = gamut.openTable(TableSpec.consensus("stock").withPartitions(1));
+              gamut.transaction(tx -> tx.in(stock).delete("tv"));
+              assertEquals(
+                  1,
+                  registry
+                      .get("gamut.client.calls")
+                      .tags("operation", "transaction")
+                      .timer()
+                      .count());
+              assertEquals(List.of("ended"), traced);
+            });
+  }
+
+  @Test
+  void aLongDeadlineRaisesTheMaximum() {
+    runner
+        .withPropertyValues("gamut.embedded.enabled=true", "gamut.deadline=10m")
+        .run(context -> assertEquals(List.of(), context.getBean(Gamut.class).tables()));
   }
 
   @Test
