@@ -4,6 +4,7 @@ import json
 import os
 import random
 import runpy
+import shutil
 import sys
 import threading
 import time
@@ -245,6 +246,26 @@ class Checks:
             assert any(each != TOTAL for each in sums)
             expect(self.sum_while_killing(workers[0]), TOTAL, "the sum after the loss of a worker")
 
+    def new_token(self):
+        saved = self.testbed.directory / "etl"
+        self.testbed.gamut("user", "create", "etl", "--read", "typed", "--save", saved)
+        reader = self.reader().option("credentials", str(saved))
+        expect(reader.load("typed").count(), 3, "rows")
+        self.testbed.gamut("user", "alter", "etl", "--new-token", "--save", saved)
+        expect(reader.load("typed").count(), 3, "rows with the new token")
+
+    def rebuilt_cluster(self):
+        self.testbed.gamut("down", "--wipe")
+        port = self.testbed.native[0].split(":")[1]
+        self.testbed.gamut("up", "--secure", "--port", port)
+        shutil.rmtree(self.testbed.credentials)
+        self.testbed.gamut(
+            "user", "create", "app", "--admin", "*", "--save", self.testbed.credentials
+        )
+        self.testbed.gamut("table", "create", "fresh", "--partitions", 1)
+        self.write(self.spark.range(5), "fresh", keyColumn="id")
+        expect(self.reader().load("fresh").count(), 5, "rows in the rebuilt cluster")
+
     def sum_while_killing(self, worker):
         accounts = EXAMPLE["load_accounts"](self.spark, **self.options)
         slow = accounts.where("java_method('java.lang.Thread', 'sleep', 1L) is not null")
@@ -293,10 +314,13 @@ def main():
                 checks.names,
                 checks.pushdown,
                 checks.expiry,
+                checks.new_token,
             ):
                 step(check.__name__)
                 check()
             checks.balances(workers)
+            step("rebuild the cluster")
+            checks.rebuilt_cluster()
         finally:
             spark.stop()
 
