@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param cut the time of the snapshot, in milliseconds since 1970
 /// @param isOfCluster whether it is a backup of all tables, with flags and users
-/// @param numbers the last table and client ids that the cluster had assigned
+/// @param numbers the cluster's counters of table ids and client ids
 /// @param otherMissing what could not be read apart from tables, such as the users
 /// @param flags, users as in the catalog; empty in a backup of named tables
 /// @param link null unless restore points build on this backup

@@ -2,6 +2,7 @@ package dev.gamut.node.catalog;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
@@ -53,6 +54,11 @@ public final class CatalogStateMachine implements StateMachine {
   private static final long LIFETIME_MILLIS_MIN = 10_000;
 
   private static final long LIFETIME_MILLIS_MAX = 24 * 3_600_000L;
+
+  /// Client ids stay below 2^53, so that they are exact in every language. See [#clientId].
+  private static final long CLIENT_MILLIS_MAX = 1L << 42;
+
+  private static final long CLIENTS_PER_MILLI = 1_024;
 
   private static final long EPOCH = 0;
   private static final long ORIGIN = 1;
@@ -124,7 +130,8 @@ public final class CatalogStateMachine implements StateMachine {
     if (change instanceof CatalogChange.GrantClient(long lifetimeMillis)) {
       long lifetime = Math.clamp(lifetimeMillis, LIFETIME_MILLIS_MIN, LIFETIME_MILLIS_MAX);
       return new Result.ClientGranted(
-          before.counters().client(), OperationId.expiry(entry.time().millis(), lifetime));
+          clientId(before.counters().client(), entry.time()),
+          OperationId.expiry(entry.time().millis(), lifetime));
     }
     if (!change.kind().isNamed()) {
       return new Result.Changed(catalog.version());
@@ -136,6 +143,16 @@ public final class CatalogStateMachine implements StateMachine {
                 new Version(entry.time(), new Dot(descriptor.origin(), entry.index())));
     outcomes.remember(command.id(), outcome);
     return answer(change, outcome);
+  }
+
+  /// Returns the id of the client with the given number. Every cluster counts from 1, so the id
+  /// includes the time: a client that outlives its cluster must not share its id with a client of
+  /// the next one, whose writes would be taken for its retries.
+  ///
+  /// Ids increase, because the log's time never decreases. They are only returned and never stored,
+  /// so replicas of release 0.4.0, which grant the bare number, compute the same catalog.
+  private static long clientId(long number, HybridTime granted) {
+    return Math.min(granted.millis(), CLIENT_MILLIS_MAX) * CLIENTS_PER_MILLI + number;
   }
 
   /// The table that a change drops, if it may have decided transactions that others have yet to

@@ -217,6 +217,22 @@ final class CatalogStateMachineTest {
     assertTrue(grant(restarted).client() > second);
   }
 
+  @Test
+  void aRebuiltClusterGrantsOtherClientIdsThanItsPredecessor() {
+    long last = grant(machine).client();
+    MemoryStore empty = new MemoryStore(loop, MemoryStore.Options.of(MemoryStore.Flushing.AT_ONCE));
+    CatalogStateMachine rebuilt = new CatalogStateMachine(empty, DESCRIPTOR, FIRST, heard::add);
+    assertTrue(grant(rebuilt).client() > last);
+  }
+
+  @Test
+  void clientIdsAreExactInADoubleWhateverTheClockShows() {
+    index = 1L << 46;
+    long first = grant(machine).client();
+    long second = grant(machine).client();
+    assertTrue(first < second && second < 1L << 53, first + ", " + second);
+  }
+
   private Result.ClientGranted grant(CatalogStateMachine from) {
     Result granted = apply(from, new CatalogChange.GrantClient(60_000), OperationId.NONE);
     return assertInstanceOf(Result.ClientGranted.class, granted);
