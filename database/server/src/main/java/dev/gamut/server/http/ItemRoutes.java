@@ -362,6 +362,11 @@ final class ItemRoutes {
     if ((hasPrefix ? 1 : 0) + (hasBetween ? 1 : 0) + (within == null ? 0 : 1) > 1) {
       throw ApiException.invalid("specify only one of prefix, from and to, or within");
     }
+    if (within == null && !exchange.query("sort").isEmpty()) {
+      throw ApiException.invalid(
+          "the parameter sort requires the parameter within: a scan can filter by sort key only"
+              + " within one partition key");
+    }
     if (hasPrefix) {
       return new ScanRange.Prefix(exchange.bytes("prefix", exchange.query("prefix")));
     }

@@ -58,6 +58,8 @@ final class EmptyParametersTest {
         "get /items?limit= | `` | limit is empty",
         "get /items?token= | `` | token is empty",
         "get /items?within= | `` | within is empty",
+        "get /items?sort=2025 | `` | the parameter sort requires the parameter within",
+        "get /items?prefix=a&sort=2025 | `` | the parameter sort requires the parameter within",
         "get /indexes/by-city/items?to= | `` | to is empty",
         "post /batch/put | {'items': [{'key':'a','text':'','ttl':''}]} | '' is not a valid"
             + " duration",
