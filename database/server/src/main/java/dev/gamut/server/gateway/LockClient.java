@@ -144,6 +144,9 @@ public final class LockClient {
 
   /// Gives up a claim to a lock, whether it holds that or waits. One to another lock stays.
   ///
+  /// A claim that is not found is released too: its acquisition may be in the log but not yet
+  /// committed, where a read misses it and the release is ordered after it.
+  ///
   /// @return whether there was such a claim
   public CompletableFuture<Boolean> release(String lock, String claim, long timeoutNanos) {
     return ask(new LockCall.Renew(id(claim), timeoutNanos))
@@ -153,7 +156,7 @@ public final class LockClient {
                     (LockAnswer answer) -> {
                       LockView found = answer.lock();
                       boolean isOther = found != null && !found.name().equals(lock);
-                      return isOther || answer.state() == LockAnswer.State.GONE
+                      return isOther
                           ? CompletableFuture.completedFuture(false)
                           : release(claim, timeoutNanos);
                     }));

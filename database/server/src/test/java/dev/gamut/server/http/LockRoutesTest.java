@@ -3,6 +3,8 @@ package dev.gamut.server.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.linecorp.armeria.client.WebClient;
+import dev.gamut.base.Text;
 import dev.gamut.server.http.RealGateway.Sent;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -89,6 +91,24 @@ final class LockRoutesTest {
     assertEquals(1, send(200, "get", "/v1/locks/mine", "").get("holders").size());
     send(200, "delete", "/v1/locks/mine/" + claim, "");
     assertEquals(0, send(200, "get", "/v1/locks/mine", "").get("holders").size());
+  }
+
+  /// One HTTP/2 connection delivers the two requests in order, and runs them concurrently.
+  @Test
+  void aReleaseEndsAClaimWhoseAcquisitionIsStillInFlight() throws Exception {
+    WebClient client = WebClient.of(gateway.root().replace("http:", "h2c:"));
+    // The first acquisition creates the lock table.
+    String first = client.post("/v1/locks/first", "").aggregate().join().contentUtf8();
+    String held = JsonResponses.JSON.readTree(first).get("claim").stringValue();
+    send(200, "delete", "/v1/locks/first/" + held, "");
+    for (int i = 1; i <= 50; i++) {
+      String lock = "/v1/locks/withdrawn" + i;
+      String claim = Text.format("%032x", i);
+      var acquired = client.post(lock, "{\"claim\": \"" + claim + "\"}").aggregate();
+      assertEquals(200, client.delete(lock + "/" + claim).aggregate().join().status().code());
+      assertEquals(200, acquired.join().status().code());
+      assertEquals(0, send(200, "get", lock, "").get("holders").size(), lock);
+    }
   }
 
   @Test
