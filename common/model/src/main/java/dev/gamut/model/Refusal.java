@@ -6,6 +6,7 @@ import static dev.gamut.model.Refusal.Retry.NO;
 import static dev.gamut.model.Refusal.Retry.UNSAFE;
 
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /// The error codes: the reasons why a request is rejected or its outcome is unknown. HTTP, gRPC,
 /// the command line, the Java client and the manual all use this list. Each code has an HTTP
@@ -133,6 +134,15 @@ public enum Refusal {
     }
   }
 
+  /// The reasons for which a change or transaction exceeds a size limit. Replicas store outcomes as
+  /// text, so the reasons are the same in every release.
+  private static final Pattern SIZE_LIMIT =
+      Pattern.compile(
+          "(it would be \\d+ bytes long; \\d+ are allowed"
+              + "|it has too many steps for a document of \\d+ bytes"
+              + "|the transaction would (change documents of|replace) more than \\d+ bytes in one"
+              + " partition( of a table that keeps its changes)?)$");
+
   private final int http;
   private final String grpc;
   private final Retry retry;
@@ -143,6 +153,12 @@ public enum Refusal {
     this.grpc = grpc;
     this.retry = retry;
     this.advice = advice;
+  }
+
+  /// Returns the error for the reason of an [Outcome.Impossible] or an [Outcome.Aborted], which may
+  /// be preceded by the item that it concerns.
+  public static Refusal ofFailedChange(String why) {
+    return SIZE_LIMIT.matcher(why).find() ? LIMIT_EXCEEDED : CONDITION_NOT_MET;
   }
 
   /// Returns the error code as it appears in JSON, gRPC trailers and metrics.

@@ -21,6 +21,7 @@ import dev.gamut.testkit.GamutCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -57,5 +58,19 @@ final class MaxValueSizeTest {
     assertEquals(200, send("PUT", uri + "/items/k2", "fives").statusCode());
     table.alter(spec -> TableOptions.MAX_VALUE_SIZE.set(spec, "1MiB"));
     assertTrue(table.put("k3", "x".repeat(2_000)).isApplied());
+  }
+
+  @Test
+  void aChangeThatExceedsTheLimitIsNotReportedAsAFailedCondition(
+      EmbeddedCluster cluster, Gamut gamut) throws Exception {
+    Table table = gamut.openTable(TableOptions.create("growing", Map.of("maxValueSize", 16)));
+    table.putJson("k", "{}");
+    String root = "http://" + cluster.httpAddresses().getFirst() + "/v1";
+    String change = "{\"steps\": [{\"set\": \"note\", \"value\": \"longer than the limit\"}]}";
+    assertError(413, "limit_exceeded", send("PATCH", root + "/tables/growing/items/k", change));
+    String items =
+        "{\"items\": [{\"table\": \"growing\", \"key\": \"k\", \"change\": " + change + "}]}";
+    assertError(413, "limit_exceeded", send("POST", root + "/transactions", items));
+    assertEquals("{}", table.get("k").text().orElseThrow());
   }
 }

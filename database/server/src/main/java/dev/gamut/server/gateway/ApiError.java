@@ -63,7 +63,7 @@ public record ApiError(
           new ApiError(failure.reason().refusal(), failure.message(), null, -1, oldest);
       case Reply.Written(Outcome.Rejected(Version current), _) -> rejected(current);
       case Reply.Written(Outcome.Impossible(Version current, String why), _) ->
-          new ApiError(Refusal.CONDITION_NOT_MET, "nothing was changed: " + why, current);
+          new ApiError(Refusal.ofFailedChange(why), "nothing was changed: " + why, current);
       case Reply.Written(Outcome.Aborted aborted, _) -> aborted(aborted);
       case Reply.Written(Outcome.Unknown(Outcome.Cause cause), _) ->
           of(Refusal.UNKNOWN_OUTCOME, "the outcome is unknown: " + words(cause));
@@ -91,7 +91,7 @@ public record ApiError(
             Refusal.TRANSACTION_CONFLICT,
             "the transaction conflicted with concurrent writes to the same items")
         : new ApiError(
-            Refusal.CONDITION_NOT_MET,
+            Refusal.ofFailedChange(aborted.why()),
             "nothing was changed: " + aborted.why(),
             null,
             aborted.step(),

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Refusal;
+import dev.gamut.node.apply.TransactionJudgement;
 import org.junit.jupiter.api.Test;
 
 final class ApiErrorTest {
@@ -19,5 +20,13 @@ final class ApiErrorTest {
     assertEquals(
         new ApiError(Refusal.CONDITION_NOT_MET, "nothing was changed: sold out", null, 2, null),
         ApiError.of(new Reply.Written(new Outcome.Aborted(2, "sold out"), null)));
+  }
+
+  @Test
+  void aTransactionThatWritesTooMuchExceedsALimit() {
+    String why = "'k' of table t: " + new TransactionJudgement.Bounds(9, 9).tooMuchReplaced();
+    assertEquals(
+        new ApiError(Refusal.LIMIT_EXCEEDED, "nothing was changed: " + why, null, 1, null),
+        ApiError.of(new Reply.Written(new Outcome.Aborted(1, why), null)));
   }
 }

@@ -8,6 +8,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.Refusal;
 import dev.gamut.server.gateway.ApiException;
 import dev.gamut.server.http.TransactionJson;
 import java.io.IOException;
@@ -44,7 +45,7 @@ import picocli.CommandLine.Parameters;
       "     \"document\": {\"article\": \"tv\", \"buyer\": \"ann\"}}]}",
       "",
       "Exit codes: 0 committed; 1 a condition or bound failed, or a table was not found; 2 the"
-          + " file is not a valid transaction; 3 the outcome is unknown (all writes were applied,"
+          + " file is not a valid transaction, or a size limit is exceeded; 3 the outcome is unknown (all writes were applied,"
           + " or none); 4 not applied, for example because of contention."
     })
 public final class TransactionCommand extends DataCommand {
@@ -66,7 +67,7 @@ public final class TransactionCommand extends DataCommand {
         ? CommandException.unavailable(
             "transaction aborted: other clients were writing the same items",
             "Nothing was changed. Run it again.")
-        : CommandException.refused("transaction aborted: " + why, "");
+        : CommandException.of(Refusal.ofFailedChange(why), "transaction aborted: " + why, "");
   }
 
   private Call.Transact read() throws IOException {

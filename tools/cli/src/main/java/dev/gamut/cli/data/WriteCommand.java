@@ -15,6 +15,7 @@ import dev.gamut.model.ExactNumbers;
 import dev.gamut.model.JsonSyntax;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Receipt;
+import dev.gamut.model.Refusal;
 import dev.gamut.model.Value;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -229,7 +230,8 @@ public abstract class WriteCommand extends DataCommand {
           yield ExitCode.DONE;
         }
         case Reply.Written(Outcome.Impossible(_, String why), _) ->
-            throw CommandException.refused("nothing was changed: " + why, "");
+            throw CommandException.of(
+                Refusal.ofFailedChange(why), "nothing was changed: " + why, "");
         default -> Replies.written(output, reply, "changed");
       };
     }

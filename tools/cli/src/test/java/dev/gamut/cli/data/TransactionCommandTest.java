@@ -70,6 +70,20 @@ final class TransactionCommandTest {
   }
 
   @Test
+  void aChangeThatExceedsTheSizeLimitHasTheExitCodeOfALimit() {
+    node.run("table", "create", "small", "--replicas", "1", "--max-value-size", "10");
+    node.run("put", "small", "k", "{\"n\":1}");
+    String items =
+        """
+        {"items": [{"table": "small", "key": "k",
+                    "change": {"steps": [{"add": "n", "amount": 1000000}]}}]}
+        """;
+    assertRefused(ExitCode.USAGE, "10 are allowed", node.pipe(items, "transaction", "-"));
+    assertRefused(
+        ExitCode.USAGE, "10 are allowed", node.run("update", "small", "k", "--add", "n=1000000"));
+  }
+
+  @Test
   void filesAreReadAsEditorsAndShellsWriteThem(@TempDir Path folder) throws IOException {
     String json =
         "\ufeff{\"items\": [{\"table\": \"orders\", \"key\": \"é\", \"text\": \"ü\"}]}\r\n";
