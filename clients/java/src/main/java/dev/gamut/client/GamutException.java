@@ -338,6 +338,7 @@ public abstract sealed class GamutException extends RuntimeException {
       case FORBIDDEN -> new ForbiddenException(message);
       case CHANGES_GONE -> new ChangesGoneException(message, ChangePosition.START);
       case CLOSED -> new ClosedException(message);
+      case TRANSACTION_ABORTED -> new TransactionConflictException(message);
     };
   }
 }

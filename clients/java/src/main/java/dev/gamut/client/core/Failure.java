@@ -36,7 +36,11 @@ public record Failure(Reason reason, String message) {
     /// The addresses that this client knows lead only to another cluster.
     CLUSTER_REPLACED(Refusal.UNAVAILABLE),
     /// This client was closed.
-    CLOSED(Refusal.UNAVAILABLE);
+    CLOSED(Refusal.UNAVAILABLE),
+
+    /// A transaction with its caller's operation id was aborted. The abort is stored under that id,
+    /// so only a retry with a new id can commit.
+    TRANSACTION_ABORTED(Refusal.TRANSACTION_CONFLICT);
 
     private final Refusal refusal;
 

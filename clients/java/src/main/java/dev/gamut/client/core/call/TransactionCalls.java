@@ -85,7 +85,6 @@ final class TransactionCalls {
                 asked.deadlineNanos())
             .named(name, null)
             .until(asked.cancellation());
-    boolean isRepeatable = name == null && transact.readsNothing();
     long began = dispatcher.now();
     dispatcher.submit(
         spec,
@@ -98,7 +97,7 @@ final class TransactionCalls {
           if (session != null && decided != null) {
             tell(session, partitions.get(home), decided, partitions);
           }
-          answered(asked, transact, reply, isRepeatable, began);
+          answered(asked, transact, reply, name != null, began);
         });
   }
 
@@ -135,26 +134,29 @@ final class TransactionCalls {
   }
 
   private void answered(
-      Asked asked, Call.Transact transact, Reply reply, boolean isRepeatable, long beganNanos) {
+      Asked asked, Call.Transact transact, Reply reply, boolean isNamed, long beganNanos) {
     Outcome.Aborted aborted =
         reply instanceof Reply.Written(Outcome.Aborted outcome, var unused) ? outcome : null;
     boolean isForNow = aborted != null && (aborted.isCollision() || aborted.isUnavailable());
     Reply last =
-        aborted != null && aborted.isUnavailable() ? unavailable(transact.why(aborted)) : reply;
+        aborted != null && aborted.isUnavailable()
+            ? unavailable(transact.why(aborted), isNamed)
+            : reply;
     if (OperationDispatcher.TABLE_GONE.equals(reply)) {
       dispatcher.steps().run(asked.done(), () -> beginAgain.accept(asked));
-    } else if (isForNow && isRepeatable) {
+    } else if (isForNow && !isNamed && transact.readsNothing()) {
       new Pause(asked, last).begin(beganNanos);
     } else {
       asked.answer(last);
     }
   }
 
-  /// The outcome is remembered under the transaction's operation id.
-  private static Reply unavailable(String why) {
+  /// Callers answer `unavailable` by sending the same request again. That is futile if they chose
+  /// its operation id, under which the abort is stored.
+  private static Reply unavailable(String why, boolean isNamed) {
     return Reply.Failed.of(
-        Failure.Reason.UNAVAILABLE,
-        "not applied: " + why + "; if the transaction has an operation id, retry with a new one");
+        isNamed ? Failure.Reason.TRANSACTION_ABORTED : Failure.Reason.UNAVAILABLE,
+        "not applied: " + why);
   }
 
   /// A random while, so that those who were in each other's way do not come back together. It grows
