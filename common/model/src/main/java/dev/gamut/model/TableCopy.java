@@ -59,7 +59,8 @@ public final class TableCopy {
   /// created with them, and they are ignored.
   public static final List<String> OPTIONS_SINCE_IDENTITY =
       Stream.concat(
-              Stream.of(TableIdentity.OPTION, Cutover.OPTION, NameGeneration.OPTION),
+              Stream.of(
+                  TableIdentity.OPTION, Cutover.OPTION, NameGeneration.OPTION, FormerNames.OPTION),
               TableRestore.OPTIONS.stream())
           .toList();
 
@@ -333,7 +334,7 @@ public final class TableCopy {
 
   /// A specification without what is noted here of an earlier table, a restore or a rename.
   public static TableSpec forNew(TableSpec table) {
-    TableSpec left = with(table, NameGeneration.OPTION, 0);
+    TableSpec left = with(with(table, NameGeneration.OPTION, 0), FormerNames.OPTION, 0);
     for (String own : TableRestore.OPTIONS) {
       left = with(left, own, 0);
     }

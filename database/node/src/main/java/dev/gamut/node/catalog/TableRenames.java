@@ -3,6 +3,7 @@ package dev.gamut.node.catalog;
 import dev.gamut.base.Text;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.CopyRules;
+import dev.gamut.model.FormerNames;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.Limits;
 import dev.gamut.model.NameGeneration;
@@ -10,6 +11,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
+import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.wire.Result.Reason;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class TableRenames {
   private TableRenames() {}
 
-  static Alteration rename(Catalog catalog, long version, String from, String to) {
+  static Alteration rename(Catalog catalog, LogEntry entry, String from, String to) {
     Table table = catalog.table(from);
     if (table == null || !catalog.isInPlace(table)) {
       return Alteration.refused(Reason.NOT_FOUND, "table '" + from + "' does not exist");
@@ -30,7 +32,7 @@ final class TableRenames {
     }
     String fault = fault(catalog, table, to);
     return fault == null
-        ? Alteration.made(renamed(catalog, version, table, to))
+        ? Alteration.made(renamed(catalog, entry, table, to))
         : Alteration.refused(Reason.BAD_REQUEST, fault);
   }
 
@@ -56,9 +58,11 @@ final class TableRenames {
   }
 
   /// Returns the catalog in which a table has an unused name, and a new generation.
-  static Catalog renamed(Catalog catalog, long version, Table table, String name) {
+  static Catalog renamed(Catalog catalog, LogEntry entry, Table table, String name) {
     // The marker of an unfinished restore refers to the previous name.
-    return reassigned(catalog, version, table, TableRestore.finished(table.spec()).named(name));
+    TableSpec left =
+        FormerNames.leaving(TableRestore.finished(table.spec()), entry.time().millis());
+    return reassigned(catalog, entry.index(), table, left.named(name));
   }
 
   /// As [#moved], with a new generation.

@@ -43,7 +43,7 @@ final class TableRestores {
             addIndex(catalog, version, catalog.table(table), index);
         case RestoreStep.Exclude(TableId table, NodeId node) ->
             exclude(catalog, version, catalog.table(table), node);
-        case RestoreStep.Publish publish -> publish(catalog, version, publish);
+        case RestoreStep.Publish publish -> publish(catalog, entry, publish);
         case RestoreStep.End(List<TableId> tables) ->
             Alteration.made(end(catalog, version, tables));
         case RestoreStep.RaiseTokens(long token) ->
@@ -146,7 +146,8 @@ final class TableRestores {
     return Alteration.made(next);
   }
 
-  private static Alteration publish(Catalog catalog, long version, RestoreStep.Publish publish) {
+  private static Alteration publish(Catalog catalog, LogEntry entry, RestoreStep.Publish publish) {
+    long version = entry.index();
     Catalog next = catalog;
     for (TableId id : publish.tables()) {
       Table staged = next.table(id);
@@ -170,7 +171,7 @@ final class TableRestores {
         return Alteration.refused(Reason.BAD_REQUEST, fault);
       }
       String kept = TableRenames.unusedName(next, name, "before-restore");
-      next = TableRenames.renamed(next, version, previous, kept);
+      next = TableRenames.renamed(next, entry, previous, kept);
       TableSpec published = TableRestore.published(staged, previous.spec());
       next = TableRenames.reassigned(next, version, staged, published);
     }

@@ -101,7 +101,9 @@ public record ApiError(
   private static String words(Outcome.Cause cause) {
     return switch (cause) {
       case EXPIRED -> "its client id has expired";
-      case FORGOTTEN -> "the client had already marked the write as finished";
+      case FORGOTTEN ->
+          "the client had already marked the write as finished, or its table was renamed, restored"
+              + " or migrated since the first attempt";
       case TOO_MANY_UNFINISHED -> "its client has too many unfinished writes";
       case TIMED_OUT -> "the request timed out";
       case DISCONNECTED -> "the connection to the node that was executing it was lost";

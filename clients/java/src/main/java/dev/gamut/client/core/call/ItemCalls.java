@@ -130,6 +130,11 @@ final class ItemCalls {
   }
 
   private void write(Asked asked, Call write, TableView table, Call.@Nullable Named name) {
+    // Each item of a batch comes here again, and has its own reply.
+    if (name != null && !(write instanceof Call.PutMany) && repeated.predatesTable(name)) {
+      asked.answer(RepeatedWrite.UNKNOWN);
+      return;
+    }
     switch (write) {
       case Call.Transact transact ->
           transactions.begin(asked, transact, name == null ? null : name.operation());

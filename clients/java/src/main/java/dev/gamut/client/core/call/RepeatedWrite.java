@@ -1,5 +1,7 @@
 package dev.gamut.client.core.call;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
@@ -7,21 +9,32 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.FormerNames;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.Operation;
+import java.util.stream.Stream;
 
-/// Sees to a write that its caller sends again after a copy has taken the place of a leaderless
-/// table. The copy was told what the replicas remembered, but only they know whether that was all:
-/// so they are asked first, and say as ever that it was done, that it was not, or that they cannot
-/// tell.
+/// Handles a write that its caller sends again after another table has taken the name.
+///
+/// After a rename or a restore, the table does not know the operation ids of the previous one, so
+/// the outcome is unknown.
+///
+/// The copy of a leaderless table was told what the replicas remembered, but only they know whether
+/// that was all. They are asked first, and report that the write was applied, that it was not, or
+/// that they cannot tell.
 final class RepeatedWrite {
   /// As long as such a table stays at least, and more than clocks differ.
   private static final long ASKED_MILLIS = 60_000;
 
   private static final long MARGIN_MILLIS = 2_000;
+
+  static final Reply UNKNOWN =
+      new Reply.Written(new Outcome.Unknown(Outcome.Cause.FORGOTTEN), null);
 
   private final OperationDispatcher dispatcher;
 
@@ -29,20 +42,53 @@ final class RepeatedWrite {
     this.dispatcher = dispatcher;
   }
 
+  /// Returns whether an earlier attempt may have reached another table with the name of one of the
+  /// write's tables: one that was renamed since, or whose backup was restored.
+  boolean predatesTable(Call.Named named) {
+    if (!isRetry(named.age())) {
+      return false;
+    }
+    Catalog catalog = requireNonNull(dispatcher.catalog().view()).catalog();
+    long earliestMillis = Math.max(0, sentMillis(named.age()) - MARGIN_MILLIS);
+    Stream<String> names =
+        named.write() instanceof Call.Transact transact
+            ? transact.parts().stream().map(Call.Part::table).distinct()
+            : Stream.of(named.table());
+    return names.anyMatch(name -> reassignedMillis(catalog, name) > earliestMillis);
+  }
+
+  /// Returns when a name last passed to a restored table or was given up by another; 0 for never.
+  private static long reassignedMillis(Catalog catalog, String name) {
+    return catalog.tables().values().stream()
+        .map(Table::spec)
+        .mapToLong(
+            each ->
+                each.name().equals(name)
+                    ? TableRestore.restoredMillis(each)
+                    : FormerNames.leftMillis(each, name))
+        .max()
+        .orElse(0);
+  }
+
+  private static boolean isRetry(AttemptAge age) {
+    return !age.isFirst() && !age.equals(AttemptAge.UNKNOWN);
+  }
+
+  private long sentMillis(AttemptAge age) {
+    return dispatcher.channels().clock().wall().earliestMillis() - age.nanos() / 1_000_000;
+  }
+
   /// Answers a write that the table before this one may have taken, and lets all others go on.
   void lookUp(ClientCore.Asked asked, Call.Named named, TableView table, Runnable otherwise) {
     AttemptAge age = named.age();
     TableSpec spec = table.table().spec();
-    if (age.isFirst()
-        || age.equals(AttemptAge.UNKNOWN)
+    if (!isRetry(age)
         || !(named.write() instanceof Call.ItemWrite write)
         || !TableCopy.wasLeaderless(spec)) {
       otherwise.run();
       return;
     }
-    long sentMillis =
-        dispatcher.channels().clock().wall().earliestMillis() - age.nanos() / 1_000_000;
-    long sinceMillis = sentMillis - TableCopy.switchedMillis(spec);
+    long sinceMillis = sentMillis(age) - TableCopy.switchedMillis(spec);
     CatalogView view = dispatcher.catalog().view();
     Table left = view == null ? null : view.catalog().replacedBy(table.table().id());
     TableView replaced = view == null || left == null ? null : view.table(left.name());
@@ -65,7 +111,7 @@ final class RepeatedWrite {
             }
           });
     } else if (sinceMillis < MARGIN_MILLIS) {
-      asked.answer(new Reply.Written(new Outcome.Unknown(Outcome.Cause.FORGOTTEN), null));
+      asked.answer(UNKNOWN);
     } else {
       otherwise.run();
     }

@@ -1,0 +1,139 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.AttemptAge;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Change;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.Refusal;
+import dev.gamut.model.TableId;
+import dev.gamut.model.TableRestore;
+import dev.gamut.model.TableSpec;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.RestoreStep;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Retries of writes that their callers number, as over HTTP and gRPC.
+final class NumberedRetriesTest {
+  private static final WriteTerms TERMS = WriteTerms.within(TIMEOUT_NANOS);
+  private static final Call TRANSFER =
+      new Call.Transact(List.of(Call.Part.of(add("a")), Call.Part.of(add("b"))), TERMS);
+
+  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final Reply.Granted client =
+      (Reply.Granted) cluster.call(new Call.GrantClient(3_600_000, TIMEOUT_NANOS));
+  private long sentNanos;
+
+  private static TableSpec spec(String name) {
+    return TableSpec.consensus(name).withPartitions(1).withReplicas(name.equals("a") ? 3 : 1);
+  }
+
+  private static Call.Update add(String table) {
+    return new Call.Update(table, Key.of("k"), Change.add(1), new Condition.Always(), TERMS);
+  }
+
+  private Reply send(Call write, long number, AttemptAge age) {
+    OperationId id = new OperationId(client.client(), number, 1, client.expires());
+    return cluster.call(new Call.Named(write, id, age));
+  }
+
+  private Reply send(Call write, long number) {
+    sentNanos = cluster.world.nowNanos();
+    return send(write, number, AttemptAge.first(0));
+  }
+
+  private Reply retry(Call write, long number) {
+    cluster.world.runFor(SECOND);
+    return send(write, number, AttemptAge.repeated(cluster.world.nowNanos() - sentNanos));
+  }
+
+  private static Outcome outcome(Reply reply) {
+    return assertInstanceOf(Reply.Written.class, reply, reply::toString).outcome();
+  }
+
+  private static Refusal refusal(Reply reply) {
+    return assertInstanceOf(Reply.Failed.class, reply, reply::toString)
+        .failure()
+        .reason()
+        .refusal();
+  }
+
+  private void rename(String from, String to) {
+    cluster.change(new CatalogChange.RenameTable(from, to));
+  }
+
+  private void restore(String name) {
+    cluster.change(new CatalogChange.OfRestore(new RestoreStep.Stage(spec(name), null, "backup")));
+    TableId staged = requireNonNull(TableRestore.stagedFor(cluster.catalog(), name)).id();
+    cluster.change(new CatalogChange.OfRestore(new RestoreStep.Publish(List.of(staged), true)));
+  }
+
+  @BeforeEach
+  void createTables() {
+    cluster.create(spec("a"));
+    cluster.create(spec("b"));
+  }
+
+  @Test
+  void anAbortForAnUnavailablePartitionAsksForANewOperationId() {
+    NodeId node = cluster.table("b").partitions().getFirst().replicas().getFirst();
+    cluster.stop(node);
+    cluster.world.runFor(5 * SECOND);
+    assertEquals(Refusal.TRANSACTION_CONFLICT, refusal(send(TRANSFER, 1)));
+    assertEquals(Refusal.TRANSACTION_CONFLICT, refusal(retry(TRANSFER, 1)));
+    assertNull(cluster.read("a", "k"));
+  }
+
+  @Test
+  void aRetryIsNotAppliedToANewTableWithTheNameOfARenamedOne() {
+    assertInstanceOf(Outcome.Changed.class, outcome(send(add("b"), 1)));
+    rename("b", "c");
+    rename("c", "d");
+    cluster.create(spec("b"));
+    assertInstanceOf(Outcome.Unknown.class, outcome(retry(add("b"), 1)));
+    assertNull(cluster.read("b", "k"));
+
+    cluster.world.runFor(5 * SECOND);
+    Outcome later = outcome(send(add("b"), 2));
+    assertInstanceOf(Outcome.Changed.class, later);
+    assertEquals(later, outcome(retry(add("b"), 2)));
+  }
+
+  @Test
+  void aRetryReturnsItsOutcomeIfTheTableHasItsNameBack() {
+    Outcome first = outcome(send(add("b"), 1));
+    rename("b", "c");
+    rename("c", "b");
+    assertEquals(first, outcome(retry(add("b"), 1)));
+  }
+
+  @Test
+  void aRetriedTransactionIsUnknownOnceAnyOfItsTablesIsReplaced() {
+    assertInstanceOf(Outcome.Applied.class, outcome(send(TRANSFER, 1)));
+    restore("b");
+    assertInstanceOf(Outcome.Unknown.class, outcome(retry(TRANSFER, 1)));
+    assertEquals("1", cluster.read("a", "k"));
+  }
+
+  @Test
+  void aRetryIsNotAppliedToATableWhoseBackupMayContainIt() {
+    assertInstanceOf(Outcome.Changed.class, outcome(send(add("b"), 1)));
+    cluster.change(new CatalogChange.DropTable("b"));
+    restore("b");
+    assertInstanceOf(Outcome.Unknown.class, outcome(retry(add("b"), 1)));
+  }
+}
