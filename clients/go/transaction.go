@@ -2,6 +2,7 @@ package gamutdb
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"net/http"
 	"slices"
@@ -28,8 +29,8 @@ type slot struct {
 	keyJSON
 	valueJSON
 	writeOptions
-	Delete bool        `json:"delete,omitempty"`
-	Change *changeJSON `json:"change,omitempty"`
+	Delete bool            `json:"delete,omitempty"`
+	Change json.RawMessage `json:"change,omitempty"`
 
 	isRead, isWritten bool
 	// read is nil if the item did not exist.
@@ -49,11 +50,14 @@ func (c *Client) Transact(ctx context.Context, body func(*Tx) error) error {
 			return err
 		}
 		err := tx.commit(ctx)
-		if !hasCode(err, "transaction_conflict") && !tx.isStale(ctx, err) {
+		if hasCode(err, "condition_not_met") {
+			err = tx.confirm(ctx, err)
+		}
+		if !hasCode(err, "transaction_conflict") {
 			return err
 		}
 		if pause := backoff(failures); time.Until(deadline) < pause || !sleep(ctx, pause) {
-			reason := "concurrent writes to the same items aborted every attempt of the transaction"
+			reason := "every attempt was aborted by concurrent writes or an unavailable partition"
 			return &Error{Outcome: "refused", Code: "transaction_conflict", Reason: reason, cause: ctx.Err()}
 		}
 	}
@@ -97,7 +101,9 @@ func (tx *Tx) Delete(table *Table, key Key, options ...WriteOption) {
 // Change updates a document without reading it. It must be the only write to its key.
 func (tx *Tx) Change(table *Table, key Key, steps []Step, options ...WriteOption) {
 	o := applyOptions(options)
-	change := &changeJSON{steps, o.initial, o.TTL}
+	// Encoded now, so that the application can go on modifying its values.
+	change, err := marshal(changeJSON{steps, o.initial, o.TTL})
+	tx.err = errors.Join(tx.err, err)
 	o.TTL = ""
 	tx.write(table, key, o, change)
 }
@@ -112,7 +118,7 @@ func (tx *Tx) slot(table *Table, key Key) *slot {
 	return s
 }
 
-func (tx *Tx) write(table *Table, key Key, o writeOptions, change *changeJSON) *slot {
+func (tx *Tx) write(table *Table, key Key, o writeOptions, change json.RawMessage) *slot {
 	s := tx.slot(table, key)
 	if s.isWritten {
 		if s.Change != nil || change != nil || o.condition != (condition{}) {
@@ -150,11 +156,16 @@ func (s *slot) requireUnchanged() error {
 		reason := "the condition on a key of table " + s.Table + " is not satisfied"
 		return &Error{Outcome: "refused", Code: "condition_not_met", Reason: reason, CurrentVersion: version}
 	}
-	s.condition = condition{IfAbsent: true}
-	if s.read != nil {
-		s.condition = condition{IfVersion: &version}
-	}
+	s.condition = s.unchanged()
 	return nil
+}
+
+// unchanged returns the condition that a key is as it was read.
+func (s *slot) unchanged() condition {
+	if s.read == nil {
+		return condition{IfAbsent: true}
+	}
+	return condition{IfVersion: &s.read.Version}
 }
 
 func (tx *Tx) commit(ctx context.Context) error {
@@ -172,26 +183,43 @@ func (tx *Tx) commit(ctx context.Context) error {
 	if tx.slots = slices.Concat(writes, reads); tx.err != nil || len(tx.slots) == 0 {
 		return tx.err
 	}
-	body, err := marshal(map[string]any{"items": tx.slots})
-	if err != nil {
-		return err
+	return tx.post(ctx, tx.slots, &request{session: tx.client.session, writeCount: 1})
+}
+
+func (tx *Tx) post(ctx context.Context, items []*slot, r *request) (err error) {
+	r.method, r.target = http.MethodPost, "/v1/transactions"
+	if r.body, err = marshal(map[string]any{"items": items}); err == nil {
+		_, err = tx.client.cluster.send(ctx, r)
 	}
-	r := &request{method: http.MethodPost, target: "/v1/transactions", body: body, session: tx.client.session, writeCount: 1}
-	_, err = tx.client.cluster.send(ctx, r)
 	return err
 }
 
-// isStale reports whether a commit failed because an item changed after it was read.
-func (tx *Tx) isStale(ctx context.Context, err error) bool {
+// confirm returns the error of a failed condition if all reads are still current, and a conflict
+// if an item changed after it was read.
+func (tx *Tx) confirm(ctx context.Context, unmet error) error {
+	conflict := &Error{Outcome: "refused", Code: "transaction_conflict"}
 	var failure *Error
-	if !errors.As(err, &failure) || failure.Code != "condition_not_met" || failure.Item == nil {
-		return false
+	if errors.As(unmet, &failure) && failure.Item != nil {
+		if s := tx.slots[*failure.Item]; s.isRead && s.Change == nil {
+			return conflict
+		}
 	}
-	s := tx.slots[*failure.Item]
-	if !s.isRead || s.Change == nil {
-		return s.isRead
+	// The error reports only one item, whose write may have been computed from any of the reads.
+	var checks []*slot
+	for _, s := range tx.slots {
+		if s.isRead {
+			checks = append(checks, &slot{Table: s.Table, keyJSON: s.keyJSON, writeOptions: writeOptions{condition: s.unchanged()}})
+		}
 	}
-	// The same error reports a bound of the change.
-	now, err := tx.read(ctx, s)
-	return err != nil || versionOf(now) != versionOf(s.read)
+	if len(checks) == 0 {
+		return unmet
+	}
+	switch err := tx.post(ctx, checks, &request{}); {
+	case err == nil:
+		return unmet
+	case hasCode(err, "condition_not_met"):
+		return conflict
+	default:
+		return err
+	}
 }

@@ -137,6 +137,23 @@ class Scenarios:
         expect(codes, ["condition_not_met"] * 3 + ["ok"] * 3, "concurrent orders")
         expect(len(list(table.scan(prefix="o"))), 3, "stored orders")
 
+    def check_stale_reads(self):
+        """A condition that fails only because another item was stale runs the function again."""
+        for number, reads_order in enumerate((False, True)):
+            table = self.db.create_table(f"{self.client}-numbered{number}", partitions=1)
+            table.put("next", 1)
+            order = {"table": table.name, "key": "next", "readsOrder": reads_order}
+            self.d.ok("number", **order)
+            expect(table.get("next").value, 3, "the next number after a race for number 1")
+            table.put("next", 2)
+            self.d.rejected("condition_not_met", "number", **order)
+
+    def check_values_are_copied(self):
+        table = self.table("copied")
+        table.put("k", {})
+        self.d.ok("setAndModify", table=table.name, key="k")
+        expect(table.get("k").value, {"list": [1]}, "a value that was modified before the commit")
+
     def check_change_feed(self):
         table = self.table("feed", changes="1h")
         table.put("k", 1)

@@ -99,7 +99,7 @@ export class Client {
       const pause = backoff(failures);
       if (performance.now() + pause > deadline) {
         const message =
-          "concurrent writes to the same items aborted every attempt of the transaction";
+          "every attempt was aborted by concurrent writes or an unavailable partition";
         throw new UnavailableError(message, "transaction_conflict");
       }
       await sleep(pause);

@@ -19,6 +19,8 @@ import {
   valueJson,
 } from "./values.js";
 
+const PATH = "/v1/transactions";
+
 type Action = ItemJson & { ttl?: string; delete?: boolean; change?: object };
 
 /** What a transaction has done with one key. */
@@ -82,13 +84,21 @@ export class Transaction {
     return new Table(table, this.cluster).get(key, { level: "linearizable" });
   }
 
-  /** Returns whether a commit failed because an item changed after it was read. */
+  /** Returns whether a failed condition may be due to an item that changed after its read. */
   private async isStale(error: unknown, slots: Slot[]): Promise<boolean> {
-    if (!(error instanceof ConditionError)) return false;
+    const reads = slots.filter((slot) => slot.version !== undefined);
+    if (!(error instanceof ConditionError) || reads.length === 0) return false;
     const slot = slots[error.details.item ?? -1];
-    if (slot?.version === undefined) return false;
-    // The same error reports a bound of the change.
-    return !slot.action?.change || ((await this.read(slot))?.version ?? null) !== slot.version;
+    if (slot?.version !== undefined && !slot.action?.change) return true;
+    // The error reports only one item, whose write may have been computed from any of the reads.
+    const body = stringify({ items: reads.map(checkJson) });
+    try {
+      await this.cluster.send({ method: "POST", path: PATH, headers: {}, body });
+      return false;
+    } catch (check) {
+      if (check instanceof ConditionError || hasCode(check, "transaction_conflict")) return true;
+      throw check;
+    }
   }
 
   private slot(table: string, key: Key): Slot {
@@ -122,11 +132,11 @@ export class Transaction {
       ...all.filter((slot) => !slot.action && slot.version !== undefined),
     ];
     if (slots.length === 0) return true;
-    const body = stringify({ items: slots.map(itemJson) });
     try {
+      const body = stringify({ items: slots.map(itemJson) });
       await this.cluster.write({
         method: "POST",
-        path: "/v1/transactions",
+        path: PATH,
         headers: {},
         body,
         session: this.session,
@@ -140,14 +150,18 @@ export class Transaction {
   }
 }
 
-function itemJson({ table, key, version, action, condition }: Slot): object {
-  if (version !== undefined) {
-    const isMet = (condition.ifVersion ?? version) === version;
-    if (!isMet || (version === null ? condition.ifPresent : condition.ifAbsent)) {
-      const message = `the condition on a key of table ${table} is not satisfied`;
-      throw new ConditionError(message, "condition_not_met", { currentVersion: version });
-    }
-    condition = version === null ? { ifAbsent: true } : { ifVersion: version };
+function itemJson(slot: Slot): object {
+  const { table, key, version, action, condition } = slot;
+  if (version === undefined) return { table, ...keyJson(key), ...condition, ...action };
+  const isMet = (condition.ifVersion ?? version) === version;
+  if (!isMet || (version === null ? condition.ifPresent : condition.ifAbsent)) {
+    const message = `the condition on a key of table ${table} is not satisfied`;
+    throw new ConditionError(message, "condition_not_met", { currentVersion: version });
   }
-  return { table, ...keyJson(key), ...condition, ...action };
+  return { ...checkJson(slot), ...action };
+}
+
+/** Returns an item that requires a key to be as it was read. */
+function checkJson({ table, key, version }: Slot): object {
+  return { table, ...keyJson(key), ...(version ? { ifVersion: version } : { ifAbsent: true }) };
 }

@@ -154,6 +154,29 @@ class Operations:
 
         await transact(self.db, body)
 
+    async def number(self):
+        """Stores an order under the next number. Another writer takes number 1 concurrently."""
+
+        async def body(tx):
+            number = (await done(tx.get(self.table, self.key))).value
+            if number == 1:
+                await done(self.table.put("o1", 1))
+                await done(self.table.put(self.key, 2))
+            if self.r["readsOrder"]:
+                await done(tx.get(self.table, f"o{number}"))
+            tx.put(self.table, f"o{number}", 1, if_absent=True)
+            tx.put(self.table, self.key, number + 1)
+
+        await transact(self.db, body)
+
+    async def setAndModify(self):
+        async def body(tx):
+            value = [1]
+            tx.change(self.table, self.key, gamutdb.Change().set("list", value))
+            value[0] = 2
+
+        await transact(self.db, body)
+
     async def changes(self):
         """Reads `count` changes, or up to the one that writes `until`."""
         found = []

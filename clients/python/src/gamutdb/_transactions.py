@@ -26,6 +26,7 @@ from ._values import (
     value_json,
 )
 
+_PATH = "/v1/transactions"
 _Slot = tuple[str, tuple[bytes, bytes]]
 
 
@@ -69,7 +70,7 @@ class TransactionBuffer:
 
     def change(self, table: NamedTable | str, key: Key, change: Change) -> None:
         """Changes a document without reading it. It must be the only write to its key."""
-        self._write(table, key, {"change": change_json(change, None)}, {})
+        self._write(table, key, {"change": deepcopy(change_json(change, None))}, {})
 
     def _write(
         self, table: NamedTable | str, key: Key, action: dict[str, Any], condition: Condition
@@ -113,8 +114,14 @@ class TransactionBuffer:
             if not is_met or ("ifAbsent" if version else "ifPresent") in condition:
                 message = f"the condition on a key of table {slot[0]} is not satisfied"
                 raise ConditionError(message, "condition_not_met", {"currentVersion": version})
-            condition = {"ifVersion": version} if version else {"ifAbsent": True}
-        return {"table": slot[0], **key_json(slot[1]), **condition, **self._actions.get(slot, {})}
+            return self._check(slot) | self._actions.get(slot, {})
+        return {"table": slot[0], **key_json(slot[1]), **condition, **self._actions[slot]}
+
+    def _check(self, slot: _Slot) -> dict[str, Any]:
+        """Returns an item that requires a key to be as it was read."""
+        version = self._version(slot)
+        condition = {"ifVersion": version} if version else {"ifAbsent": True}
+        return {"table": slot[0], **key_json(slot[1]), **condition}
 
     def _commit(self, deadline: float, failures: int) -> Operation[bool]:
         """Returns False if the transaction must run again."""
@@ -122,9 +129,9 @@ class TransactionBuffer:
         slots = list({**self._actions, **self._reads})
         if not slots:
             return True
-        body = _json.dumps({"items": [self._item(slot) for slot in slots]})
-        request = Request("POST", "/v1/transactions", body=body, session=self._session)
         try:
+            body = _json.dumps({"items": [self._item(slot) for slot in slots]})
+            request = Request("POST", _PATH, body=body, session=self._session)
             yield from self._cluster.write(request)
             return True
         except RejectedError as error:
@@ -134,18 +141,24 @@ class TransactionBuffer:
                 raise
         pause = backoff(failures)
         if monotonic() + pause > deadline:
-            message = "concurrent writes to the same items aborted every attempt of the transaction"
+            message = "every attempt was aborted by concurrent writes or an unavailable partition"
             raise UnavailableError(message, "transaction_conflict")
         yield pause
         return False
 
     def _is_stale(self, error: RejectedError, slots: list[_Slot]) -> Operation[bool]:
-        """Returns whether a commit failed because an item changed after it was read."""
-        if not isinstance(error, ConditionError) or "item" not in error.details:
+        """Returns whether a failed condition may be due to an item that changed after its read."""
+        if not isinstance(error, ConditionError) or not self._reads:
             return False
-        slot = slots[error.details["item"]]
-        if slot not in self._reads or "change" not in self._actions.get(slot, {}):
-            return slot in self._reads
-        # The same error reports a bound of the change.
-        now = yield from self._read(slot)
-        return (None if now is None else now.version) != self._version(slot)
+        slot = slots[error.details["item"]] if "item" in error.details else None
+        if slot and slot in self._reads and "change" not in self._actions.get(slot, {}):
+            return True
+        # The error reports only one item, whose write may have been computed from any of the reads.
+        body = _json.dumps({"items": [self._check(each) for each in self._reads]})
+        try:
+            yield from self._cluster.send(Request("POST", _PATH, body=body))
+        except RejectedError as check:
+            if check.code in ("condition_not_met", "transaction_conflict"):
+                return True
+            raise
+        return False

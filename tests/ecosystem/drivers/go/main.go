@@ -10,6 +10,7 @@ import (
 	"log"
 	"os"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
@@ -25,7 +26,7 @@ type request struct {
 	Value                                      json.RawMessage
 	Bytes                                      []byte
 	Session                                    *string
-	IfAbsent                                   bool
+	IfAbsent, ReadsOrder                       bool
 	Equal                                      any
 	Ops                                        [][3]any
 	Count                                      int
@@ -129,6 +130,7 @@ func lock(token int64) *gamutdb.Lock {
 var operations = map[string]func(*request) (any, error){
 	"get": get, "put": put, "rewrite": rewrite, "merge": merge, "putMany": putMany, "getMany": getMany,
 	"txn": txn, "buy": buy, "changes": changes, "poll": poll, "lock": acquire, "bench": bench,
+	"number": number, "setAndModify": setAndModify,
 	"delete":    func(r *request) (any, error) { return r.table.Delete(ctx, r.key) },
 	"increment": func(r *request) (any, error) { _, err := r.table.Increment(ctx, r.key, 1); return nil, err },
 	"take": func(r *request) (any, error) {
@@ -259,6 +261,39 @@ func buy(r *request) (any, error) {
 		tx.Change(r.table, r.key, takeOne)
 		tx.Put(r.table, gamutdb.K(r.Order), 1, gamutdb.IfAbsent())
 		return err
+	})
+}
+
+func number(r *request) (any, error) {
+	return nil, r.db.Transact(ctx, func(tx *gamutdb.Tx) error {
+		item, err := tx.Get(ctx, r.table, r.key)
+		if err != nil {
+			return err
+		}
+		var next int
+		must(0, item.Decode(&next))
+		order := gamutdb.K("o" + strconv.Itoa(next))
+		if next == 1 {
+			must(r.table.Put(ctx, order, 1))
+			must(r.table.Put(ctx, r.key, 2))
+		}
+		if r.ReadsOrder {
+			if _, err := tx.Get(ctx, r.table, order); err != nil && !errors.Is(err, gamutdb.ErrNotFound) {
+				return err
+			}
+		}
+		tx.Put(r.table, order, 1, gamutdb.IfAbsent())
+		tx.Put(r.table, r.key, next+1)
+		return nil
+	})
+}
+
+func setAndModify(r *request) (any, error) {
+	return nil, r.db.Transact(ctx, func(tx *gamutdb.Tx) error {
+		value := []int{1}
+		tx.Change(r.table, r.key, []gamutdb.Step{gamutdb.Set("list", value)})
+		value[0] = 2
+		return nil
 	})
 }
 

@@ -83,6 +83,20 @@ const operations = {
       tx.change(table, key, takeOne);
       tx.put(table, order, 1, { ifAbsent: true });
     }),
+  number: ({ db, table, key, readsOrder }) =>
+    db.transaction(async (tx) => {
+      const number = (await tx.get(table, key)).value;
+      if (number === 1) await Promise.all([table.put("o1", 1), table.put(key, 2)]);
+      if (readsOrder) await tx.get(table, `o${number}`);
+      tx.put(table, `o${number}`, 1, { ifAbsent: true });
+      tx.put(table, key, number + 1);
+    }),
+  setAndModify: ({ db, table, key }) =>
+    db.transaction((tx) => {
+      const value = [1];
+      tx.change(table, key, new Change().set("list", value));
+      value[0] = 2;
+    }),
   async changes({ table, start, count, until = NaN }) {
     const found = [];
     for await (const { key, before, after, position } of table.changes(start)) {

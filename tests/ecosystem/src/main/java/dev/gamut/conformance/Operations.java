@@ -87,6 +87,8 @@ final class Operations {
               .toList();
       case "txn" -> gamut.inTransaction(Duration.ofSeconds(10), this::appendAndRead);
       case "buy" -> gamut.inTransaction(Duration.ofSeconds(10), this::buy);
+      case "number" -> gamut.inTransaction(Duration.ofSeconds(10), this::numberOrder);
+      case "setAndModify" -> gamut.inTransaction(Duration.ofSeconds(10), this::setAndModify);
       case "changes" -> changes();
       case "lock" -> lock();
       case "isHeld" -> held("token").isHeld();
@@ -249,6 +251,26 @@ final class Operations {
     tx.in(table).change(key(), TAKE_ONE);
     tx.in(table).putIfAbsent(text("order"), document(1));
     return exists;
+  }
+
+  private int numberOrder(Transaction tx) {
+    int number = json(tx.in(table).get(key()).orElseThrow()).asInt();
+    if (number == 1) {
+      version(table.put(Key.of("o1"), document(1)));
+      version(table.put(key(), document(2)));
+    }
+    if (request.path("readsOrder").asBoolean()) {
+      var unused = tx.in(table).get("o" + number);
+    }
+    tx.in(table).putIfAbsent("o" + number, document(1));
+    tx.in(table).put(key(), document(number + 1));
+    return number;
+  }
+
+  /// A change takes only immutable values, so there is nothing to modify.
+  private boolean setAndModify(Transaction tx) {
+    tx.in(table).change(key(), Change.none().setJson("list", "[1]"));
+    return true;
   }
 
   private List<Map<String, Object>> changes() {
