@@ -12,6 +12,7 @@ import dev.gamut.node.Node;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.environment.NodeWorld;
 import dev.gamut.node.request.Access;
+import dev.gamut.node.request.Mode;
 import dev.gamut.node.strategy.ReplicaStarter;
 import dev.gamut.real.RealConfiguration;
 import dev.gamut.real.RealWorld;
@@ -288,6 +289,14 @@ public final class ServerNode implements AutoCloseable {
   /// The rights of all users, as this node knows them now; from any thread.
   public Access access() {
     return access;
+  }
+
+  /// Returns whether the node is still loading its replicas, so that [#access] may lack valid
+  /// users.
+  public CompletableFuture<Boolean> mayLackUsers() {
+    return modeSoon()
+        .thenApply(
+            mode -> mode.equals(Mode.RECOVERING.label()) || mode.equals(Mode.CATCHING_UP.label()));
   }
 
   /// By how much the stamps of writes are ahead of this machine's clock: they are the latest that

@@ -93,7 +93,7 @@ public final class HttpGateway implements AutoCloseable {
     HttpTls tls = endpoint == null ? null : new HttpTls(endpoint);
     var filters =
         new FastPath.Filters(
-            tls == null ? null : new SignIn(node::access, tls),
+            tls == null ? null : new SignIn(node::access, node::mayLackUsers, tls),
             new WebPageFilter(node.config()),
             new RequestsAfterPause(workers));
     ServerBuilder builder = builder(node, workers, filters, tls);

@@ -20,6 +20,7 @@ import dev.gamut.server.gateway.Revocation;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -44,7 +45,13 @@ final class SignIn implements DecoratingHttpServiceFunction {
   private static final String NO_USER =
       "invalid token: it was deleted or replaced, or belongs to another cluster";
 
+  private static final ApiError RECOVERING =
+      ApiError.of(
+          Refusal.UNAVAILABLE,
+          "this node is recovering and cannot verify the token yet: retry, or use another node");
+
   private final Supplier<Access> access;
+  private final Supplier<CompletableFuture<Boolean>> mayLackUsers;
   private final HttpTls tls;
   private final ReentrantLock telling = new ReentrantLock();
   private final RepeatFilter refusals = new RepeatFilter();
@@ -54,7 +61,8 @@ final class SignIn implements DecoratingHttpServiceFunction {
   /// @param revocation see [Revocation#attach]; null for a caller without a credential
   private record Identity(String principal, @Nullable Supplier<@Nullable String> revocation) {}
 
-  SignIn(Supplier<Access> access, HttpTls tls) {
+  SignIn(Supplier<Access> access, Supplier<CompletableFuture<Boolean>> mayLackUsers, HttpTls tls) {
+    this.mayLackUsers = mayLackUsers;
     this.access = access;
     this.tls = tls;
   }
@@ -92,15 +100,14 @@ final class SignIn implements DecoratingHttpServiceFunction {
     if (session == null) {
       return refuse(context, request, IN_THE_OPEN);
     }
-    CompletableFuture<HttpResponse> later = new CompletableFuture<>();
-    var _ =
-        context
-            .eventLoop()
-            .schedule(
-                () -> later.complete(lookAgain(token, service, context, request)),
-                SECOND_LOOK_MILLIS,
-                TimeUnit.MILLISECONDS);
-    return HttpResponse.of(later);
+    Executor later =
+        CompletableFuture.delayedExecutor(
+            SECOND_LOOK_MILLIS, TimeUnit.MILLISECONDS, context.eventLoop());
+    return HttpResponse.of(
+        mayLackUsers
+            .get()
+            .thenApplyAsync(
+                isRecovering -> lookAgain(token, isRecovering, service, context, request), later));
   }
 
   /// Returns null for a caller who is not accepted.
@@ -148,10 +155,16 @@ final class SignIn implements DecoratingHttpServiceFunction {
   }
 
   private HttpResponse lookAgain(
-      String token, HttpService service, ServiceRequestContext context, HttpRequest request) {
+      String token,
+      boolean isRecovering,
+      HttpService service,
+      ServiceRequestContext context,
+      HttpRequest request) {
     Identity identity = identify(token, context.sslSession());
     if (identity == null) {
-      return refuse(context, request, NO_USER);
+      return isRecovering
+          ? JsonResponses.refusal(request, RECOVERING)
+          : refuse(context, request, NO_USER);
     }
     try {
       return serve(identity, service, context, request);

@@ -4,6 +4,7 @@ import dev.gamut.node.request.Access;
 import dev.gamut.server.ServerNode;
 import dev.gamut.server.config.RedisConfig;
 import io.netty.channel.EventLoop;
+import java.util.concurrent.CompletableFuture;
 
 /// The node as the Redis connections of one event loop see it. Confined to that loop.
 final class RedisNode {
@@ -27,6 +28,11 @@ final class RedisNode {
 
   Access access() {
     return node.access();
+  }
+
+  /// See [ServerNode#mayLackUsers].
+  CompletableFuture<Boolean> mayLackUsers() {
+    return node.mayLackUsers();
   }
 
   boolean isEncrypted() {

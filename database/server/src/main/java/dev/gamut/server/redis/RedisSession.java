@@ -15,6 +15,8 @@ import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,9 @@ final class RedisSession {
   private static final Resp WRONG =
       new Resp.Fault(
           "WRONGPASS invalid username-password pair: the password is the token of a Gamut user");
+
+  private static final Resp RECOVERING =
+      new Resp.Fault("TRYAGAIN this node is recovering and cannot verify the token yet");
 
   private final RedisNode node;
   private final Channel channel;
@@ -154,20 +159,24 @@ final class RedisSession {
       if (take(user, shown)) {
         done.accept(null);
       } else {
+        Executor later =
+            CompletableFuture.delayedExecutor(
+                SECOND_LOOK_MILLIS, TimeUnit.MILLISECONDS, channel.eventLoop());
         var _ =
-            channel
-                .eventLoop()
-                .schedule(
-                    () -> done.accept(lookAgain(user, shown)),
-                    SECOND_LOOK_MILLIS,
-                    TimeUnit.MILLISECONDS);
+            node.mayLackUsers()
+                .exceptionally(_ -> true)
+                .thenAcceptAsync(
+                    isRecovering -> done.accept(lookAgain(user, shown, isRecovering)), later);
       }
     }
   }
 
-  private @Nullable Resp lookAgain(String user, Bytes shown) {
+  private @Nullable Resp lookAgain(String user, Bytes shown, boolean isRecovering) {
     if (take(user, shown)) {
       return null;
+    }
+    if (isRecovering) {
+      return RECOVERING;
     }
     refused("invalid token");
     return WRONG;
