@@ -7,6 +7,7 @@ import dev.gamut.real.disk.DurableFile;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeOptions;
+import dev.gamut.server.config.Setting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -52,7 +53,10 @@ record AddressFile(String self, List<Member> first) {
     // Until then, the directory leads to no node that the operator has not specified.
     boolean knowsCluster =
         membership != null || (options.discoversIdentity() && config.members().size() > 1);
-    if (stored != null && knowsCluster) {
+    // In release 0.4.0, editing the configuration file is all that a move takes.
+    boolean isFromFile =
+        !options.discoversIdentity() && !options.has(Setting.HOST) && !options.has(Setting.PORT);
+    if (stored != null && knowsCluster && !isFromFile) {
       stored.requireSameOrMoved(config, options.movedFrom());
     }
     boolean hasServed = membership != null && !membership.founders().isEmpty();

@@ -17,7 +17,7 @@ record GuardedStorage(DirectoryStorage storage, NodeOptions options) implements 
     RealWorld world = storage.open(configuration, fatal);
     try {
       AddressFile.claim(options, storage.config());
-      TlsMarker.claim(storage.config());
+      TlsMarker.claim(options, storage.config());
     } catch (IOException | RuntimeException e) {
       world.close();
       throw e;

@@ -4,14 +4,16 @@ import dev.gamut.base.Text;
 import dev.gamut.real.disk.DurableFile;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.NodeConfig;
+import dev.gamut.server.config.NodeOptions;
+import dev.gamut.server.config.Setting;
 import dev.gamut.server.config.TlsConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// The empty file `tls-required`, which marks the data directory of a node that last started with
-/// TLS and without `acceptPlain`. It keeps an omitted option from giving everyone access to the
-/// data.
+/// `--tls` and without `acceptPlain`. It keeps an omitted option from giving everyone access to the
+/// data. Removing `tls` from a configuration file is deliberate, and works as in release 0.4.0.
 final class TlsMarker {
   private static final String NAME = "tls-required";
 
@@ -20,7 +22,7 @@ final class TlsMarker {
   /// Updates the marker for a starting node. Call it with the directory locked.
   ///
   /// @throws ConfigException if the directory is marked, and the node has no TLS settings
-  static void claim(NodeConfig config) throws IOException {
+  static void claim(NodeOptions options, NodeConfig config) throws IOException {
     Path directory = config.dataDirectory();
     Path marker = directory.resolve(NAME);
     TlsConfig tls = config.tls();
@@ -32,7 +34,7 @@ final class TlsMarker {
                   + " in node.json. To give everyone full access to the data instead, delete %s",
               directory, marker));
     }
-    boolean isRequired = tls != null && !tls.acceptPlain();
+    boolean isRequired = options.has(Setting.TLS) && tls != null && !tls.acceptPlain();
     if (isRequired && !isMarked) {
       DurableFile.write(marker, "");
     } else if (!isRequired && isMarked) {

@@ -67,7 +67,8 @@ final class AddressFileTest {
   }
 
   private void assertRejected(String reason, String own) {
-    IOException rejected = assertThrows(IOException.class, () -> start(own, "b", Map.of()));
+    IOException rejected =
+        assertThrows(IOException.class, () -> start("a", "b", Map.of(Setting.HOST, own)));
     assertTrue(String.valueOf(rejected.getMessage()).contains(reason), rejected.getMessage());
   }
 
@@ -81,7 +82,7 @@ final class AddressFileTest {
   void theFirstCatalogIgnoresOverridesAndMoves() throws IOException {
     assertEquals(FIRST, start("a", "b", Map.of(Setting.HOST, "x", Setting.HTTP_PORT, "80")));
     serve();
-    assertEquals(FIRST, start("c", "d", Map.of(Setting.MOVED_FROM, "x")));
+    assertEquals(FIRST, start("a", "d", Map.of(Setting.HOST, "c", Setting.MOVED_FROM, "x")));
     assertEquals(FIRST, start("C", "d", Map.of()));
     assertEquals(
         "gamut addresses 1\nself C:7400\nn1 a:7400 a:7401\nn2 b:7400 b:7401\n",
@@ -93,6 +94,13 @@ final class AddressFileTest {
     serve();
     assertEquals(FIRST, start("a", "b", Map.of()));
     assertRejected("--moved-from a:7400", "c");
+  }
+
+  @Test
+  void aMoveInTheConfigurationFileNeedsNoConfirmation() throws IOException {
+    serve();
+    assertEquals(FIRST, start("a", "b", Map.of()));
+    assertEquals(FIRST, start("c", "b", Map.of()));
   }
 
   @Test

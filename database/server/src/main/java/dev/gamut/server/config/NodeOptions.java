@@ -134,6 +134,11 @@ public final class NodeOptions {
     return !values.containsKey(Setting.CONFIG);
   }
 
+  /// Returns whether a flag or an environment variable specifies a setting.
+  public boolean has(Setting setting) {
+    return values.containsKey(setting);
+  }
+
   public boolean isSingleNode() {
     return values.containsKey(Setting.SINGLE_NODE);
   }
