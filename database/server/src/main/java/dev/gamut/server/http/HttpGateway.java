@@ -80,6 +80,7 @@ public final class HttpGateway implements AutoCloseable {
   private final FastPath fastPath;
   private final Probes probes;
   private final ConnectionDrain connections = new ConnectionDrain();
+  private final ConnectionLimit limit;
   private final Server server;
 
   private HttpGateway(ServerNode node) {
@@ -96,7 +97,8 @@ public final class HttpGateway implements AutoCloseable {
             tls == null ? null : new SignIn(node::access, node::mayLackUsers, tls),
             new WebPageFilter(node.config()),
             new RequestsAfterPause(workers));
-    ServerBuilder builder = builder(node, workers, filters, tls);
+    limit = new ConnectionLimit(node.fileDescriptors().http());
+    ServerBuilder builder = builder(node, workers, filters, tls).decorator(limit);
     Routes routes = new Routes(client, gate, largeBodies);
     routes.install(builder, new NodeRoutes(metrics).endpoints());
     install(builder, routes, node, consumerLag, PeerHistory.of(node, workers));
@@ -110,7 +112,9 @@ public final class HttpGateway implements AutoCloseable {
   private void opened(ChannelPipeline connection) {
     connections.opened(connection.channel());
     CallerAttempt.opened(connection);
-    connection.addFirst(new FastPathInstaller(fastPath));
+    if (limit.admit(connection.channel())) {
+      connection.addFirst(new FastPathInstaller(fastPath));
+    }
   }
 
   /// Loads what the interface is made of, which takes about as long as opening a journal: for a

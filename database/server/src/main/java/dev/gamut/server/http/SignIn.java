@@ -175,7 +175,7 @@ final class SignIn implements DecoratingHttpServiceFunction {
 
   /// @param path by which the request was routed, decoded and without its query: the text that was
   ///   sent may name another service than the one that answers
-  private static boolean isForAll(String path) {
+  static boolean isForAll(String path) {
     return Probes.isProbe(path) || path.startsWith(GRPC_HEALTH);
   }
 
