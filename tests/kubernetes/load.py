@@ -16,6 +16,7 @@ from kube import LOGS, WORK, Json, check, gamut, wait_until
 TABLES = {"orders": "consensus", "carts": "leaderless"}
 HTTP_WRITERS_PER_TABLE = 2
 PAUSE_SECONDS = 0.05
+REQUESTS_PER_CONNECTION = 40
 
 
 def is_intact(item: Json) -> bool:
@@ -26,8 +27,8 @@ def is_intact(item: Json) -> bool:
 class Load:
     """Writes new keys over HTTP and the native protocol, and records every outcome.
 
-    The HTTP writers keep their connections open and never retry, so a connection that a node closes
-    without notice counts as an error.
+    The HTTP writers reuse their connections and never retry, so a connection that a node closes
+    without notice counts as an error. They reconnect regularly, so that they also use new pods.
     """
 
     def __init__(self, host: str, credentials: Path) -> None:
@@ -83,6 +84,8 @@ class Load:
             if self.stopping.wait(PAUSE_SECONDS):
                 break
             key = f"{prefix}{number}"
+            if connection is not None and number % REQUESTS_PER_CONNECTION == 0:
+                connection.close()
             try:
                 if connection is None or connection.sock is None:
                     trust = ssl.create_default_context(cafile=self.credentials / "ca.crt")

@@ -63,10 +63,14 @@ final class NodeProcess {
   /// Held by whoever starts or ends the node.
   private final ReentrantLock changing = new ReentrantLock();
 
+  /// Whether a removed node is draining, which a stop waits for.
+  private volatile boolean isLeaving;
+
   private int restarts;
   private volatile @Nullable ServerNode node;
   private @Nullable HttpGateway http;
   private @Nullable RedisGateway redis;
+  private @Nullable DrainWatcher drainWatcher;
   private @Nullable IndexKeeper indexes;
   private @Nullable BackupScheduler backups;
 
@@ -99,6 +103,9 @@ final class NodeProcess {
       // Before the port that says whether the node serves.
       redis = RedisGateway.open(started, config.redis());
       http = HttpGateway.open(started);
+      if (redis != null && config.process().shutdownDelay().isPositive()) {
+        drainWatcher = new DrainWatcher(started, redis);
+      }
       indexes = IndexKeeper.start(started);
       backups = BackupScheduler.start(started);
     } finally {
@@ -175,7 +182,10 @@ final class NodeProcess {
   /// nothing is lost when it is cut short.
   void stop() {
     if (!changing.tryLock()) {
-      return;
+      if (!isLeaving) {
+        return;
+      }
+      changing.lock();
     }
     try {
       try {
@@ -188,6 +198,19 @@ final class NodeProcess {
     } finally {
       changing.unlock();
     }
+  }
+
+  /// Returns whether the running node was drained, and so has no data that could be outdated. Its
+  /// HTTP gateway can then serve from the other nodes even after its removal.
+  boolean isDrained() {
+    ServerNode running = node;
+    return running != null && running.hasReachedPeer() && DrainWatcher.isDrained(running);
+  }
+
+  /// Stops a node that was drained and then removed.
+  void leave() {
+    isLeaving = true;
+    stop();
   }
 
   /// Ends a node that can no longer serve, without waiting for requests.
@@ -208,6 +231,10 @@ final class NodeProcess {
       return;
     }
     forHttp.beginShutdown();
+    if (isLeaving && forRedis != null) {
+      // See DrainWatcher: commands would fail during the delay.
+      forRedis.beginDrain();
+    }
     running.announceShutdown();
     resign();
     long delayEnd = System.nanoTime() + config.process().shutdownDelay().toNanos();
@@ -249,6 +276,11 @@ final class NodeProcess {
     indexes = null;
     if (keeper != null) {
       keeper.close();
+    }
+    DrainWatcher watcher = drainWatcher;
+    drainWatcher = null;
+    if (watcher != null) {
+      watcher.close();
     }
     RedisGateway forRedis = redis;
     redis = null;

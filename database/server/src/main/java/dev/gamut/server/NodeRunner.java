@@ -25,6 +25,8 @@ import org.slf4j.event.Level;
 
 /// Runs a [NodeProcess] for a set of options, after [Discovery] if the node has no identity yet.
 ///
+/// A drained node that is removed shuts down gracefully, because clients may still be using it.
+///
 /// A node that discovers its identity does not exit when it is removed, because an orchestrator
 /// would restart it, and it would join again before the operator has scaled down. It idles until it
 /// is stopped. If it learns of its removal while starting, somebody wants a node under this name
@@ -62,12 +64,15 @@ final class NodeRunner {
     AtomicBoolean isRemoved = new AtomicBoolean();
     FatalHandler fatal =
         (where, cause) -> {
-          if (cause instanceof NodeRemovedException && options.discoversIdentity()) {
-            if (isRemoved.compareAndSet(false, true)) {
-              Thread.ofPlatform().name("removed").daemon(false).start(() -> removed(config));
-            }
-          } else if (!isRemoved.get()) {
+          if (isRemoved.get()) {
+            return;
+          }
+          Runnable rest =
+              cause instanceof NodeRemovedException ? afterRemoval(config, where, cause) : null;
+          if (rest == null) {
             halt.fatal(where, cause);
+          } else if (isRemoved.compareAndSet(false, true)) {
+            Thread.ofPlatform().name("removed").daemon(false).start(rest);
           }
         };
     NodeProcess created = new NodeProcess(config, storage, links, options.seeds(), fatal);
@@ -143,12 +148,32 @@ final class NodeRunner {
     }
   }
 
+  /// Returns what a removed node has left to do, or null if it exits immediately.
+  private @Nullable Runnable afterRemoval(NodeConfig config, String where, Throwable cause) {
+    NodeProcess running = process;
+    if (options.discoversIdentity()) {
+      return () -> removed(config);
+    }
+    if (running == null || !running.isDrained()) {
+      return null;
+    }
+    return () -> {
+      try {
+        running.leave();
+      } finally {
+        halt.fatal(where, cause);
+      }
+    };
+  }
+
   private void removed(NodeConfig config) {
     NodeProcess running = process;
     try {
       boolean wasMember = running != null && running.hasReachedPeer();
       RemovedMarker.write(config);
-      if (running != null) {
+      if (running != null && running.isDrained()) {
+        running.leave();
+      } else if (running != null) {
         running.abort();
       }
       String next = wasMember ? "stop it; at its next start, it joins" : "it now joins";

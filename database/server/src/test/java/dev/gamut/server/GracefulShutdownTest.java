@@ -2,6 +2,7 @@ package dev.gamut.server;
 
 import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.linecorp.armeria.client.BlockingWebClient;
@@ -9,10 +10,12 @@ import com.linecorp.armeria.client.ClientFactory;
 import com.linecorp.armeria.client.UnprocessedRequestException;
 import com.linecorp.armeria.client.WebClient;
 import dev.gamut.base.Defect;
+import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.client.Gamut;
 import dev.gamut.model.TableSpec;
 import dev.gamut.server.config.Setting;
+import dev.gamut.wire.CatalogChange;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -178,7 +181,7 @@ final class GracefulShutdownTest {
         for (String api : List.of("h1c", "h2c", "redis")) {
           String key = api + i;
           AtomicInteger count = acknowledged.computeIfAbsent(key, _ -> new AtomicInteger());
-          writers.add(threads.submit(() -> write(nodes, api, key, count)));
+          writers.add(threads.submit(() -> write(nodes, 0, api, key, count)));
         }
       }
       nodes.await(() -> acknowledged.values().stream().allMatch(count -> count.get() >= 20));
@@ -193,14 +196,15 @@ final class GracefulShutdownTest {
     }
   }
 
-  private static void write(SeededNodes nodes, String api, String key, AtomicInteger count) {
+  private static void write(
+      SeededNodes nodes, int index, String api, String key, AtomicInteger count) {
     if (api.equals("redis")) {
-      increment(nodes.redisPort(0), key, count);
+      increment(nodes.redisPort(index), key, count);
       return;
     }
     try (ClientFactory factory = ClientFactory.builder().build()) {
       BlockingWebClient client =
-          WebClient.builder(api + "://127.0.0.1:" + nodes.httpPort(0))
+          WebClient.builder(api + "://127.0.0.1:" + nodes.httpPort(index))
               .factory(factory)
               .build()
               .blocking();
@@ -237,6 +241,34 @@ final class GracefulShutdownTest {
     }
     try (Socket socket = send(nodes.redisPort(0), "GET " + key + "\r\nQUIT\r\n")) {
       return readAll(socket).lines().toList().get(1);
+    }
+  }
+
+  /// An orchestrator stops the node right after it has removed it.
+  @Test
+  void aNodeIsDrainedRemovedAndStoppedWithoutClientErrors() throws Exception {
+    try (SeededNodes nodes = start(SINGLE);
+        Gamut gamut = Gamut.connect(nodes.address(0))) {
+      nodes.start(1, Map.of(Setting.SEEDS, nodes.address(0), Setting.SHUTDOWN_DELAY, "4s"));
+      nodes.awaitMode(1, "serving");
+      AtomicInteger overHttp = new AtomicInteger();
+      AtomicInteger overRedis = new AtomicInteger();
+      SeedsTest.drain(nodes, gamut, new NodeId(2));
+      Future<?> redis = threads.submit(() -> write(nodes, 1, "redis", "redis", overRedis));
+      nodes.awaitMode(1, "drained");
+      redis.get();
+      Future<?> http = threads.submit(() -> write(nodes, 1, "h2c", "k", overHttp));
+      nodes.await(() -> overHttp.get() > 0);
+      SeedsTest.change(gamut, new CatalogChange.RemoveMember(new NodeId(2)));
+      nodes.await(() -> !nodes.probe(1, "/health").startsWith("200"));
+      assertEquals("503 {\"mode\":\"draining\"}", nodes.probe(1, "/health"));
+      int before = overHttp.get();
+      nodes.stop(1);
+      assertFalse(nodes.probe(1, "/health").contains("draining"));
+      http.get();
+      assertTrue(overHttp.get() > before + 1, "no writes during the delay");
+      assertEquals(overHttp.toString(), stored(nodes, "k"));
+      assertEquals(overRedis.toString(), stored(nodes, "redis"));
     }
   }
 }

@@ -73,6 +73,7 @@ final class SeedsTest {
     drain(nodes, gamut, new NodeId(4));
     change(gamut, new CatalogChange.RemoveMember(new NodeId(4)));
     nodes.awaitMode(3, "removed");
+    assertTrue(nodes.probe(3, "/v1/tables").matches("(?s)503 .*\"code\":\"unavailable\".*"));
     nodes.await(() -> nodes.probe(0, "/v1/status").matches("200 (?!.*\"n4\").*\\s*"));
     assertEquals("200 {\"live\":true}", nodes.probe(3, "/livez"));
     nodes.stop(3);
@@ -90,7 +91,7 @@ final class SeedsTest {
     assertEquals(new NodeId(6), nodes.identity(3).nodeId());
   }
 
-  private static void drain(SeededNodes nodes, Gamut gamut, NodeId node) {
+  static void drain(SeededNodes nodes, Gamut gamut, NodeId node) {
     change(gamut, new CatalogChange.SetMemberState(node, Member.State.DRAINING));
     nodes.await(
         () ->
@@ -98,7 +99,7 @@ final class SeedsTest {
                 .noneMatch(partition -> partition.participants().contains(node)));
   }
 
-  private static void change(Gamut gamut, CatalogChange change) {
+  static void change(Gamut gamut, CatalogChange change) {
     Reply reply = gamut.call(new Call.Change(change, TIMEOUT_NANOS));
     assertTrue(reply instanceof Reply.Changed, reply.toString());
   }

@@ -1,8 +1,10 @@
 package dev.gamut.server.http;
 
+import dev.gamut.model.Refusal;
 import dev.gamut.real.tls.TlsEndpoint;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.TlsConfig;
+import dev.gamut.server.gateway.ApiError;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -120,8 +122,9 @@ public final class ProbeServer implements AutoCloseable {
   private final class Responder extends SimpleChannelInboundHandler<HttpRequest> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, HttpRequest request) {
-      boolean isLiveness = request.uri().split("\\?", 2)[0].equals(Probes.LIVENESS);
-      String body = isLiveness ? Probes.LIVE_BODY : Probes.readinessBody(mode);
+      String path = request.uri().split("\\?", 2)[0];
+      boolean isLiveness = path.equals(Probes.LIVENESS);
+      String body = isLiveness ? Probes.LIVE_BODY : unavailableBody(path);
       FullHttpResponse response =
           new DefaultFullHttpResponse(
               HttpVersion.HTTP_1_1,
@@ -133,6 +136,15 @@ public final class ProbeServer implements AutoCloseable {
           .setInt(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes())
           .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
       var _ = context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    private String unavailableBody(String path) {
+      if (Probes.isProbe(path)) {
+        return Probes.readinessBody(mode);
+      }
+      String reason = "this node is not serving (" + mode + "); use another node";
+      return FlagEvaluationRoutes.errorBody(path, ApiError.of(Refusal.UNAVAILABLE, reason))
+          .toStringUtf8();
     }
 
     @Override

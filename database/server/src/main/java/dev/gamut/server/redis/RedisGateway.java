@@ -199,6 +199,11 @@ public final class RedisGateway implements AutoCloseable {
   public void beginDrain() {
     channels.close(ChannelMatchers.isServerChannel()).awaitUninterruptibly();
     isDraining = true;
+    endConnections();
+  }
+
+  /// Ends each open connection after the commands that it has received.
+  public void endConnections() {
     channels.forEach(RedisGateway::drain);
   }
 

@@ -1,0 +1,65 @@
+package dev.gamut.server;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Member;
+import dev.gamut.server.redis.RedisGateway;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/// Moves Redis clients away from a drained node behind a load balancer. Unlike the other gateways,
+/// the Redis gateway needs the peer network, which the node loses at the moment of its removal.
+///
+/// A drained node fails its readiness check. Once the load balancer has had time to notice, the
+/// Redis connections end between two commands, so that their clients reconnect to other nodes.
+public final class DrainWatcher implements AutoCloseable {
+  /// Added to the shutdown delay, which in Kubernetes need not cover the interval of the checks.
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
+
+  private static final long POLL_MILLIS = 250;
+
+  private final ServerNode node;
+  private final RedisGateway redis;
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("drain").factory());
+  private long undrainedNanos = System.nanoTime();
+  private boolean hasEndedConnections;
+
+  DrainWatcher(ServerNode node, RedisGateway redis) {
+    this.node = node;
+    this.redis = redis;
+    var _ = timer.scheduleWithFixedDelay(this::poll, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /// Returns whether a node is leaving its cluster or has left it, and has no replica.
+  public static boolean isDrained(ServerNode node) {
+    Catalog catalog = node.catalog();
+    NodeId id = node.config().nodeId();
+    Member member = catalog.member(id);
+    boolean isLeaving =
+        member == null
+            ? id.compareTo(catalog.nextNode()) < 0
+            : member.state() == Member.State.DRAINING;
+    return isLeaving
+        && catalog.partitionsWithReplicas().values().stream()
+            .noneMatch(partition -> partition.participants().contains(id));
+  }
+
+  private void poll() {
+    Duration wait = node.config().process().shutdownDelay().plus(CHECK_INTERVAL);
+    if (!isDrained(node)) {
+      undrainedNanos = System.nanoTime();
+      hasEndedConnections = false;
+    } else if (!hasEndedConnections && System.nanoTime() - undrainedNanos >= wait.toNanos()) {
+      hasEndedConnections = true;
+      redis.endConnections();
+    }
+  }
+
+  @Override
+  public void close() {
+    timer.close();
+  }
+}
