@@ -54,6 +54,13 @@ public record NodeStatus(
   /// The bytes that it has received in bulk transfers since it started.
   public static final String TRANSFER_RECEIVED_BYTES = "transfer_received_bytes";
 
+  /// The number of replicas that have a leader, and have not caught up with it since they started;
+  /// absent if 0.
+  public static final String REPLICAS_STARTING = "replicas_starting";
+
+  /// The number of replicas that trail their leader by seconds; absent if 0.
+  public static final String REPLICAS_BEHIND = "replicas_behind";
+
   /// The number of the release that it runs.
   public static final String RELEASE = "release";
 

@@ -88,7 +88,9 @@ public final class StatusBuilder {
   /// Of a figure that several loops have: sizes add up, and of times since something the last
   /// counts.
   private static long combined(String name, long one, long other) {
-    return name.endsWith("_bytes") ? one + other : Math.min(one, other);
+    boolean isTotal =
+        name.endsWith("_bytes") || name.startsWith("replicas_") || name.startsWith("transfers_");
+    return isTotal ? one + other : Math.min(one, other);
   }
 
   /// Of requests that are alike in all that a figure names, the slowest.

@@ -185,8 +185,11 @@ public record ClusterHealth(
     for (NodeReach node : facts.nodes()) {
       NodeStatus status = facts.status(node.id());
       if (status != null) {
+        long behind = status.figures().getOrDefault(NodeStatus.REPLICAS_BEHIND, 0L);
         if (!status.mode().equals("serving")) {
           troubles.add(node.id() + " is " + status.mode());
+        } else if (behind > 0) {
+          troubles.add(node.id() + " is behind on " + Text.count(behind, "replica"));
         }
         if (status.figures().getOrDefault(NodeStatus.REFUSING, 0L) != 0) {
           troubles.add(node.id() + " is overloaded and is rejecting some requests");

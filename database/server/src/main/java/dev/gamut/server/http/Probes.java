@@ -5,22 +5,25 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.ServerBuilder;
 import dev.gamut.node.request.Mode;
+import dev.gamut.server.DrainWatcher;
 import dev.gamut.server.ServerNode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// The health checks of a running node. Liveness means that all event loops respond, so it holds
 /// during a long recovery. Health means that the node serves and is not shutting down. Readiness
-/// also requires that it has been in contact with a quorum since it started, so that a rolling
-/// restart stops at a node that cannot rejoin. A later loss of the quorum does not affect it.
+/// also requires that it has reached a quorum and caught up since it started, so that a rolling
+/// restart waits until the node can replace the next one in majorities. A later loss of the quorum
+/// does not affect it. A drained node is not ready, because it is about to be removed.
 final class Probes {
   static final String LIVENESS = "/livez";
   private static final String READINESS = "/readyz";
   private static final String HEALTH = "/health";
-  private static final long QUORUM_MILLIS_MAX = 800;
+  private static final long CHECK_MILLIS_MAX = 800;
   static final String LIVE_BODY = "{\"live\":true}";
 
   private final ServerNode node;
+  private final CatchUpLatch caughtUp = new CatchUpLatch();
   private volatile boolean isStopping;
   private volatile boolean hasReachedQuorum;
 
@@ -43,23 +46,38 @@ final class Probes {
     server.service(
         READINESS,
         (_, _) ->
-            HttpResponse.of(mode().thenCompose(this::unlessIsolated).thenApply(Probes::readiness)));
+            HttpResponse.of(mode().thenCompose(this::readinessMode).thenApply(Probes::readiness)));
   }
 
-  private CompletableFuture<String> unlessIsolated(String mode) {
-    if (hasReachedQuorum || !serves(mode)) {
+  private CompletableFuture<String> readinessMode(String mode) {
+    if (serves(mode) && DrainWatcher.isDrained(node)) {
+      return CompletableFuture.completedFuture("drained");
+    }
+    if (caughtUp.isOpen() || !serves(mode)) {
       return CompletableFuture.completedFuture(mode);
     }
     return node.checkQuorum()
-        .whenComplete(
-            (isReached, _) -> {
-              if (Boolean.TRUE.equals(isReached)) {
-                hasReachedQuorum = true;
-              }
-            })
+        .thenCompose(this::checkReplicas)
         .copy()
-        .completeOnTimeout(false, QUORUM_MILLIS_MAX, TimeUnit.MILLISECONDS)
-        .thenApply(_ -> hasReachedQuorum ? mode : "waiting for a quorum");
+        .completeOnTimeout(false, CHECK_MILLIS_MAX, TimeUnit.MILLISECONDS)
+        .thenApply(isReady -> isReady ? mode : obstacle());
+  }
+
+  private CompletableFuture<Boolean> checkReplicas(boolean hasQuorum) {
+    hasReachedQuorum = hasQuorum;
+    if (!hasQuorum) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return node.metrics()
+        .thenApply(
+            metrics -> {
+              caughtUp.observe(metrics.node(), System.nanoTime());
+              return caughtUp.isOpen();
+            });
+  }
+
+  private String obstacle() {
+    return hasReachedQuorum ? Mode.CATCHING_UP.label() : "waiting for a quorum";
   }
 
   void beginShutdown() {

@@ -122,6 +122,13 @@ final class ClusterHealthTest {
   }
 
   @Test
+  void aNodeWhoseReplicasTrailTheirLeadersDegradesIt() {
+    assertEquals(
+        "degraded: n1 is behind on 2 replicas",
+        health("serving", Map.of(NodeStatus.REPLICAS_BEHIND, 2L), up(1)));
+  }
+
+  @Test
   void keysThatStayLockedAreNamedWithWhoeverDecides() {
     Map<String, Long> figures = new TreeMap<>();
     new LongLock(new PartitionId(4), new PartitionId(7), 999).putInto(figures);

@@ -275,6 +275,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     } else {
       step(new RaftEvent.Received(from, received));
     }
+    status.received(received, host.monotonicNanos());
     if (items.isAwaited() && raft.isGathering()) {
       step(new RaftEvent.ApplyGathered());
     }
@@ -444,7 +445,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
 
   @Override
   public void addFigures(Map<String, Long> figures) {
-    status.addFigures(figures);
+    status.addFigures(figures, descriptor.replicas().contains(host.self()), host.monotonicNanos());
     if (leadingTerm() != 0) {
       items.addFigures(figures);
     }

@@ -3,6 +3,8 @@ package dev.gamut.node.strategy.consensus;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.protocol.raft.FollowerStatus;
 import dev.gamut.protocol.raft.Raft;
+import dev.gamut.protocol.raft.message.RaftMessage;
+import dev.gamut.protocol.raft.message.Role;
 import dev.gamut.wire.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +17,7 @@ final class RaftStatus {
 
   private final PartitionDescriptor descriptor;
   private final Raft raft;
+  private final FollowerLag lag = new FollowerLag();
 
   RaftStatus(PartitionDescriptor descriptor, Raft raft) {
     this.descriptor = descriptor;
@@ -54,7 +57,23 @@ final class RaftStatus {
     return behind;
   }
 
-  void addFigures(Map<String, Long> figures) {
+  /// Records a message that the replica has processed.
+  void received(RaftMessage message, long nowNanos) {
+    if (message.isFromLeader() && message.term() == raft.term()) {
+      lag.heard(message, raft.commitIndex(), nowNanos);
+    }
+  }
+
+  /// @param isCountedOn false while the replica is still moving to this node
+  void addFigures(Map<String, Long> figures, boolean isCountedOn, long nowNanos) {
+    if (isCountedOn && raft.role() != Role.LEADER) {
+      if (lag.isStarting(nowNanos)) {
+        figures.merge(NodeStatus.REPLICAS_STARTING, 1L, Long::sum);
+      }
+      if (lag.isBehind(nowNanos)) {
+        figures.merge(NodeStatus.REPLICAS_BEHIND, 1L, Long::sum);
+      }
+    }
     for (FollowerStatus follower : raft.followers()) {
       if (follower.bytesBehind() > 0 && follower.matchIndex() > 0) {
         String name = NodeStatus.backlogFigure(descriptor.id(), follower.node());
