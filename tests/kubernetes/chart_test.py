@@ -2,6 +2,7 @@
 
 import base64
 import json
+import os
 import subprocess
 import tempfile
 import unittest
@@ -22,10 +23,18 @@ OPTIONAL = (
     "backupKeySecret=backup-key,"
     "extraEnv[0].name=A,extraEnv[0].value=b,image.pullSecrets={registry},podLabels.a=b,"
     "podAnnotations.a=b,nodeSelector.a=b,tolerations[0].operator=Exists,priorityClassName=high,"
-    "zones.required=true,hosts.required=true,persistence.storageClass=ssd,service.annotations.a=b"
+    "zones.required=true,hosts.required=true,persistence.storageClass=ssd,service.annotations.a=b,"
+    "resources.limits.memory=1Ti"
 )
 
 Json = dict[str, Any]
+
+STUB = """#!/bin/sh
+if [ "$1" = status ]; then echo "$STATUS"; else echo "${0##*/} $*"; fi
+"""
+SERVING: Json = {"mode": "serving"}
+FULL: Json = {"mode": "read-only, disk full"}
+BEHIND: Json = {"mode": "serving", "figures": {"replicas_behind": 1}}
 
 
 def run(*command: object) -> str:
@@ -88,6 +97,11 @@ class ChartTest(unittest.TestCase):
             "replicas=63": "replicas",
             "replica=3": "not allowed",
             "memory=100": "memory",
+            "memory=2049": "exceeds resources.limits.memory",
+            "memory=1500,resources.limits.memory=1.5G": "exceeds resources.limits.memory",
+            "memory=1000,resources.limits.memory=1000000000": "exceeds resources.limits.memory",
+            "service.loadBalancerSourceRanges={10.0.0.0/8}": "only to a load balancer",
+            f"{TLS},tls.extraCas=both.crt": "--set-file",
             r"podLabels.app\.kubernetes\.io/name=x": "is set by the chart",
             "tls.existingSecret=nodes": "TLS is off",
             f"{TLS},tls.existingSecret=nodes": "must be set together",
@@ -102,6 +116,16 @@ class ChartTest(unittest.TestCase):
         for release in ("1st", "a.b", "a" * 47):
             with self.subTest(release), self.assertRaisesRegex(ValueError, "cannot name"):
                 render(release=release)
+
+    def test_memory_may_reach_the_limit_in_any_notation(self) -> None:
+        for limit in ("2Gi", "2048Mi", "2.2G", "3e9", "2147483648", "null"):
+            with self.subTest(limit):
+                render(f"memory=2048,resources.limits.memory={limit}")
+
+    def test_a_load_balancer_can_be_restricted_to_networks(self) -> None:
+        objects = render("service.type=LoadBalancer,service.loadBalancerSourceRanges={10.0.0.0/8}")
+        ranges = objects["Service/db-gamut"]["spec"]["loadBalancerSourceRanges"]
+        self.assertEqual(["10.0.0.0/8"], ranges)
 
     def test_the_schema_lists_every_value(self) -> None:
         schema = json.loads((CHART / "values.schema.json").read_text())
@@ -191,6 +215,60 @@ class ChartTest(unittest.TestCase):
             self.assertEqual(service["environment"]["GAMUT_SEEDS"].split(","), list(services))
             self.assertEqual({port["host_ip"] for port in service["ports"]}, {"127.0.0.1"})
         self.assertEqual(len({each["volumes"][0]["source"] for each in services.values()}), 3)
+
+
+def run_hook(installed: str, wanted: str, *nodes: Json) -> str:
+    """Runs the hook of a change of values, and returns its output.
+
+    `gamut status` reports the nodes, and other commands and `sleep` only print their arguments.
+    """
+    container = pod(render(wanted), "Job/db-gamut-scale-down")["spec"]["containers"][0]
+    stored = render(installed)["ConfigMap/db-gamut-installed"]["data"]
+    environment = {
+        each["name"]: each.get("value") or stored[each["valueFrom"]["configMapKeyRef"]["key"]]
+        for each in container["env"]
+    }
+    entries = [
+        {"name": f"n{i + 1}", "address": f"db-gamut-{i}.{DOMAIN}:7400"}
+        | node
+        | {"membership": "active"}
+        for i, node in enumerate(nodes)
+    ]
+    environment["STATUS"] = json.dumps({"nodes": entries, "tables": []}, separators=(",", ":"))
+    with tempfile.TemporaryDirectory() as directory:
+        for command in (Path(directory, "gamut"), Path(directory, "sleep")):
+            command.write_text(STUB)
+            command.chmod(0o755)
+        environment["PATH"] = directory + os.pathsep + os.environ["PATH"]
+        words = [word.replace("$$", "$") for word in container["command"]]
+        return run("env", *(f"{name}={value}" for name, value in environment.items()), *words)
+
+
+class HookTest(unittest.TestCase):
+    def test_a_rollout_needs_the_other_nodes_to_take_writes(self) -> None:
+        cases: list[tuple[str, list[Json]]] = [
+            ("db-gamut-0 is not serving", [{}, SERVING, SERVING]),
+            ("db-gamut-0 is read-only", [FULL, SERVING, SERVING]),
+            ("db-gamut-2 is read-only", [SERVING, SERVING, FULL]),
+            ("db-gamut-1 is catching up", [SERVING, BEHIND, SERVING]),
+        ]
+        for reason, nodes in cases:
+            with self.subTest(reason), self.assertRaisesRegex(ValueError, reason):
+                run_hook("replicas=3", "image.tag=next", *nodes)
+
+    def test_a_change_that_stops_no_needed_node_is_allowed(self) -> None:
+        run_hook("replicas=3", "image.tag=next", SERVING, SERVING, {})
+        run_hook("replicas=3", "image.tag=next", SERVING, SERVING, BEHIND)
+        run_hook("replicas=1", "replicas=1,image.tag=next", FULL)
+        run_hook("replicas=3", "persistence.size=50Gi", FULL, SERVING, SERVING)
+
+    def test_clients_get_time_to_leave_a_drained_node(self) -> None:
+        output = run_hook("replicas=4", "replicas=3", *[SERVING] * 4)
+        self.assertRegex(output, "drain n4 .*\nsleep 13\ngamut node remove n4")
+
+    def test_a_rollback_across_a_volume_enlargement_removes_no_node(self) -> None:
+        with self.assertRaisesRegex(ValueError, "^persistence is .*50Gi"):
+            run_hook("replicas=4,persistence.size=50Gi", "replicas=3", *[SERVING] * 4)
 
 
 if __name__ == "__main__":

@@ -18,7 +18,7 @@ resources:
   limits:
     memory: 2Gi
 
-# Memory of a node in MiB. Default: derived from resources.limits.memory.
+# Memory of a node in MiB, at most resources.limits.memory. Default: derived from that limit.
 memory: null
 # Event loops of a node. Default: derived at the first start. Can only be raised to a multiple.
 loops: null
@@ -44,6 +44,8 @@ persistence:
 # The Service for clients.
 service:
   type: ClusterIP
+  # With type LoadBalancer: the networks (CIDR) that may connect. Default: all.
+  loadBalancerSourceRanges: []
   annotations: {}
 
 tls:

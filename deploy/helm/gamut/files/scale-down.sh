@@ -1,7 +1,7 @@
 #!/bin/bash
 # Drains and removes the members whose pods an upgrade or rollback is about to delete, and rejects
-# a rolling restart while a node is down. Helm changes nothing unless this script succeeds.
-# templates/scale-down-job.yaml sets its variables.
+# a rolling restart while a node cannot take writes. Helm changes nothing unless this script
+# succeeds. templates/scale-down-job.yaml sets its variables.
 #
 # It acts on the cluster's current membership, so it can be interrupted and repeated at any point.
 set -euo pipefail
@@ -23,8 +23,14 @@ fi
 if [ "$REPLICAS" = 1 ] && [ "$INSTALLED_REPLICAS" != 1 ]; then
   fail "A cluster of $INSTALLED_REPLICAS nodes cannot become a single node."
 fi
+# Kubernetes would reject this change only after the nodes have been removed.
+if [ "$REPLICAS" -lt "$INSTALLED_REPLICAS" ] \
+  && [ "$PERSISTENCE" != "${INSTALLED_PERSISTENCE:-$PERSISTENCE}" ]; then
+  fail "persistence is $INSTALLED_PERSISTENCE, which cannot be changed while scaling down." \
+    "Instead, upgrade with the lower replicas and the installed persistence values."
+fi
 
-# Prints a line "ORDINAL ID MEMBERSHIP up|down" for each member that is a pod of this StatefulSet.
+# Prints a line "ORDINAL ID MEMBERSHIP STATE" for each member that is a pod of this StatefulSet.
 # Fails if any node's entry cannot be read, so that none is overlooked. The image has no JSON parser.
 members() {
   local entries entry id address membership state
@@ -34,7 +40,12 @@ members() {
   while read -r entry; do
     [[ $entry =~ $form ]] || return
     id=${BASH_REMATCH[1]} address=${BASH_REMATCH[2]} membership=${BASH_REMATCH[3]}
-    if [[ $entry =~ '"mode":"'(serving|read-only) ]]; then state=up; else state=down; fi
+    case $entry in
+      *'"mode":"read-only'*) state=read-only ;;
+      *'"replicas_behind":'*) state='catching up' ;;
+      *'"mode":"serving"'*) state=up ;;
+      *) state='not serving' ;;
+    esac
     if [[ $address =~ ^"$STATEFUL_SET"-([0-9]+)".$DOMAIN:" ]]; then
       echo "${BASH_REMATCH[1]} $id $membership $state"
     fi
@@ -51,12 +62,14 @@ if ! members=$(members) || [ -z "$members" ]; then
 fi
 
 # A parallel StatefulSet restarts its pods from the highest ordinal down, without waiting for lower
-# ones (kubernetes/kubernetes#96218). Only the last pod may be down: it is replaced first.
-if [ "$POD_CHECKSUM" != "${INSTALLED_POD_CHECKSUM:-}" ]; then
+# ones (kubernetes/kubernetes#96218). Only the last pod may be down: it is replaced first. It
+# must not be read-only, because it could become ready again and still reject writes.
+if [ "$REPLICAS" != 1 ] && [ "$POD_CHECKSUM" != "${INSTALLED_POD_CHECKSUM:-}" ]; then
   while read -r ordinal _ _ state; do
-    if [ "$state" = down ] && [ "$ordinal" -lt $((REPLICAS - 1)) ]; then
-      fail "$STATEFUL_SET-$ordinal is not serving, so restarting another pod could cause an outage." \
-        "Wait for it or, if this change repairs it, repeat the command with --no-hooks."
+    if [ "$state" = read-only ]; then needed=$REPLICAS; else needed=$((REPLICAS - 1)); fi
+    if [ "$state" != up ] && [ "$ordinal" -lt "$needed" ]; then
+      fail "$STATEFUL_SET-$ordinal is $state, so restarting another pod could cause an outage." \
+        "Wait for it or repair it. If this change repairs it, repeat the command with --no-hooks."
     fi
   done <<<"$members"
 fi
@@ -96,6 +109,8 @@ for member in "${leaving[@]}"; do
     || fail "The drain of ${member%:*} has not finished. No node was removed." \
       "Repeat the upgrade to wait again, or upgrade with replicas=$INSTALLED_REPLICAS to cancel it."
 done
+# A drained node is not ready. It leaves the Service, and then ends its Redis connections.
+if [ ${#leaving[@]} != 0 ]; then sleep $((SHUTDOWN_DELAY_SECONDS + 8)); fi
 for member in "${leaving[@]}"; do
   node remove "${member%:*}"
 done

@@ -23,6 +23,13 @@ restarts no pod. */}}
 tls.enabled={{ .Values.tls.enabled }} clusterDomain={{ .Values.clusterDomain }}
 {{- end }}
 
+{{/* The number of bytes in a Kubernetes quantity, such as 2Gi, 1.5G or 2e9. */}}
+{{- define "gamut.bytes" -}}
+{{- $unit := regexFind "[a-zA-Z]*$" (toString .) }}
+{{- $factors := dict "" 1 "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "E" 1e18 "Ki" 0x400 "Mi" 0x100000 "Gi" 0x40000000 "Ti" 0x10000000000 "Pi" 0x4000000000000 "Ei" 0x1000000000000000 }}
+{{- mulf (toString . | trimSuffix $unit) (get $factors $unit) }}
+{{- end }}
+
 {{- define "gamut.releaseLabels" -}}
 app.kubernetes.io/name: gamut
 app.kubernetes.io/instance: {{ .Release.Name | quote }}

@@ -6,4 +6,5 @@ metadata:
 data:
   replicas: {{ .Values.replicas | quote }}
   podChecksum: {{ include "gamut.pod" . | sha256sum | quote }}
+  persistence: {{ toJson .Values.persistence | quote }}
   fixedSettings: {{ include "gamut.fixedSettings" . | quote }}

@@ -45,15 +45,22 @@ spec:
               value: {{ include "gamut.seeds" . }}
             - name: STALL_SECONDS
               value: {{ .Values.scaleDown.stallSeconds | quote }}
+            - name: SHUTDOWN_DELAY_SECONDS
+              value: {{ .Values.shutdownDelaySeconds | quote }}
             - name: REPLICAS
               value: {{ .Values.replicas | quote }}
             - name: FIXED_SETTINGS
               value: {{ include "gamut.fixedSettings" . | quote }}
+            - name: PERSISTENCE
+              value: {{ toJson .Values.persistence | quote }}
             - name: POD_CHECKSUM
               value: {{ include "gamut.pod" . | sha256sum | quote }}
             - name: INSTALLED_POD_CHECKSUM
               valueFrom:
                 configMapKeyRef: {name: {{ include "gamut.name" . }}-installed, key: podChecksum, optional: true}
+            - name: INSTALLED_PERSISTENCE
+              valueFrom:
+                configMapKeyRef: {name: {{ include "gamut.name" . }}-installed, key: persistence, optional: true}
             - name: INSTALLED_REPLICAS
               valueFrom:
                 configMapKeyRef: {name: {{ include "gamut.name" . }}-installed, key: replicas, optional: true}

@@ -7,6 +7,15 @@
 {{- if or (gt (len $name) 52) (not (regexMatch "^[a-z][-a-z0-9]*$" $name)) }}
 {{- fail (printf "%s cannot name a StatefulSet and a Service. Choose a release name of at most 46 characters that starts with a letter and has no dot." $name) }}
 {{- end }}
+{{- $limit := dig "limits" "memory" "" (.Values.resources | default dict) }}
+{{- if and .Values.memory $limit }}
+{{- if gt (mulf .Values.memory 1048576) (include "gamut.bytes" $limit | float64) }}
+{{- fail (printf "memory is %d MiB, which exceeds resources.limits.memory (%v). Raise the limit, or lower memory." (int .Values.memory) $limit) }}
+{{- end }}
+{{- end }}
+{{- if and .Values.service.loadBalancerSourceRanges (ne .Values.service.type "LoadBalancer") }}
+{{- fail "service.loadBalancerSourceRanges applies only to a load balancer. Set service.type=LoadBalancer." }}
+{{- end }}
 {{- range keys .Values.podLabels .Values.scaleDown.podLabels }}
 {{- if hasKey (include "gamut.nodeLabels" $ | fromYaml) . }}
 {{- fail (printf "the pod label %s is set by the chart. Choose another key." .) }}
@@ -24,6 +33,9 @@
 {{- if and $tls.extraCas (or $tls.existingSecret $tls.certManager.enabled) }}
 {{- fail "tls.extraCas applies only to the chart's own CA. Add the certificates to ca.crt in your Secrets instead." }}
 {{- end }}
+{{- if and $tls.extraCas (not (contains "-----BEGIN CERTIFICATE-----" $tls.extraCas)) }}
+{{- fail "tls.extraCas contains no PEM certificate. To pass a file, use --set-file tls.extraCas=FILE." }}
+{{- end }}
 {{- if and $tls.certManager.enabled (not $tls.certManager.issuerRef.name) }}
 {{- fail "tls.certManager.issuerRef.name is required with cert-manager." }}
 {{- end }}
@@ -31,7 +43,7 @@
 {{- fail "with TLS, metrics require authentication. Set serviceMonitor.tokenSecret." }}
 {{- end }}
 
-{{- /* A rollback renders nothing, so files/scale-down.sh repeats the next two checks. */}}
+{{- /* A rollback renders nothing, so files/scale-down.sh repeats the remaining checks. */}}
 {{- with (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-installed" $name)).data }}
 {{- if ne .fixedSettings (include "gamut.fixedSettings" $) }}
 {{- fail (printf "the release was installed with %s, which cannot be changed. Specify the same values, or restore a backup into a new release." .fixedSettings) }}
