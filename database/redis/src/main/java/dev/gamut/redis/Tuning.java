@@ -8,9 +8,14 @@ import dev.gamut.redis.data.Database;
 ///
 /// @param cacheBytes for the items of all executors of a node
 /// @param entryBytes the most that one log entry writes; larger commits are staged
-public record Tuning(Database.Layout layout, long cacheBytes, int entryBytes) {
+/// @param commandBytes the memory that one group may use
+public record Tuning(Database.Layout layout, long cacheBytes, int entryBytes, long commandBytes) {
   /// Returns the sizes for a server.
-  public static Tuning withCache(long cacheBytes) {
-    return new Tuning(Database.Layout.DEFAULT, cacheBytes, Limits.TRANSACTION_SIZE_MAX);
+  public static Tuning of(long heapBytes, long cacheBytes) {
+    return new Tuning(
+        Database.Layout.DEFAULT,
+        cacheBytes,
+        Limits.TRANSACTION_SIZE_MAX,
+        Math.min(Database.COMMAND_BYTES_MAX, heapBytes / 4));
   }
 }

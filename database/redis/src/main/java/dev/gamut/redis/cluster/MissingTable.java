@@ -103,7 +103,7 @@ final class MissingTable implements ItemSource {
     TableSpec spec = specification();
     Keyspace keys =
         new Keyspace(
-            new Database(spec, null, false, Database.Layout.DEFAULT),
+            new Database(spec, null, false, Database.Layout.DEFAULT, Database.COMMAND_BYTES_MAX),
             host.clock(spec),
             this,
             host.entropy(),

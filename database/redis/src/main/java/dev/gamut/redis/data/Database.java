@@ -10,8 +10,16 @@ import org.jspecify.annotations.Nullable;
 /// @param table its specification, or that with which it will be created
 /// @param restriction why the database has no ordered executor, with the remedy; null if it has one
 /// @param isIndexed whether the table has secondary indexes
+/// @param commandBytes the memory that one attempt may use
 public record Database(
-    TableSpec table, @Nullable String restriction, boolean isIndexed, Layout layout) {
+    TableSpec table,
+    @Nullable String restriction,
+    boolean isIndexed,
+    Layout layout,
+    long commandBytes) {
+  /// The memory that one attempt may use on a node with a large heap.
+  public static final long COMMAND_BYTES_MAX = 64 << 20;
+
   /// The restriction of a table that is about to get an executor.
   public static final String CHANGING = "the table has just changed: retry";
 

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// A dictionary that is stored in one document, in the order of insertion.
 final class InlineDictionary implements Dictionary {
   private final Map<Bytes, Bytes> fields = new LinkedHashMap<>();
+  private long bytes;
 
   @Override
   public long size() {
@@ -23,12 +24,16 @@ final class InlineDictionary implements Dictionary {
 
   @Override
   public boolean put(Bytes field, Bytes value) {
-    return fields.put(field, value) == null;
+    Bytes before = fields.put(field, value);
+    bytes += value.length() + (before == null ? field.length() : -before.length());
+    return before == null;
   }
 
   @Override
   public boolean remove(Bytes field) {
-    return fields.remove(field) != null;
+    Bytes before = fields.remove(field);
+    bytes -= before == null ? 0 : field.length() + before.length();
+    return before != null;
   }
 
   @Override
@@ -49,14 +54,8 @@ final class InlineDictionary implements Dictionary {
     return entries();
   }
 
-  boolean fits(int countMax, int bytesMax) {
-    if (fields.size() > countMax) {
-      return false;
-    }
-    long bytes = 0;
-    for (Map.Entry<Bytes, Bytes> each : fields.entrySet()) {
-      bytes += each.getKey().length() + each.getValue().length();
-    }
-    return bytes <= bytesMax;
+  /// Returns the bytes of all fields and values.
+  long bytes() {
+    return bytes;
   }
 }

@@ -8,6 +8,7 @@ import java.util.stream.LongStream;
 /// A list that is stored in one document.
 final class InlineList implements ListValue {
   private final List<Bytes> values = new ArrayList<>();
+  private long bytes;
 
   @Override
   public long size() {
@@ -22,11 +23,14 @@ final class InlineList implements ListValue {
   @Override
   public void insert(long index, List<Bytes> added) {
     values.addAll((int) index, added);
+    added.forEach(each -> bytes += each.length());
   }
 
   @Override
   public void removeRange(long from, long to) {
-    values.subList((int) from, (int) to).clear();
+    List<Bytes> removed = values.subList((int) from, (int) to);
+    removed.forEach(each -> bytes -= each.length());
+    removed.clear();
   }
 
   @Override
@@ -38,7 +42,7 @@ final class InlineList implements ListValue {
   }
 
   @Override
-  public boolean fitsInline(int countMax, int bytesMax) {
-    return values.size() <= countMax && values.stream().mapToLong(Bytes::length).sum() <= bytesMax;
+  public long inlineBytes() {
+    return bytes;
   }
 }

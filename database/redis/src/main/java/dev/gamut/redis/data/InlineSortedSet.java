@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// takes one pass.
 final class InlineSortedSet implements SortedSetValue {
   private final Map<Bytes, Double> scores = new LinkedHashMap<>();
+  private long bytes;
 
   /// Null after a change, until the order is needed.
   private @Nullable List<Scored> sorted;
@@ -38,14 +39,16 @@ final class InlineSortedSet implements SortedSetValue {
 
   @Override
   public void put(Scored scored) {
-    scores.put(scored.member(), scored.score());
+    bytes += scores.put(scored.member(), scored.score()) == null ? scored.member().length() : 0;
     sorted = null;
   }
 
   @Override
   public boolean remove(Bytes member) {
     sorted = null;
-    return scores.remove(member) != null;
+    boolean wasMember = scores.remove(member) != null;
+    bytes -= wasMember ? member.length() : 0;
+    return wasMember;
   }
 
   @Override
@@ -91,9 +94,12 @@ final class InlineSortedSet implements SortedSetValue {
   }
 
   @Override
+  public long inlineBytes() {
+    return bytes;
+  }
+
+  @Override
   public boolean fitsInline(int countMax, int bytesMax) {
-    return scores.size() <= countMax
-        && scores.keySet().stream().mapToLong(each -> each.length() + Double.BYTES).sum()
-            <= bytesMax;
+    return size() <= countMax && bytes + size() * Double.BYTES <= bytesMax;
   }
 }

@@ -37,6 +37,7 @@ public final class ItemFormat {
   private static final String SET = "@set";
   private static final String SORTED_SET = "@zset";
   private static final String BINARY = "base64:";
+  private static final int ELEMENT_OVERHEAD = 100;
 
   static final JsonFactory JSON =
       JsonFactory.builder()
@@ -64,6 +65,12 @@ public final class ItemFormat {
     return write(value).bytes().length();
   }
 
+  /// Returns about the memory of a decoded value, without the elements of a large collection.
+  static long memoryOf(RedisValue value) {
+    boolean isDocument = !(value instanceof RedisValue.Scalar) && value.elements() == null;
+    return value.inlineBytes() + (isDocument ? ELEMENT_OVERHEAD * value.size() : 0);
+  }
+
   static RedisValue read(Value stored, Keyspace keys, Bytes key) {
     CollectionHeader header = CollectionHeader.read(stored);
     if (header != null) {
@@ -71,7 +78,7 @@ public final class ItemFormat {
     }
     RedisValue value = readInline(stored);
     if (!(value instanceof RedisValue.Scalar)) {
-      keys.charge(stored.bytes().length() + 100 * value.size());
+      keys.charge(memoryOf(value));
     }
     return value;
   }

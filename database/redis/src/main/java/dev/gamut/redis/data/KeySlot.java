@@ -29,7 +29,10 @@ public final class KeySlot {
   /// Milliseconds since 1970; 0 for none.
   private long deadline;
 
-  private long chargedBytes;
+  /// The most memory that the value, and its encoding, have been charged for.
+  private long valueBytes;
+
+  private long encodedBytes;
 
   KeySlot(Keyspace keys, Bytes key) {
     this.keys = keys;
@@ -56,6 +59,7 @@ public final class KeySlot {
     if (!isDecoded && found != null) {
       value = ItemFormat.read(found.value(), keys, key);
       foundType = value.type();
+      valueBytes = value instanceof RedisValue.Scalar ? 0 : ItemFormat.memoryOf(value);
     }
     isDecoded = true;
     return value;
@@ -79,12 +83,15 @@ public final class KeySlot {
   public void replace(@Nullable RedisValue after, long until) {
     value = after == null || after.isEmpty() ? null : keys.fit(after);
     deadline = value == null ? 0 : until;
-    long size = value instanceof RedisValue.Scalar(Value held) ? held.bytes().length() : 0;
-    keys.charge(Math.max(0, size - chargedBytes));
-    chargedBytes = Math.max(size, chargedBytes);
+    valueBytes = chargeGrowth(valueBytes, value == null ? 0 : ItemFormat.memoryOf(value));
     isDecoded = true;
     isChanged = true;
     keys.changed(this);
+  }
+
+  private long chargeGrowth(long charged, long size) {
+    keys.charge(Math.max(0, size - charged));
+    return Math.max(charged, size);
   }
 
   /// Replaces the value, and keeps the expiration time.
@@ -131,8 +138,13 @@ public final class KeySlot {
     if (value == null) {
       return ItemWrite.delete(Key.of(key));
     }
+    // Escapes can make a document six times as large as its strings.
+    keys.requireFits(value.inlineBytes());
     Value stored = ItemFormat.write(value);
     keys.requireFits(stored.bytes().length());
+    if (!(value instanceof RedisValue.Scalar)) {
+      encodedBytes = chargeGrowth(encodedBytes, stored.bytes().length());
+    }
     KeyClock clock = keys.clock();
     return new ItemWrite(
         Key.of(key), stored.withTtl(clock.ttlUntil(deadline)), clock.expirationTime(deadline));

@@ -24,7 +24,6 @@ public final class Keyspace {
   /// Beyond this, an attempt needs the node's reserve, see [ItemSource#reserveMemory].
   public static final long UNRESERVED_BYTES_MAX = 4 << 20;
 
-  private static final long BYTES_MAX = 64 << 20;
   private static final long JOB_NANOS_MAX = 5_000_000_000L;
 
   /// Without an executor, a job runs on an event loop that serves connections.
@@ -92,8 +91,11 @@ public final class Keyspace {
   /// @throws AttemptAborted if it holds too much, or the job has taken too long
   public void charge(long bytes) {
     chargedBytes += bytes;
-    if (chargedBytes > BYTES_MAX) {
-      throw new AttemptAborted("used more than 64 MiB of memory: use fewer keys or elements");
+    if (chargedBytes > database.commandBytes()) {
+      throw new AttemptAborted(
+          Text.format(
+              "used more than %d MiB of memory: use fewer keys or elements",
+              database.commandBytes() >> 20));
     }
     if (chargedBytes > UNRESERVED_BYTES_MAX) {
       reserveMemory();
@@ -136,7 +138,7 @@ public final class Keyspace {
     return needsExecutor;
   }
 
-  void requireFits(int size) {
+  void requireFits(long size) {
     if (size > database.valueSizeMax()) {
       String remedy =
           database.restriction() == null
@@ -162,7 +164,8 @@ public final class Keyspace {
     // Indexes see only documents, so a hash in an indexed table stays one for as long as possible.
     boolean isSmall =
         (value instanceof RedisValue.Hash && database.isIndexed())
-            ? ItemFormat.write(value).bytes().length() <= database.valueSizeMax()
+            ? value.inlineBytes() <= database.valueSizeMax()
+                && ItemFormat.sizeOf(value) <= database.valueSizeMax()
             : value.fitsInline(
                 database.layout().inlineCount(),
                 Math.min(database.layout().inlineBytes(), database.valueSizeMax() / 8));

@@ -31,9 +31,14 @@ public sealed interface RedisValue
     return null;
   }
 
+  /// Returns the bytes of the strings in a value that is one item; 0 for a large collection.
+  default long inlineBytes() {
+    return 0;
+  }
+
   /// Returns whether a value that is one item may remain one.
   default boolean fitsInline(int countMax, int bytesMax) {
-    return true;
+    return size() <= countMax && inlineBytes() <= bytesMax;
   }
 
   /// Returns a copy that is stored in new, empty items.
@@ -63,6 +68,11 @@ public sealed interface RedisValue
     }
 
     @Override
+    public long inlineBytes() {
+      return size();
+    }
+
+    @Override
     public RedisValue copyTo(Elements target) {
       return this;
     }
@@ -86,8 +96,8 @@ public sealed interface RedisValue
     }
 
     @Override
-    public boolean fitsInline(int countMax, int bytesMax) {
-      return fields instanceof InlineDictionary inline && inline.fits(countMax, bytesMax);
+    public long inlineBytes() {
+      return fields instanceof InlineDictionary inline ? inline.bytes() : 0;
     }
 
     @Override
@@ -121,8 +131,8 @@ public sealed interface RedisValue
     }
 
     @Override
-    public boolean fitsInline(int countMax, int bytesMax) {
-      return members instanceof InlineDictionary inline && inline.fits(countMax, bytesMax);
+    public long inlineBytes() {
+      return members instanceof InlineDictionary inline ? inline.bytes() : 0;
     }
 
     @Override

@@ -17,7 +17,7 @@ public record WriteSet(List<ItemWrite> writes, Map<Key, Condition> conditions, L
   /// Collects the changes of an attempt.
   ///
   /// @param origin of the table's partition, see [RegistryEntry]
-  /// @throws AttemptAborted if an item is too large
+  /// @throws AttemptAborted if an item is too large, or all together are
   public static WriteSet of(Keyspace keys, long origin) {
     WriteSet set = new WriteSet(new ArrayList<>(), new LinkedHashMap<>(), new ArrayList<>());
     Set<Long> live = new HashSet<>();

@@ -117,7 +117,11 @@ public final class Engine {
             : group.tasks();
     Database database =
         new Database(
-            group.table().spec(), null, !group.table().indexes().isEmpty(), state.tuning.layout());
+            group.table().spec(),
+            null,
+            !group.table().indexes().isEmpty(),
+            state.tuning.layout(),
+            state.tuning.commandBytes());
     GroupRun run = new GroupRun(state, database, tasks, group.reserve());
     List<Publication> published = List.of();
     int count = 0;

@@ -56,7 +56,11 @@ final class GroupRun {
 
   private GroupSource newSource() {
     return new GroupSource(
-        state.access, reserve, state.host.clock(database.table()).stampMillis(), conflicts > 0);
+        state.access,
+        reserve,
+        database.commandBytes(),
+        state.host.clock(database.table()).stampMillis(),
+        conflicts > 0);
   }
 
   /// Returns the attempt that has taken effect.

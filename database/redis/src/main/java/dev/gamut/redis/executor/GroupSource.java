@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 /// The items of one group: from the executor's cache, or else from the local replica. Neither is
 /// known to be current. The commit's conditions establish that, or else [#confirm].
 final class GroupSource implements ItemSource {
-  private static final long FETCHED_BYTES_MAX = 64 << 20;
 
   private final TableAccess access;
   private final ItemCache cache;
   private final Runnable reserve;
   private final long stampMillis;
+  private final long fetchedBytesMax;
 
   /// Whether the cache is bypassed and every read is linearizable.
   private final boolean isStrict;
@@ -43,7 +43,13 @@ final class GroupSource implements ItemSource {
 
   /// @param reserve waits for the node's memory reserve
   /// @param stampMillis items that have expired by then are not taken from the cache
-  GroupSource(TableAccess access, Runnable reserve, long stampMillis, boolean isStrict) {
+  GroupSource(
+      TableAccess access,
+      Runnable reserve,
+      long fetchedBytesMax,
+      long stampMillis,
+      boolean isStrict) {
+    this.fetchedBytesMax = fetchedBytesMax;
     this.access = access;
     this.cache = access.cache;
     this.reserve = reserve;
@@ -108,7 +114,7 @@ final class GroupSource implements ItemSource {
     int count = fetch(missing, Keyspace.UNRESERVED_BYTES_MAX - fetchedBytes);
     if (count < missing.size()) {
       reserve.run();
-      fetch(missing.subList(count, missing.size()), FETCHED_BYTES_MAX - fetchedBytes);
+      fetch(missing.subList(count, missing.size()), fetchedBytesMax - fetchedBytes);
     }
   }
 
@@ -194,7 +200,7 @@ final class GroupSource implements ItemSource {
   /// If a second read finds the same versions, all items had them at one moment between the two.
   private boolean isUnchanged(Map<Key, Item.@Nullable Sibling> used) {
     List<Key> keys = List.copyOf(used.keySet());
-    List<TableAccess.Read> again = access.read(keys, Level.linearizable(), FETCHED_BYTES_MAX);
+    List<TableAccess.Read> again = access.read(keys, Level.linearizable(), fetchedBytesMax);
     for (int i = 0; i < keys.size(); i++) {
       if (i == again.size()
           || !version(again.get(i).item()).equals(version(used.get(keys.get(i))))) {

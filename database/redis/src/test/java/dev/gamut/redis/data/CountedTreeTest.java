@@ -23,7 +23,12 @@ final class CountedTreeTest implements ItemSource, Meter {
 
   private Elements open(long nextNumber, int pageCount) {
     Database database =
-        new Database(TableSpec.consensus("t"), null, false, new Database.Layout(0, 0, pageCount));
+        new Database(
+            TableSpec.consensus("t"),
+            null,
+            false,
+            new Database.Layout(0, 0, pageCount),
+            Database.COMMAND_BYTES_MAX);
     return new Elements(
         new Keyspace(database, new KeyClock(0, 0, 0, true), this, () -> 0, this),
         1,

@@ -52,11 +52,12 @@ final class RedisShared {
     this.memory = node.gatewayMemory();
     this.counters = node.redisCounters();
     this.host = new ServerRedisHost(node, loop);
+    MemoryPlan plan = MemoryPlan.of(node.config());
     this.service =
         new RedisService(
             host,
             commands,
-            Tuning.withCache(MemoryPlan.of(node.config()).redisCacheBytes()),
+            Tuning.of(plan.heapBytes(), plan.redisCacheBytes()),
             config == null ? 0 : config.port(),
             config == null ? List.of() : config.databases());
   }

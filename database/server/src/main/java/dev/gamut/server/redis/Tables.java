@@ -60,7 +60,9 @@ final class Tables implements AutoCloseable {
   Keyspace keyspace(String name, ItemSource source) {
     Table table = table(name);
     TableSpec spec = table == null ? RedisService.defaultTable(name, node.catalog()) : table.spec();
-    Database database = new Database(spec, restriction(name), false, Database.Layout.DEFAULT);
+    Database database =
+        new Database(
+            spec, restriction(name), false, Database.Layout.DEFAULT, Database.COMMAND_BYTES_MAX);
     return new Keyspace(
         database,
         shared.host.clock(spec),

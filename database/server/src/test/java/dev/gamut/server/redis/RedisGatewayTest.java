@@ -400,7 +400,8 @@ final class RedisGatewayTest {
     List<String> lines = new ArrayList<>(List.of("multi"));
     IntStream.range(0, 300).forEach(i -> lines.add("setrange huge" + i + " 1048575 x"));
     lines.add("exec");
-    assertHas("more than 64 MiB", client.pipeline(lines).getLast());
+    // A quarter of the smallest heap.
+    assertHas("more than 28 MiB", client.pipeline(lines).getLast());
     assertEquals(":0", client.ask("exists huge0"));
   }
 

@@ -46,7 +46,7 @@ public final class RedisRun implements ServerCluster.Setup {
 
   private static final long SECOND = 1_000_000_000L;
   private static final Tuning TUNING =
-      new Tuning(new Database.Layout(4, 256, 4), 20 << 10, 2 << 10);
+      new Tuning(new Database.Layout(4, 256, 4), 20 << 10, 2 << 10, Database.COMMAND_BYTES_MAX);
 
   private static final Set<FaultKind> FAULTS =
       EnumSet.of(

@@ -135,7 +135,7 @@ final class SimulatedRedisHost implements RedisHost, Meter {
 
   @Override
   public boolean may(String principal, Right right, String table) {
-    return true;
+    return principal.equals(NODE);
   }
 
   @Override
