@@ -4,7 +4,9 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
@@ -28,7 +30,6 @@ import java.util.Map;
 /// The executor runs nothing else meanwhile, and its successor first finishes a pending commit. So
 /// the commit is atomic and isolated for Redis clients. Other interfaces can see it half applied.
 final class StagedCommit {
-  private static final int FORMAT = 1;
 
   private final TableAccess access;
   private final int entryBytes;
@@ -47,20 +48,22 @@ final class StagedCommit {
     TableAccess.Commit outcome = new TableAccess.Commit.Applied();
     List<ItemWrite> writes = given.stream().map(write -> absolute(write, stampMillis)).toList();
     int chunkBytes = Math.min(valueSizeMax, entryBytes / 2);
-    ByteWriter out = new ByteWriter().u8(FORMAT);
+    ByteWriter out = new ByteWriter().u8(StagedWrites.FORMAT);
     for (Iterator<ItemWrite> left = writes.iterator(); out.size() > 0 && isApplied(outcome); ) {
       while (out.size() <= chunkBytes && left.hasNext()) {
-        write(left.next(), out);
+        StagedWrites.write(left.next(), out);
       }
       Bytes buffered = out.take();
       int size = Math.min(chunkBytes, buffered.length());
-      outcome = commitInternal(List.of(ItemWrite.put(chunk(chunks++), buffered.slice(0, size))));
+      outcome =
+          commitInternal(
+              List.of(ItemWrite.put(StagedWrites.chunk(chunks++), buffered.slice(0, size))));
       out = new ByteWriter().raw(buffered.slice(size, buffered.length()));
     }
     outcome = isApplied(outcome) ? decide(set.conditions(), chunks) : outcome;
     try {
       if (isApplied(outcome)) {
-        apply(writes, chunks, 0);
+        apply(writes, chunks, 0, writes.size());
       }
       deleteChunks();
     } catch (Resignation e) {
@@ -73,13 +76,10 @@ final class StagedCommit {
     return outcome instanceof TableAccess.Commit.Applied;
   }
 
-  private static Key chunk(int number) {
-    return InternalKeys.of(InternalKeys.STAGED + InternalKeys.hex(number));
-  }
-
   private static ItemWrite marker(int chunks, int applied) {
     return ItemWrite.put(
-        InternalKeys.PENDING, new ByteWriter().u8(FORMAT).varint(chunks).varint(applied).take());
+        InternalKeys.PENDING,
+        new ByteWriter().u8(StagedWrites.FORMAT).varint(chunks).varint(applied).take());
   }
 
   private static ItemWrite absolute(ItemWrite write, long stampMillis) {
@@ -112,9 +112,13 @@ final class StagedCommit {
     return access.commit(List.of(marker(chunks, 0)), slice);
   }
 
-  private void apply(List<ItemWrite> writes, int chunks, int first) {
+  /// Applies consecutive writes of a commit.
+  ///
+  /// @param first how many writes precede them
+  /// @param count of all writes of the commit
+  private void apply(List<ItemWrite> writes, int chunks, int first, int count) {
     long bytesMax = entryBytes / 2;
-    for (int from = first; from < writes.size(); ) {
+    for (int from = 0; from < writes.size(); ) {
       List<ItemWrite> slice = new ArrayList<>();
       for (long size = 0; from + slice.size() < writes.size(); ) {
         ItemWrite next = writes.get(from + slice.size());
@@ -125,8 +129,11 @@ final class StagedCommit {
         slice.add(next);
       }
       int end = from + slice.size();
+      slice.removeIf(TableAccess.NO_CHANGE::equals);
       slice.add(
-          end == writes.size() ? ItemWrite.delete(InternalKeys.PENDING) : marker(chunks, end));
+          first + end == count
+              ? ItemWrite.delete(InternalKeys.PENDING)
+              : marker(chunks, first + end));
       TableAccess.Commit outcome = commitInternal(slice);
       if (isApplied(outcome)) {
         from = end;
@@ -146,39 +153,53 @@ final class StagedCommit {
     Bytes marker = access.readValue(InternalKeys.PENDING);
     if (marker != null) {
       reserveMemory.run();
-      ByteReader in = versioned(marker);
+      ByteReader in = StagedWrites.versioned(marker);
       int chunks = in.natural();
-      List<ItemWrite> writes = load(chunks);
       if (Defect.ABANDON_REDIS_COMMIT.isPlanted()) {
-        writes = List.of(ItemWrite.delete(chunk(0)));
+        apply(List.of(TableAccess.NO_CHANGE), chunks, 0, 1);
+      } else {
+        resume(chunks, in.natural());
       }
-      apply(writes, chunks, Math.min(in.natural(), writes.size() - 1));
     }
     deleteChunks();
   }
 
-  private List<ItemWrite> load(int chunks) throws MalformedException {
-    ByteWriter all = new ByteWriter();
-    for (int i = 0; i < chunks; i++) {
-      Bytes chunk = access.readValue(chunk(i));
-      if (chunk == null) {
-        throw new MalformedException("chunk " + i + " of a large commit is missing");
+  private void resume(int chunks, int applied) throws MalformedException {
+    // A first pass finds damage before anything is written.
+    int count = 0;
+    for (StagedWrites all = new StagedWrites(access, chunks); all.hasNext(); count++) {
+      var _ = all.next();
+    }
+    StagedWrites left = new StagedWrites(access, chunks);
+    int done = 0;
+    for (; done < Math.min(applied, count - 1); done++) {
+      var _ = left.next();
+    }
+    Version staged = access.readVersion(StagedWrites.chunk(chunks - 1));
+    while (left.hasNext()) {
+      List<ItemWrite> writes = new ArrayList<>();
+      for (long size = 0; size < entryBytes / 2 && left.hasNext(); ) {
+        writes.add(left.next());
+        size += writes.getLast().size();
       }
-      all.raw(chunk);
+      if (staged != null && staged.dot().origin() != access.origin()) {
+        spareNewer(writes, staged.time());
+      }
+      apply(writes, chunks, done, count);
+      done += writes.size();
     }
-    List<ItemWrite> writes = new ArrayList<>();
-    for (ByteReader in = versioned(all.take()); in.remaining() > 0; ) {
-      writes.add(read(in));
-    }
-    return writes;
   }
 
-  private static ByteReader versioned(Bytes bytes) throws MalformedException {
-    ByteReader in = new ByteReader(bytes);
-    if (in.u8() != FORMAT) {
-      throw new MalformedException("unsupported format of a large commit");
+  /// A commit that a restore or conversion has copied can be of any age, and must not undo the
+  /// writes that were acknowledged since.
+  private void spareNewer(List<ItemWrite> writes, HybridTime staged) {
+    for (int i = 0; i < writes.size(); i++) {
+      Key key = writes.get(i).key();
+      Version version = InternalKeys.isInternal(key) ? null : access.readVersion(key);
+      if (version != null && version.time().compareTo(staged) > 0) {
+        writes.set(i, TableAccess.NO_CHANGE);
+      }
     }
-    return in;
   }
 
   private void deleteChunks() {
@@ -190,27 +211,5 @@ final class StagedCommit {
       }
       from = page.next();
     }
-  }
-
-  private static void write(ItemWrite write, ByteWriter out) {
-    out.bytes(write.key().partitionKey())
-        .bytes(write.key().sortKey())
-        .varint(write.expiresAtMillis());
-    out.optional(write.value(), value -> value.write(out));
-  }
-
-  private static ItemWrite read(ByteReader in) throws MalformedException {
-    Key key = new Key(in.bytes().copy(), in.bytes().copy());
-    long expiresAtMillis = in.varint();
-    Value value = in.bool() ? Value.read(in) : null;
-    return new ItemWrite(
-        key,
-        value == null
-            ? null
-            : new Value(
-                value.kind(),
-                value.bytes().copy(),
-                value.expires() ? value.ttlMillis() : Value.FOREVER),
-        expiresAtMillis);
   }
 }

@@ -204,6 +204,12 @@ final class TableAccess {
     return item == null ? null : item.value().bytes();
   }
 
+  /// Returns the version of an item by a linearizable read, or null.
+  @Nullable Version readVersion(Key key) {
+    Item.Sibling item = read(List.of(key), Level.linearizable(), 0).getFirst().item();
+    return item == null ? null : item.version();
+  }
+
   /// Reads internal items by a linearizable scan. The page is empty only at the end.
   ItemSource.Page scanInternal(String prefix, Bytes from, int count, boolean isKeysOnly) {
     Bytes start = Bytes.utf8(prefix);
