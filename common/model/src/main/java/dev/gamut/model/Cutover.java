@@ -48,7 +48,8 @@ public record Cutover(
     CATCH_UP("copying the last changes"),
     HAND_OVER("transferring write outcomes"),
     OPEN("opening the target table"),
-    REPLACE("committing to the catalog");
+    REPLACE("committing to the catalog"),
+    REDIS_COMMIT("waiting for a large Redis command to finish");
 
     private final String description;
 

@@ -242,7 +242,10 @@ final class CopySwitch {
     if (unfinished > 0) {
       return;
     }
-    if (isDrained && copying.maySwitch(original)) {
+    if (isDrained && copying.wouldTearRedisCommit()) {
+      enter(Step.REDIS_COMMIT);
+      requests.abort();
+    } else if (isDrained && copying.maySwitch(original)) {
       enter(Step.HAND_OVER);
       outcomes.send(this::open);
     } else {

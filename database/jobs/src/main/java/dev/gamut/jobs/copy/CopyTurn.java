@@ -22,6 +22,7 @@ import dev.gamut.model.Cutover;
 import dev.gamut.model.Item;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.LossReports;
 import dev.gamut.model.Member;
 import dev.gamut.model.Table;
@@ -31,6 +32,8 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.CopyStep;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.CopyRequest.LossSummary;
+import dev.gamut.wire.RedisItems;
+import dev.gamut.wire.RequestRules;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,6 +88,9 @@ final class CopyTurn implements Backfill.Target {
 
   /// The result of the [CutoverPreparation] for the next attempt; null if there is none yet.
   private @Nullable Map<PartitionId, Long> transferred;
+
+  /// Whether the table has [RedisItems#PENDING], as of the changes that the copy has.
+  private boolean hasPendingCommit;
 
   CopyTurn(CopyWorker worker, Turn turn) {
     this.worker = worker;
@@ -210,6 +216,9 @@ final class CopyTurn implements Backfill.Target {
   public void follow(List<TableChange> changes, Runnable then) {
     Map<Key, @Nullable Item> items = new LinkedHashMap<>();
     changes.forEach(change -> items.put(change.key(), change.after()));
+    if (items.containsKey(RedisItems.PENDING)) {
+      hasPendingCommit = items.get(RedisItems.PENDING) != null;
+    }
     rewindCheckpoint(changes, () -> adopt(items, then));
   }
 
@@ -269,7 +278,37 @@ final class CopyTurn implements Backfill.Target {
   @Override
   public void finished(BuildProgress last) {
     progress = last.with(0, WHOLE_PERMILLE, null, List.of());
-    noteNow(this::follow);
+    noteNow(() -> findPendingCommit(this::follow));
+  }
+
+  private boolean removesRedisExecutor() {
+    return RequestRules.onePartition(worker.original.spec()) == null
+        && RequestRules.onePartition(worker.copy.spec()) != null;
+  }
+
+  /// The read is at least as new as the change feed's position, so later changes correct it.
+  private void findPendingCommit(Runnable then) {
+    if (!removesRedisExecutor()) {
+      then.run();
+      return;
+    }
+    ReadTerms terms = new ReadTerms(Level.linearizable(), false, Turn.TIMEOUT_NANOS);
+    turn.ask(
+        worker.only(worker.original),
+        new Call.Get(worker.original.name(), RedisItems.PENDING, terms),
+        reply -> {
+          if (reply instanceof Reply.Read(Item item, _)) {
+            hasPendingCommit = item != null;
+            then.run();
+          } else {
+            turn.end();
+          }
+        });
+  }
+
+  /// Returns whether a cutover would leave a Redis commit half applied permanently.
+  boolean wouldTearRedisCommit() {
+    return hasPendingCommit && removesRedisExecutor();
   }
 
   /// Keeps the copy as new as the table, until it takes its place.

@@ -9,6 +9,7 @@ import dev.gamut.client.core.call.ScanPlan;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Table;
+import dev.gamut.wire.RedisItems;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ public final class InternalKeys {
   public static final String STAGED = "staged/";
 
   /// Exists while a staged commit is being applied.
-  public static final Key PENDING = of("pending");
+  public static final Key PENDING = RedisItems.PENDING;
 
   private InternalKeys() {}
 

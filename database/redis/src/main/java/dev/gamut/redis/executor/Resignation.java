@@ -1,7 +1,9 @@
 package dev.gamut.redis.executor;
 
+import dev.gamut.base.Text;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.model.Outcome;
 
 /// Ends an executor that cannot read or write its table, or that a newer one has replaced. It is an
 /// [Error], so that `pcall` in a script does not catch it.
@@ -15,8 +17,14 @@ final class Resignation extends Error {
   }
 
   static Resignation of(Reply reply) {
-    return reply instanceof Reply.Failed(Failure failure)
-        ? new Resignation(failure.message(), false)
-        : new Resignation(reply.toString(), true);
+    return switch (reply) {
+      case Reply.Failed(Failure failure) when failure.reason() == Failure.Reason.NO_SUCH_TABLE ->
+          new Resignation("the table was dropped or replaced", false);
+      case Reply.Failed(Failure failure) -> new Resignation(failure.message(), false);
+      case Reply.Written(Outcome.Unknown(Outcome.Cause cause), _) ->
+          new Resignation(
+              "a write to the table was not confirmed (" + Text.label(cause) + ")", true);
+      default -> new Resignation(reply.toString(), true);
+    };
   }
 }
