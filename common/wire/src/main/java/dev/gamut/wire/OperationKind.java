@@ -93,12 +93,26 @@ public enum OperationKind {
   /// only reads and deletes.
   public static boolean needsDiskSpace(Operation operation) {
     return switch (operation) {
+      case Operation.OfTransaction(TransactionRequest.Batch batch) ->
+          storesMoreThanReplies(batch.steps());
       case Operation.OfTransaction(TransactionRequest.Submitted all) -> storesAny(all.steps());
       case Operation.OfTransaction(TransactionRequest.Prepare prepare) ->
           storesAny(prepare.steps());
       case Operation.OfTransaction(TransactionRequest.Decide decide) -> storesAny(decide.steps());
       default -> operation.kind().disk == NEEDS_SPACE;
     };
+  }
+
+  private static boolean storesMoreThanReplies(List<TransactionRequest.Step> steps) {
+    long bytes = 0;
+    for (TransactionRequest.Step step : steps) {
+      if (step.write() instanceof Operation.Put put) {
+        bytes += put.value().bytes().length();
+      } else if (storesAny(List.of(step))) {
+        return true;
+      }
+    }
+    return bytes > TransactionRequest.FULL_DISK_BATCH_BYTES_MAX;
   }
 
   private static boolean storesAny(List<TransactionRequest.Step> steps) {

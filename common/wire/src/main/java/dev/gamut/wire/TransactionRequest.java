@@ -28,6 +28,10 @@ public sealed interface TransactionRequest {
   /// Nodes whose last operation has at least this number support a [Batch].
   int BATCH_OPERATION_NUMBER = 64;
 
+  /// A node with a full disk accepts a [Batch] of deletes whose other writes have at most this many
+  /// bytes. They hold the replies by which the deletes are applied exactly once.
+  int FULL_DISK_BATCH_BYTES_MAX = 32 << 10;
+
   /// One key of a transaction: what was read of it, and what is to be written.
   ///
   /// @param number its place in the request, from 0, by which an outcome names it

@@ -82,6 +82,14 @@ public final class Engine {
   /// Takes the database over from earlier executors.
   public Result start(Runnable reserve) {
     try {
+      // Each attempt would use up more of the space that is reserved for deletes.
+      if (state.host.isDiskFull() && state.access.readVersion(InternalKeys.PENDING) != null) {
+        throw new Resignation(
+            "table "
+                + table
+                + " has an unfinished large command, and the disk is full: free disk space",
+            false);
+      }
       state.access.fence();
       try {
         state.staged.recover(reserve);

@@ -156,7 +156,11 @@ final class GroupRun {
     if (attempt.keys.changeCount() == 0 && !attempt.needsFence && !tasks.isEmpty()) {
       return source.confirm(attempt.keys.itemsRead(), isDivisible(attempt)) || conflict(attempt);
     }
-    List<Session.Update> updates = updates(attempt);
+    boolean isDiskFull = state.host.isDiskFull();
+    if (isDiskFull && set.writes().stream().anyMatch(write -> write.value() != null)) {
+      return reject(attempt, notExecuted(TableAccess.DISK_FULL));
+    }
+    List<Session.Update> updates = updates(attempt, !isDiskFull);
     updates.forEach(update -> set.writes().addAll(update.writes()));
     return switch (commit(attempt, set)) {
       case TableAccess.Commit.Applied _ -> {
@@ -165,9 +169,12 @@ final class GroupRun {
         yield true;
       }
       case TableAccess.Commit.Conflict _ -> conflict(attempt);
-      case TableAccess.Commit.Rejected(String reason, _) ->
-          reject(attempt, new Resp.Fault("ERR not executed: " + reason));
+      case TableAccess.Commit.Rejected rejected -> reject(attempt, notExecuted(rejected));
     };
+  }
+
+  private static Resp notExecuted(TableAccess.Commit.Rejected rejected) {
+    return new Resp.Fault("ERR not executed: " + rejected.reason());
   }
 
   private boolean isDivisible(Attempt attempt) {
@@ -177,13 +184,16 @@ final class GroupRun {
         && only.command().isDivisible();
   }
 
-  private List<Session.Update> updates(Attempt attempt) {
+  /// @param cleans whether records are rewritten only to remove acknowledged replies
+  private List<Session.Update> updates(Attempt attempt, boolean cleans) {
     List<Session.Update> updates = new ArrayList<>();
     int chunkBytes = Math.min(database.valueSizeMax(), state.tuning.entryBytes() / 2);
-    for (Session session : state.host.isDiskFull() ? List.<Session>of() : state.sessions.all()) {
+    for (Session session : state.sessions.all()) {
       List<StoredReply> added = attempt.replies.getOrDefault(session.id, List.of());
       Set<Long> undone = attempt.undone.getOrDefault(session.id, Set.of());
-      if (session.isStale() || !undone.isEmpty() || added.stream().anyMatch(StoredReply::wrote)) {
+      if ((cleans && session.isStale())
+          || !undone.isEmpty()
+          || added.stream().anyMatch(StoredReply::wrote)) {
         updates.add(session.update(added, undone, chunkBytes));
       }
     }
@@ -224,7 +234,8 @@ final class GroupRun {
     } else if (attempt.count == 0
         || errors.put(tasks.getFirst(), error) != null
         || tasks.getFirst().isUndo) {
-      throw new Resignation(error.toString(), false);
+      throw new Resignation(
+          error instanceof Resp.Fault(String text) ? text : error.toString(), false);
     } else {
       tasks = tasks.subList(0, 1);
     }

@@ -28,6 +28,7 @@ import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.ItemWrite;
 import dev.gamut.redis.data.Keyspace;
 import dev.gamut.wire.Intent;
+import dev.gamut.wire.TransactionRequest;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,6 +42,10 @@ import org.jspecify.annotations.Nullable;
 final class TableAccess {
   /// Deletes an item that never exists.
   static final ItemWrite NO_CHANGE = ItemWrite.delete(InternalKeys.of("fence"));
+
+  static final Commit.Rejected DISK_FULL =
+      new Commit.Rejected(
+          "the disk is full: only reads and deletes are accepted until space is freed", false);
 
   private static final String LOCK = "gamut.redis.executor";
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
@@ -259,8 +264,8 @@ final class TableAccess {
   Commit commit(List<ItemWrite> given, Map<Key, Condition> conditions) {
     // A write carries the fencing token, so there must be one.
     List<ItemWrite> writes = given.isEmpty() ? List.of(NO_CHANGE) : given;
-    if (host.isDiskFull()) {
-      return deleteEach(writes, conditions);
+    if (host.isDiskFull() && valueBytes(writes) > TransactionRequest.FULL_DISK_BATCH_BYTES_MAX) {
+      return DISK_FULL;
     }
     WriteTerms terms = terms(intent);
     Condition always = new Condition.Always();
@@ -279,27 +284,8 @@ final class TableAccess {
     return outcome(await(new Call.Transact(parts, terms)), writes);
   }
 
-  /// A node with a full disk accepts deletes, but no transactions.
-  private Commit deleteEach(List<ItemWrite> writes, Map<Key, Condition> conditions) {
-    if (writes.stream().anyMatch(write -> write.value() != null)) {
-      return new Commit.Rejected(
-          "the disk is full: only reads and deletes are accepted until space is freed", false);
-    }
-    for (ItemWrite write : writes) {
-      Condition read = writes.size() == 1 ? conditions.get(write.key()) : null;
-      Commit outcome =
-          outcome(
-              await(
-                  write.call(
-                      table.name(),
-                      fenced(read == null ? new Condition.Always() : read),
-                      terms(Intent.INTERNAL))),
-              List.of(write));
-      if (!(outcome instanceof Commit.Applied)) {
-        return outcome;
-      }
-    }
-    return new Commit.Applied();
+  private static long valueBytes(List<ItemWrite> writes) {
+    return writes.stream().mapToLong(write -> write.size() - ItemWrite.sizeOf(write.key())).sum();
   }
 
   private Commit outcome(Reply reply, List<ItemWrite> writes) {
@@ -318,6 +304,8 @@ final class TableAccess {
       case Reply.Failed(Failure failure)
           when failure.reason() == Failure.Reason.LIMIT
               || failure.reason() == Failure.Reason.BAD_REQUEST ->
+          new Commit.Rejected(failure.message(), false);
+      case Reply.Failed(Failure failure) when failure.reason() == Failure.Reason.READ_ONLY ->
           new Commit.Rejected(failure.message(), false);
       default -> throw Resignation.of(reply);
     };
