@@ -69,6 +69,9 @@ public interface RedisHost {
   /// Logs a failure that an operator should see; from any thread.
   void report(String table, String problem, @Nullable Throwable cause);
 
+  /// Logs a condition that lasts until an operator corrects it; from any thread.
+  void warn(String table, String problem);
+
   /// Returns monotonic time; from any thread.
   default long nanos() {
     return meter().nanos();

@@ -32,12 +32,15 @@ final class Attachment {
   private final Map<Long, Long> bytesByConnection = new HashMap<>();
   private long totalBytes;
 
+  /// The bytes of pops, which count apart: a worker that does not read holds them for seconds.
+  private long poppedBytes;
+
   /// The connections with a failed job, and its number. Their tasks fail until it is acknowledged.
   private final Map<Long, Long> failed = new HashMap<>();
 
   private final Map<Long, List<Task>> deferred = new LinkedHashMap<>();
 
-  private record Unacknowledged(long connection, long bytes) {}
+  private record Unacknowledged(long connection, long bytes, boolean isPop) {}
 
   Attachment(SessionId session, long number) {
     this.session = session;
@@ -48,17 +51,17 @@ final class Attachment {
     return !failed.isEmpty() && failed.containsKey(task.connection);
   }
 
-  private boolean isThrottled(long connection) {
-    return totalBytes > 0
+  private boolean isThrottled(Task task) {
+    return !unacknowledged.isEmpty()
         && (totalBytes > TOTAL_BYTES_MAX
-            || bytesByConnection.getOrDefault(connection, 0L) > CONNECTION_BYTES_MAX);
+            || (poppedBytes > TOTAL_BYTES_MAX && task.pops(Resp.array()))
+            || bytesByConnection.getOrDefault(task.connection, 0L) > CONNECTION_BYTES_MAX);
   }
 
   /// Holds a task back if its connection is throttled, and returns whether it did.
   boolean defer(Task task) {
     boolean waits =
-        isThrottled(task.connection)
-            || (!deferred.isEmpty() && deferred.containsKey(task.connection));
+        isThrottled(task) || (!deferred.isEmpty() && deferred.containsKey(task.connection));
     if (waits) {
       deferred.computeIfAbsent(task.connection, _ -> new ArrayList<>()).add(task);
     }
@@ -75,8 +78,18 @@ final class Attachment {
     }
     long bytes = reply.weight();
     if (bytes >= COUNTED_BYTES_MIN) {
-      unacknowledged.put(task.number, new Unacknowledged(task.connection, bytes));
-      bytesByConnection.merge(task.connection, bytes, Long::sum);
+      Unacknowledged added = new Unacknowledged(task.connection, bytes, task.pops(reply));
+      unacknowledged.put(task.number, added);
+      count(added, bytes);
+    }
+  }
+
+  private void count(Unacknowledged reply, long bytes) {
+    bytesByConnection.merge(
+        reply.connection(), bytes, (old, more) -> old + more == 0 ? null : old + more);
+    if (reply.isPop()) {
+      poppedBytes += bytes;
+    } else {
       totalBytes += bytes;
     }
   }
@@ -87,16 +100,12 @@ final class Attachment {
       failed.values().removeAll(numbers);
     }
     for (Long each : unacknowledged.isEmpty() ? List.<Long>of() : numbers) {
-      if (unacknowledged.remove(each) instanceof Unacknowledged(long connection, long bytes)) {
-        bytesByConnection.merge(
-            connection, -bytes, (old, less) -> old + less == 0 ? null : old + less);
-        totalBytes -= bytes;
+      if (unacknowledged.remove(each) instanceof Unacknowledged removed) {
+        count(removed, -removed.bytes());
       }
     }
     List<Task> resumed = new ArrayList<>();
-    deferred
-        .entrySet()
-        .removeIf(each -> !isThrottled(each.getKey()) && resumed.addAll(each.getValue()));
+    deferred.values().removeIf(tasks -> !isThrottled(tasks.getFirst()) && resumed.addAll(tasks));
     return resumed;
   }
 }

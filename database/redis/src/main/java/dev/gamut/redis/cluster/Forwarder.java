@@ -199,10 +199,18 @@ final class Forwarder implements Route.Listener {
       ticket.isAbandoned = true;
       ticket.isCancelled = true;
       ticket.stopTimer();
-      ticket.listener.replied(error, Ticket.Hold.NONE);
+      ticket.listener.replied(error, Ticket.Hold.FAILURE);
     } else {
       unsent.remove(ticket);
       hold(ticket, error, Ticket.Hold.FAILURE);
+    }
+  }
+
+  /// Gives up a job whose table was dropped, so that no element is left to restore.
+  void drop(Ticket ticket) {
+    fail(ticket, "the table was dropped");
+    if (unsent.remove(ticket)) {
+      finish(ticket);
     }
   }
 
@@ -331,14 +339,9 @@ final class Forwarder implements Route.Listener {
       finish(ticket);
       acknowledge();
     } else {
-      finish(ticket);
-      new Requeue(
-              this,
-              table,
-              service.identity.nextNumber(),
-              taken.undo(reply, service.commands),
-              reply.weight())
-          .submit();
+      ticket.isRequeued = true;
+      Job push = taken.undo(reply, service.commands);
+      new Requeue(host, this, ticket, push, reply.weight(), () -> finish(ticket)).submit();
     }
   }
 
@@ -396,7 +399,7 @@ final class Forwarder implements Route.Listener {
       ticket.isInDoubt |= ticket.isSent && isInDoubt;
       ticket.isSent = false;
       ticket.isBlocked = false;
-      if (ticket.held == null) {
+      if (ticket.held == null && !ticket.isRequeued) {
         unsent.add(ticket);
       }
     }

@@ -10,25 +10,29 @@ import org.jspecify.annotations.Nullable;
 /// Pushes back the elements of a blocking pop whose client is gone. It tries until the push has
 /// run, also after an unknown outcome: delivering an element twice is better than losing it.
 final class Requeue implements Ticket.Listener {
+  private static final long RETRY_NANOS = 1_000_000_000L;
+
+  private final RedisHost host;
   private final Forwarder forwarder;
-  private final String table;
-  private final long number;
+  private final Ticket pop;
   private final Job push;
   private final long weight;
+  private final Runnable done;
   private @Nullable Ticket current;
 
-  /// @param number unique in the gateway
-  Requeue(Forwarder forwarder, String table, long number, Job push, long weight) {
+  Requeue(RedisHost host, Forwarder forwarder, Ticket pop, Job push, long weight, Runnable done) {
+    this.host = host;
     this.forwarder = forwarder;
-    this.table = table;
-    this.number = number;
+    this.pop = pop;
     this.push = push;
     this.weight = weight;
+    this.done = done;
   }
 
   void submit() {
     // No client's connection has such a high number.
-    current = new Ticket(table, Long.MAX_VALUE - number, RedisHost.NODE, push, weight, this);
+    current =
+        new Ticket(pop.table, Long.MAX_VALUE - pop.number, RedisHost.NODE, push, weight, this);
     forwarder.submit(current);
   }
 
@@ -37,6 +41,14 @@ final class Requeue implements Ticket.Listener {
     forwarder.release(requireNonNull(current), true);
     if (hold == Ticket.Hold.FAILURE) {
       submit();
+    } else if (!(reply instanceof Resp.Fault(String error))) {
+      done.run();
+    } else if (error.startsWith("WRONGTYPE")) {
+      host.report(
+          pop.table, "undelivered elements are dropped, because their key has another type", null);
+      done.run();
+    } else {
+      retryLater(error);
     }
   }
 
@@ -44,5 +56,12 @@ final class Requeue implements Ticket.Listener {
   public void blocked() {}
 
   @Override
-  public void rerouted() {}
+  public void rerouted() {
+    retryLater("the table has no executor");
+  }
+
+  private void retryLater(String reason) {
+    host.warn(pop.table, "undelivered elements wait to be pushed back: " + reason);
+    host.loop().schedule(host.nanos() + RETRY_NANOS, this::submit);
+  }
 }

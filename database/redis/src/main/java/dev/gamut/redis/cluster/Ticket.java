@@ -31,6 +31,10 @@ public final class Ticket {
   /// popped.
   boolean isAbandoned;
 
+  /// Whether its elements are being pushed back. It stays unfinished until then, so that its stored
+  /// reply restores them if this node fails.
+  boolean isRequeued;
+
   /// Since when it has been without an executor.
   long waitingNanos;
 

@@ -1,6 +1,8 @@
 package dev.gamut.redis.executor;
 
+import dev.gamut.redis.command.BlockingCommands;
 import dev.gamut.redis.command.Job;
+import dev.gamut.redis.protocol.Resp;
 
 /// A job that an executor has received. Compared by identity.
 public final class Task {
@@ -44,5 +46,10 @@ public final class Task {
   /// Returns whether the job may wait for another client.
   public boolean mayBlock() {
     return job instanceof Job.Command command && command.command().mayBlock();
+  }
+
+  /// Returns whether such a reply to the job has elements that only its client will hold.
+  public boolean pops(Resp reply) {
+    return BlockingCommands.Taken.by(job, reply) != BlockingCommands.Taken.NOTHING;
   }
 }

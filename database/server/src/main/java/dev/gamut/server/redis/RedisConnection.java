@@ -75,7 +75,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
 
   private boolean isWatched;
 
-  /// How long the client has read nothing while many replies wait.
+  /// How long the client has read nothing while many replies, or popped elements, wait.
   private long stalledMillis;
 
   /// Bytes of the commands in progress.
@@ -219,7 +219,10 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
     } else if (!isHungry && !isEnding && running == 0 && replies.isEmpty()) {
       proceedSoon();
     }
-    if ((pending() >= HELD_MAX || replies.hasHolds()) && !channel.isWritable() && !isWatched) {
+    boolean isStalled =
+        replies.hasUnwrittenPop()
+            || ((pending() >= HELD_MAX || replies.hasHolds()) && !channel.isWritable());
+    if (isStalled && !isWatched) {
       watch(replies.sentBytes());
     }
     if (dispatcher.router.mayBeBlocked() && (isInputOver || isDraining)) {
@@ -308,8 +311,10 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
           isWatched = false;
           stalledMillis = replies.sentBytes() == sentBefore ? stalledMillis + WATCH_MILLIS : 0;
           if (stalledMillis > 0 && pending() < HELD_MAX) {
-            stalledMillis = 0;
             replies.releaseFlow();
+          }
+          if (pending() < HELD_MAX && !replies.hasUnwrittenPop()) {
+            stalledMillis = 0;
           } else if (stalledMillis >= STALLED_MILLIS_MAX) {
             evict();
           }

@@ -37,6 +37,9 @@ final class ReplyQueue {
   private long sentBytes;
   private int heldCount;
 
+  /// The pops whose replies the socket has not taken completely.
+  private int unwrittenPops;
+
   /// The reply of a pop that is written, until [#confirmDelivery].
   private JobRouter.@Nullable HeldReply unconfirmed;
 
@@ -87,6 +90,10 @@ final class ReplyQueue {
     return heldCount > 0;
   }
 
+  boolean hasUnwrittenPop() {
+    return unwrittenPops > 0;
+  }
+
   /// Reserves the place of the next command's reply.
   Slot add() {
     slots.add(new Slot());
@@ -121,6 +128,7 @@ final class ReplyQueue {
     }
     slot.held = held;
     heldCount += held == null ? 0 : 1;
+    unwrittenPops += held != null && held.hold() == Ticket.Hold.DELIVERY ? 1 : 0;
     size += slot.size;
   }
 
@@ -193,8 +201,10 @@ final class ReplyQueue {
           Slot done = slots.removeFirst();
           size -= done.size;
           releasePayload(done);
-          if (done.held != null) {
+          if (done.held != null && done.held.hold() == Ticket.Hold.DELIVERY) {
             written.add(take(done));
+          } else if (done.held != null) {
+            take(done).release().accept(true);
           }
         }
       }
@@ -216,7 +226,8 @@ final class ReplyQueue {
   /// A worker such as Celery's records a popped job before it asks for the next. Until then, the
   /// job would be lost with this node, so it still counts as undelivered.
   private void written(JobRouter.HeldReply held, boolean isSuccess) {
-    if (isSuccess && held.hold() == Ticket.Hold.DELIVERY && channel.isActive()) {
+    unwrittenPops--;
+    if (isSuccess && channel.isActive()) {
       confirmDelivery();
       unconfirmed = held;
       confirmation =

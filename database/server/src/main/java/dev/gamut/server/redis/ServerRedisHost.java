@@ -247,6 +247,13 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
     }
   }
 
+  @Override
+  public synchronized void warn(String table, String problem) {
+    if (!isClosed && reports.isNews(table + problem, System.nanoTime())) {
+      LOG.warn(LogLine.of("redis-error", "table", table, "reason", problem));
+    }
+  }
+
   /// Must be called from another thread, while the event loop still runs.
   @Override
   public void close() {

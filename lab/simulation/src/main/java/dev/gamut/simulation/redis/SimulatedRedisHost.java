@@ -157,4 +157,7 @@ final class SimulatedRedisHost implements RedisHost, Meter {
   public void report(String table, String problem, @Nullable Throwable cause) {
     throw new AssertionError(self() + " reports: " + problem, cause);
   }
+
+  @Override
+  public void warn(String table, String problem) {}
 }
