@@ -3,8 +3,10 @@ package dev.gamut.redis.command;
 import dev.gamut.base.Bytes;
 import dev.gamut.redis.data.Keyspace;
 import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.protocol.AttemptAborted;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
+import dev.gamut.redis.protocol.RespCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -80,6 +82,18 @@ public final class Execution {
   /// Returns which of its keys a blocking command tries.
   List<Bytes> candidates(List<Bytes> all) {
     return readyKey == null ? all : List.of(readyKey);
+  }
+
+  /// Runs a job, and returns its reply.
+  ///
+  /// @throws AttemptAborted if the job has effects, and no client could receive its reply
+  public Resp run(Job job) {
+    long before = keys.changeCount();
+    Resp reply = job.run(this);
+    if ((keys.changeCount() != before || !published.isEmpty()) && RespCodec.mayBeTooLarge(reply)) {
+      throw new AttemptAborted("would reply with more than 16 MiB: request less data");
+    }
+    return reply;
   }
 
   /// Runs a command, and returns its reply or error.

@@ -151,7 +151,7 @@ final class Attempt {
     }
     long before = keys.changeCount();
     keys.beginJob();
-    Resp reply = job.run(execution);
+    Resp reply = execution.run(job);
     published.addAll(execution.published());
     finish(task, reply, keys.changeCount() != before);
   }

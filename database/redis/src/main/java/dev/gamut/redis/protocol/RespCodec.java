@@ -28,6 +28,22 @@ public final class RespCodec {
     return sizeMin(reply) > REPLY_SIZE_MAX;
   }
 
+  /// Returns whether a reply can exceed [#REPLY_SIZE_MAX] in either version of RESP.
+  public static boolean mayBeTooLarge(Resp reply) {
+    return sizeMax(reply) > REPLY_SIZE_MAX;
+  }
+
+  private static long sizeMax(Resp reply) {
+    return switch (reply) {
+      case Resp.Bulk(Bytes bytes) -> 15L + bytes.length();
+      case Resp.Status(String text) -> 3 + 3L * text.length();
+      case Resp.Fault(String text) -> 3 + 3L * text.length();
+      case Resp.Int _, Resp.Real _, Resp.Bool _, Resp.Nil _ -> 32;
+      case Resp.Aggregate(_, List<Resp> parts) ->
+          13 + parts.stream().mapToLong(part -> 2 + sizeMax(part)).sum();
+    };
+  }
+
   private static long sizeMin(Resp reply) {
     return switch (reply) {
       case Resp.Bulk(Bytes bytes) -> 6L + bytes.length();

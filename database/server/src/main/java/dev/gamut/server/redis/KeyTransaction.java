@@ -88,8 +88,8 @@ final class KeyTransaction {
       for (KeyJob job : jobs) {
         keys.beginJob();
         answers.add(
-            job.job()
-                .run(new Execution(keys, tables.commands(), Execution.Environment.NONE, null)));
+            new Execution(keys, tables.commands(), Execution.Environment.NONE, null)
+                .run(job.job()));
       }
       next = commit(keys);
     } catch (ItemSource.NotRead _) {
