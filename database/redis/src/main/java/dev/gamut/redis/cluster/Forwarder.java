@@ -63,7 +63,7 @@ final class Forwarder implements Route.Listener {
     this.host = service.host;
     this.table = table;
     this.route = new Route(host, service.peers, service.identity, table, this);
-    this.missing = new MissingTable(host, service.commands, table, this);
+    this.missing = new MissingTable(service, table, this);
   }
 
   void submit(Ticket ticket) {

@@ -1,12 +1,15 @@
 package dev.gamut.redis.cluster;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.model.Right;
 import dev.gamut.model.TableSpec;
+import dev.gamut.redis.Privileges;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.command.CommandTable;
 import dev.gamut.redis.command.Execution;
@@ -17,19 +20,21 @@ import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.Keyspace;
 import dev.gamut.redis.protocol.AttemptAborted;
 import dev.gamut.redis.protocol.Resp;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the jobs of a database whose table the local catalog lacks. It confirms that the table
 /// does not exist, answers from an empty keyspace, and creates the table for the first job that
 /// writes. A blocked command does not, or an idle worker would recreate a dropped table.
-final class MissingTable implements ItemSource {
+final class MissingTable {
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
   private static final long CREATE_NANOS = 15_000_000_000L;
 
   /// After this time, a table that was reported but has not appeared is looked up again.
   private static final long APPEAR_NANOS = 500_000_000;
 
+  private final RedisService service;
   private final RedisHost host;
   private final CommandTable commands;
   private final String table;
@@ -37,9 +42,10 @@ final class MissingTable implements ItemSource {
   private boolean isBusy;
   private long nextLookNanos;
 
-  MissingTable(RedisHost host, CommandTable commands, String table, Forwarder forwarder) {
-    this.host = host;
-    this.commands = commands;
+  MissingTable(RedisService service, String table, Forwarder forwarder) {
+    this.service = service;
+    this.host = service.host;
+    this.commands = service.commands;
     this.table = table;
     this.forwarder = forwarder;
     this.nextLookNanos = host.nanos();
@@ -62,7 +68,7 @@ final class MissingTable implements ItemSource {
         reply -> {
           if (reply instanceof Reply.Failed(Failure failure)
               && failure.reason() == Failure.Reason.NO_SUCH_TABLE) {
-            answer(waiting);
+            answer(waiting.iterator());
           } else {
             end(APPEAR_NANOS);
           }
@@ -75,50 +81,82 @@ final class MissingTable implements ItemSource {
     forwarder.proceed();
   }
 
-  private void answer(List<Ticket> waiting) {
-    for (Ticket ticket : waiting) {
+  /// What a job does on an empty keyspace.
+  private sealed interface Trial {
+    record Replied(Resp reply) implements Trial {}
+
+    record Blocked(WouldBlock.Wait details) implements Trial {}
+
+    /// It writes or publishes.
+    record NeedsTable() implements Trial {}
+  }
+
+  private void answer(Iterator<Ticket> waiting) {
+    while (waiting.hasNext()) {
+      Ticket ticket = waiting.next();
       if (!forwarder.isUnsent(ticket)) {
         continue;
       }
       if (ticket.isInDoubt) {
-        forwarder.fail(ticket, "the table was dropped");
-        continue;
-      }
-      try {
-        Resp reply = runOnEmpty(ticket.job);
-        if (reply == null) {
-          create(ticket);
-          return;
-        }
-        forwarder.answer(ticket, reply);
-      } catch (WouldBlock blocked) {
-        forwarder.park(ticket, blocked.details());
+        forwarder.drop(ticket);
+      } else if (!host.may(ticket.principal, Right.READ, table)) {
+        forwarder.answer(ticket, Privileges.denial(ticket.principal, Right.READ, table).answer());
+      } else {
+        run(ticket, () -> answer(waiting));
+        return;
       }
     }
     end(0);
   }
 
-  /// Returns null if the job writes or publishes.
-  private @Nullable Resp runOnEmpty(Job job) {
+  /// Runs a job beside the event loop, as an executor does.
+  private void run(Ticket ticket, Runnable next) {
+    Job job = ticket.job;
+    RandomSource random = RandomSource.seeded(host.entropy().nextLong());
+    MemoryReserve.Claim claim = service.memoryReserve().newClaim();
+    host.steps()
+        .start(
+            () -> runOnEmpty(job, random, claim),
+            trial -> {
+              claim.release();
+              // The table may have appeared meanwhile.
+              if (!forwarder.isUnsent(ticket) || ticket.isInDoubt) {
+                next.run();
+                return;
+              }
+              switch (trial) {
+                case Trial.Replied(Resp reply) -> {
+                  forwarder.answer(ticket, reply);
+                  next.run();
+                }
+                case Trial.Blocked(WouldBlock.Wait details) -> {
+                  forwarder.park(ticket, details);
+                  next.run();
+                }
+                case Trial.NeedsTable() -> create(ticket);
+              }
+            });
+  }
+
+  private Trial runOnEmpty(Job job, RandomSource random, MemoryReserve.Claim claim) {
     TableSpec spec = specification();
+    Database database =
+        new Database(spec, null, false, Database.Layout.DEFAULT, service.tuning.commandBytes());
     Keyspace keys =
-        new Keyspace(
-            new Database(spec, null, false, Database.Layout.DEFAULT, Database.COMMAND_BYTES_MAX),
-            host.clock(spec),
-            this,
-            host.entropy(),
-            host.meter());
+        new Keyspace(database, host.clock(spec), new NoItems(claim), random, host.meter());
     Execution execution = new Execution(keys, commands, Execution.Environment.NONE, null);
     try {
-      Resp reply = job.run(execution);
-      return keys.changeCount() == 0 && execution.published().isEmpty() ? reply : null;
+      Resp reply = execution.run(job);
+      return keys.changeCount() == 0 && execution.published().isEmpty()
+          ? new Trial.Replied(reply)
+          : new Trial.NeedsTable();
     } catch (WouldBlock blocked) {
-      throw blocked;
+      return new Trial.Blocked(blocked.details());
     } catch (AttemptAborted aborted) {
-      return aborted.answer();
-    } catch (RuntimeException e) {
+      return new Trial.Replied(aborted.answer());
+    } catch (RuntimeException | StackOverflowError e) {
       host.report(table, "a command failed", e);
-      return new Resp.Fault("ERR the node failed: " + e);
+      return new Trial.Replied(new Resp.Fault("ERR the node failed: " + e));
     }
   }
 
@@ -142,27 +180,31 @@ final class MissingTable implements ItemSource {
         });
   }
 
-  @Override
-  public Item.@Nullable Sibling get(Key key) {
-    return null;
+  private record NoItems(MemoryReserve.Claim claim) implements ItemSource {
+    @Override
+    public Item.@Nullable Sibling get(Key key) {
+      return null;
+    }
+
+    @Override
+    public void prefetch(List<Key> keys) {}
+
+    @Override
+    public Page scanInternal(String prefix, Bytes from, int count) {
+      return new Page(List.of(), null);
+    }
+
+    @Override
+    public Page scanKeys(Bytes from, int count) {
+      return new Page(List.of(), null);
+    }
+
+    @Override
+    public void beginScript() {}
+
+    @Override
+    public void reserveMemory() {
+      claim.await();
+    }
   }
-
-  @Override
-  public void prefetch(List<Key> keys) {}
-
-  @Override
-  public Page scanInternal(String prefix, Bytes from, int count) {
-    return new Page(List.of(), null);
-  }
-
-  @Override
-  public Page scanKeys(Bytes from, int count) {
-    return new Page(List.of(), null);
-  }
-
-  @Override
-  public void beginScript() {}
-
-  @Override
-  public void reserveMemory() {}
 }

@@ -45,6 +45,7 @@ public final class RedisService {
   final CommandTable commands;
   final Peers peers;
   final GatewayIdentity identity;
+  final Tuning tuning;
 
   private final int port;
   private final List<String> databases;
@@ -68,6 +69,7 @@ public final class RedisService {
     this.host = host;
     this.commands = commands;
     this.port = port;
+    this.tuning = tuning;
     this.databases = List.copyOf(databases);
     this.identity = new GatewayIdentity(host.entropy());
     this.peers = new Peers(host, commands, new PeerListener());
@@ -142,6 +144,10 @@ public final class RedisService {
   /// @param wasDelivered whether the client has received the reply
   public void release(Ticket ticket, boolean wasDelivered) {
     forwarder(ticket.table).release(ticket, wasDelivered);
+  }
+
+  MemoryReserve memoryReserve() {
+    return executors.reserve;
   }
 
   public Broker broker() {

@@ -1,5 +1,7 @@
 package dev.gamut.server.redis;
 
+import dev.gamut.model.Right;
+import dev.gamut.redis.Privileges;
 import dev.gamut.redis.cluster.Ticket;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.RedisCommand;
@@ -83,6 +85,11 @@ final class JobRouter {
     try {
       job.keys().forEach(RedisCommand::requireValid);
       node.tables.requireOrdered(table);
+      // Other commands are checked when they access a key, which a script need not do.
+      if (!session.mayRead(table)
+          && job.commands().stream().anyMatch(each -> each.command().isScript())) {
+        throw Privileges.denial(session.principal(), Right.READ, table);
+      }
     } catch (RedisError rejected) {
       done.accept(rejected.answer());
       return;
