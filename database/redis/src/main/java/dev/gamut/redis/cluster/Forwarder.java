@@ -1,12 +1,14 @@
 package dev.gamut.redis.cluster;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
 import dev.gamut.model.Limits;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.command.BlockingCommands;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.WouldBlock;
-import dev.gamut.redis.lua.LuaScript;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +24,7 @@ import java.util.Set;
 /// those without a reply again after a failover. An executor recognizes them by their numbers.
 final class Forwarder implements Route.Listener {
   private static final long WINDOW_BYTES = 8 << 20;
-  private static final int SCRIPT_COUNT_MAX = 1_000;
+
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
 
   /// Well below the time for which an executor keeps the replies of an absent gateway.
@@ -51,9 +53,6 @@ final class Forwarder implements Route.Listener {
   private final Map<Long, Integer> failed = new HashMap<>();
 
   private final Set<Ticket> failures = new HashSet<>();
-
-  /// The scripts that the executor's node has received from this one.
-  private final Set<String> sentScripts = new HashSet<>();
 
   private List<Long> done = new ArrayList<>();
   private boolean isAcknowledgmentScheduled;
@@ -136,12 +135,9 @@ final class Forwarder implements Route.Listener {
 
   private void send(Ticket ticket) {
     acknowledge();
-    for (Job.Command command :
-        host.self().equals(route.executor()) ? List.<Job.Command>of() : ticket.job.commands()) {
-      LuaScript script = service.commands.scripts().calledBy(command);
-      if (script != null && sentScripts.add(script.name())) {
-        route.send(new Message.LoadScript(script.text()));
-      }
+    NodeId executor = requireNonNull(route.executor());
+    if (!executor.equals(host.self())) {
+      service.scripts.send(executor, ticket.job);
     }
     ticket.isSent = true;
     sentBytes += ticket.weight;
@@ -157,19 +153,13 @@ final class Forwarder implements Route.Listener {
             ticket.weight));
   }
 
-  void forgetScripts() {
-    sentScripts.clear();
-  }
-
   void tick() {
     if (route.executor() == null) {
       expire();
     } else {
       route.look();
     }
-    if (sentScripts.size() > SCRIPT_COUNT_MAX) {
-      sentScripts.clear();
-    }
+
     proceed();
   }
 
@@ -270,9 +260,7 @@ final class Forwarder implements Route.Listener {
     Resp reply = message.reply();
     sentBytes -= ticket.isBlocked ? 0 : ticket.weight;
     ticket.isSent = false;
-    if (reply instanceof Resp.Fault(String text) && text.startsWith("NOSCRIPT")) {
-      sentScripts.clear();
-    }
+
     Ticket.Hold hold =
         message.isFailure()
             ? Ticket.Hold.FAILURE
@@ -404,7 +392,6 @@ final class Forwarder implements Route.Listener {
       }
     }
     sentBytes = 0;
-    sentScripts.clear();
     unsent().stream().filter(this::hasFailed).forEach(each -> fail(each, route.trouble));
   }
 }

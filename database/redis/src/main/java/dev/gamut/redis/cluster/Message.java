@@ -45,7 +45,12 @@ sealed interface Message {
       boolean isCancelled,
       Job job,
       long weight)
-      implements ToExecutor {}
+      implements ToExecutor {
+    Run withJob(Job other) {
+      return new Run(
+          attachment, number, connection, principal, isResent, isCancelled, other, weight);
+    }
+  }
 
   /// Ends the wait of a blocking command.
   record Cancel(long attachment, long number) implements ToExecutor {}
@@ -87,6 +92,11 @@ sealed interface Message {
   record LoadScript(Bytes text) implements Message {}
 
   record FlushScripts() implements Message {}
+
+  /// A script that the sender's next jobs can call, until [ReleaseScripts] or the end of the link.
+  record PinScript(Bytes text) implements Message {}
+
+  record ReleaseScripts() implements Message {}
 
   /// The sender has written the reply of a blocking pop to its client.
   record Delivered(long incarnation, long number) implements Message {}

@@ -68,6 +68,8 @@ final class MessageCodec {
       case Message.Delivered it -> out.u8(15).i64(it.incarnation()).varint(it.number());
       case Message.Sync() -> out.u8(16);
       case Message.Synced(long quietNanos) -> out.u8(17).varint(quietNanos);
+      case Message.PinScript(Bytes text) -> out.u8(18).bytes(text);
+      case Message.ReleaseScripts() -> out.u8(19);
     }
   }
 
@@ -111,6 +113,8 @@ final class MessageCodec {
       case 15 -> new Message.Delivered(in.i64(), in.varint());
       case 16 -> new Message.Sync();
       case 17 -> new Message.Synced(in.varint());
+      case 18 -> new Message.PinScript(in.bytes().copy());
+      case 19 -> new Message.ReleaseScripts();
       default -> null;
     };
   }

@@ -15,6 +15,7 @@ import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.Tuning;
 import dev.gamut.redis.command.CommandTable;
 import dev.gamut.redis.command.Publication;
+import dev.gamut.redis.lua.LuaScript;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.wire.RequestRules;
@@ -25,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The part of a node's Redis interface that works across the cluster. It runs on one event loop,
@@ -46,6 +48,7 @@ public final class RedisService {
   final Peers peers;
   final GatewayIdentity identity;
   final Tuning tuning;
+  final PeerScripts scripts;
 
   private final int port;
   private final List<String> databases;
@@ -73,6 +76,7 @@ public final class RedisService {
     this.databases = List.copyOf(databases);
     this.identity = new GatewayIdentity(host.entropy());
     this.peers = new Peers(host, commands, new PeerListener());
+    this.scripts = new PeerScripts(peers);
     this.broker = new Broker(host, peers);
     this.executors = new Executors(host, peers, commands, broker, tuning);
     databases.forEach(table -> forwarders.put(table, new Forwarder(this, table)));
@@ -162,7 +166,9 @@ public final class RedisService {
   /// Adds a script to the caches of the other nodes, or empties them if it is null.
   public void shareScript(@Nullable Bytes text, Runnable done) {
     peers.broadcast(text == null ? new Message.FlushScripts() : new Message.LoadScript(text));
-    forwarders.values().forEach(Forwarder::forgetScripts);
+    if (text == null) {
+      scripts.releaseAll();
+    }
     peers.syncAll(done);
   }
 
@@ -233,6 +239,7 @@ public final class RedisService {
     @Override
     public void broken(NodeId peer, long heardNanos) {
       ports.remove(peer);
+      scripts.broken(peer);
       executors.broken(peer);
       broker.broken(peer);
       forwarders.values().forEach(each -> each.route.broken(peer, heardNanos));
@@ -241,6 +248,7 @@ public final class RedisService {
     @Override
     public void received(NodeId peer, Message message) {
       switch (message) {
+        case Message.Run run -> executors.receive(peer, scripts.pin(peer, run));
         case Message.ToExecutor request -> executors.receive(peer, request);
         case Message.ToGateway response -> {
           for (Forwarder each : forwarders.values()) {
@@ -253,20 +261,22 @@ public final class RedisService {
         case Message.Hello(int itsPort) -> ports.put(peer, itsPort);
         case Message.Subscribed change -> broker.subscriptions.change(peer, change);
         case Message.Publish(Publication publication) -> broker.deliver(publication);
-        case Message.LoadScript(Bytes text) -> loadScript(text);
+        case Message.LoadScript(Bytes text) -> loadScript(text, _ -> {});
         case Message.FlushScripts() -> {
           commands.scripts().flush();
-          forwarders.values().forEach(Forwarder::forgetScripts);
+          scripts.releaseAll();
         }
+        case Message.PinScript(Bytes text) -> loadScript(text, each -> scripts.pinned(peer, each));
+        case Message.ReleaseScripts() -> scripts.released(peer);
         case Message.Delivered pop -> executors.delivered(pop);
         case Message.Sync() -> peers.send(peer, new Message.Synced(broker.quietNanos()));
         case Message.Synced _ -> {}
       }
     }
 
-    private void loadScript(Bytes text) {
+    private void loadScript(Bytes text, Consumer<LuaScript> loaded) {
       try {
-        var _ = commands.scripts().load(text);
+        loaded.accept(commands.scripts().load(text));
       } catch (RedisError _) {
         // Only a later release can compile it, and EVALSHA replies with NOSCRIPT.
       }

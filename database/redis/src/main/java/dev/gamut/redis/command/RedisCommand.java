@@ -63,6 +63,10 @@ public record RedisCommand(
     }
   }
 
+  RedisCommand withBody(Body other) {
+    return new RedisCommand(name, arity, writes, needsExecutor, keys, other);
+  }
+
   /// Rejects a command with the wrong number of words.
   public static void requireArity(String name, int arity, List<Bytes> words) {
     if (arity < 0 ? words.size() < -arity : words.size() != arity) {

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// `EVAL`, and the cache of the scripts that this node knows by their SHA-1 digest. Thread-safe.
@@ -63,7 +64,9 @@ public final class Scripts {
 
   /// Caches the script of an `EVAL` or `SCRIPT LOAD` on arrival, so that a later `EVALSHA` of the
   /// connection finds it wherever and whenever that command runs.
-  public void prepare(Job.Command job) {
+  ///
+  /// @return the command to submit, see [#pin]
+  public Job.Command prepare(Job.Command job) {
     String name = job.command().name();
     boolean isLoad =
         name.equals("script")
@@ -76,13 +79,50 @@ public final class Scripts {
         // The command reports the error when it runs.
       }
     }
+    return pinCommand(job, this::find);
   }
 
-  /// Returns the cached script that an `EVALSHA` names; null for any other command.
-  public @Nullable LuaScript calledBy(Job.Command job) {
-    return job.command().name().startsWith("evalsha")
-        ? find(Arguments.word(job.words().get(1)))
-        : null;
+  /// An `EVALSHA` that keeps its script, whatever a cache evicts before it runs. Otherwise the
+  /// other commands of its transaction would be applied without it.
+  private record Pinned(LuaScript script, boolean isReadOnlyCall) implements RedisCommand.Body {
+    @Override
+    public Resp run(Execution execution, Arguments in) {
+      var _ = in.next();
+      return Scripts.run(script, execution, in, isReadOnlyCall);
+    }
+  }
+
+  /// Returns a job in which each `EVALSHA` keeps the script that `known` has under its name.
+  public static Job pin(Job job, Function<String, @Nullable LuaScript> known) {
+    return switch (job) {
+      case Job.Command command -> pinCommand(command, known);
+      case Job.Watch watch -> watch;
+      case Job.Transaction all ->
+          new Job.Transaction(
+              all.watched(), all.commands().stream().map(each -> pinCommand(each, known)).toList());
+    };
+  }
+
+  private static Job.Command pinCommand(
+      Job.Command job, Function<String, @Nullable LuaScript> known) {
+    RedisCommand command = job.command();
+    LuaScript script =
+        command.name().startsWith("evalsha")
+            ? known.apply(Arguments.word(job.words().get(1)))
+            : null;
+    return script == null
+        ? job
+        : new Job.Command(command.withBody(new Pinned(script, !command.writes())), job.words());
+  }
+
+  /// Returns the script that a command keeps, or null.
+  public static @Nullable LuaScript pinnedTo(Job.Command job) {
+    return job.command().body() instanceof Pinned pinned ? pinned.script() : null;
+  }
+
+  /// Returns about the memory that a script takes.
+  public static int sizeOf(LuaScript script) {
+    return script.text().length() + OVERHEAD;
   }
 
   /// Compiles and caches a script.
@@ -104,9 +144,9 @@ public final class Scripts {
 
   private synchronized void add(LuaScript script) {
     if (known.putIfAbsent(script.name(), script) == null) {
-      totalSize += script.text().length() + OVERHEAD;
+      totalSize += sizeOf(script);
       while (totalSize > TOTAL_SIZE_MAX) {
-        totalSize -= known.pollFirstEntry().getValue().text().length() + OVERHEAD;
+        totalSize -= sizeOf(known.pollFirstEntry().getValue());
       }
     }
   }

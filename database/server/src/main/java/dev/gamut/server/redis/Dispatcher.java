@@ -104,8 +104,8 @@ final class Dispatcher {
     return pubSub.isSubscribed() && !session.isResp3;
   }
 
-  private void runCommand(Job.Command job, RespReader.Received received, Consumer<Resp> done) {
-    node.shared.commands.scripts().prepare(job);
+  private void runCommand(Job.Command given, RespReader.Received received, Consumer<Resp> done) {
+    Job.Command job = node.shared.commands.scripts().prepare(given);
     if (multi.isOpen()) {
       multi.queue(job, received);
       done.accept(QUEUED);

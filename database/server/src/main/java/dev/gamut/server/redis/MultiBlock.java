@@ -3,14 +3,19 @@ package dev.gamut.server.redis;
 import dev.gamut.base.Bytes;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.RedisCommand;
+import dev.gamut.redis.command.Scripts;
+import dev.gamut.redis.lua.LuaScript;
 import dev.gamut.redis.protocol.Arguments;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// The transaction of a connection: the keys that it watches, and its commands since `MULTI`.
@@ -21,6 +26,10 @@ final class MultiBlock {
   private final Map<String, Map<Bytes, Job.Watched>> watched = new LinkedHashMap<>();
 
   private final List<Job.Command> queued = new ArrayList<>();
+
+  /// The scripts that the queued commands keep in memory.
+  private final Set<LuaScript> scripts = Collections.newSetFromMap(new IdentityHashMap<>(1));
+
   private boolean isOpen;
   private boolean isSpoiled;
 
@@ -47,15 +56,15 @@ final class MultiBlock {
     isSpoiled |= isOpen;
   }
 
-  private void grow(RespReader.Received received) {
+  private void grow(long bytes) {
     RedisError.require(
-        size + received.size() <= SIZE_MAX,
-        "the commands of a transaction are limited to 16 MiB in Gamut");
-    size += received.size();
+        size + bytes <= SIZE_MAX, "the commands of a transaction are limited to 16 MiB in Gamut");
+    size += bytes;
   }
 
   void queue(Job.Command command, RespReader.Received received) {
-    grow(received);
+    LuaScript script = Scripts.pinnedTo(command);
+    grow(received.size() + (script != null && scripts.add(script) ? Scripts.sizeOf(script) : 0));
     queued.add(command);
   }
 
@@ -64,7 +73,7 @@ final class MultiBlock {
     isBlind = true;
     List<Bytes> keys = new Arguments(received.words()).rest();
     keys.forEach(RedisCommand::requireValid);
-    grow(received);
+    grow(received.size());
     router.submit(
         table,
         new Job.Watch(keys),
