@@ -74,6 +74,12 @@ public final class CommandTable {
     Publication message =
         new Publication(
             execution.keys().database().table().name(), in.next(), in.next(), isSharded);
+    if (Publication.isOfSentinel(message.channel())) {
+      throw RedisError.of(
+          "channel "
+              + message.channel().toUtf8()
+              + " is reserved for Sentinel events: use another name");
+    }
     execution.keys().charge(200L + message.channel().length() + message.payload().length());
     execution.published().add(message);
     return Resp.of(execution.environment().receivers(message));

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,10 +44,6 @@ final class PubSubCommands implements Broker.Subscriber {
 
   /// What a subscription takes on every node, beside its name.
   private static final int TOPIC_OVERHEAD = 600;
-
-  private static final Pattern SENTINEL_EVENT =
-      Pattern.compile(
-          "[-+](switch-master|[so]down|slave|replica|sentinel|reboot|(slave|replica)-reconf-done)");
 
   private final RedisShared shared;
   private final RedisSession session;
@@ -121,7 +116,7 @@ final class PubSubCommands implements Broker.Subscriber {
   }
 
   private static boolean isOfSentinel(Topic topic) {
-    return SENTINEL_EVENT.matcher(topic.name().toUtf8()).matches();
+    return Publication.isOfSentinel(topic.name());
   }
 
   private void requireReader() {
