@@ -142,9 +142,7 @@ final class StreamRead {
     ConsumerGroup group = requireNonNull(stream.groups().get(groupName));
     List<StreamValue.Entry> entries =
         after == null ? entriesAfter(stream, group.lastDelivered()) : List.of();
-    boolean isIdle = after == null && entries.isEmpty();
-    // A poll that finds nothing is not logged, unless it introduces its consumer.
-    if (isIdle && group.member(consumerName) != null) {
+    if (after == null && entries.isEmpty()) {
       return null;
     }
     ConsumerGroup.Member member = group.touch(consumerName, keys.nowMillis());
@@ -153,7 +151,7 @@ final class StreamRead {
         after == null ? StreamCommands.reply(entries) : history(stream, group, member, after);
     stream.saveGroups();
     keys.update(name, stream);
-    return isIdle ? null : reply;
+    return reply;
   }
 
   private void deliver(
