@@ -101,7 +101,7 @@ public final class Elements {
   /// Aborts rather than fails, because a command may have changed other keys already.
   private void requireExecutor() {
     String restriction = keys.database().restriction();
-    if (restriction != null) {
+    if (restriction != null && !restriction.equals(Database.CHANGING)) {
       throw new AttemptAborted("uses a large collection, so " + restriction);
     }
     keys.requireExecutor("a large collection");
