@@ -7,11 +7,11 @@ import redis
 from testbed import expect, step, wait_for
 
 
-def connect(bed, name, *privileges):
+def connect(bed, name, *privileges, database=0):
     folder = bed.directory / name
     bed.gamut("user", "create", name, *privileges, "--save", folder)
     token = (folder / "token").read_text().strip()
-    url = f"rediss://{name}:{token}@{bed.redis[0]}"
+    url = f"rediss://{name}:{token}@{bed.redis[0]}/{database}"
     return redis.Redis.from_url(url, ssl_ca_certs=os.environ["REDIS_CA"], socket_timeout=30)
 
 
@@ -36,6 +36,11 @@ def check(bed):
     expect_denied(stranger, "EVAL", "return redis.call('get', 'secret')", 0)
     expect_denied(stranger, "SUBSCRIBE", "news")
     expect_denied(stranger, "SUBSCRIBE", "+news")
+    # Database 8 has no executor, and database 9 no table.
+    bed.gamut("table", "create", "redis-8", "--partitions", "2")
+    for database in (8, 9):
+        outsider = connect(bed, f"outsider{database}", "--read", "other", database=database)
+        expect_denied(outsider, "EVAL_RO", "return 1", 0)
     audit = "".join(file.read_text() for file in bed.directory.glob("**/audit.log"))
     assert any("forbidden" in line and "publish" in line for line in audit.splitlines()), audit
 

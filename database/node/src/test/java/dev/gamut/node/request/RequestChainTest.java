@@ -143,6 +143,22 @@ final class RequestChainTest {
             write.equals(PUT) ? Result.Reason.READ_ONLY : null,
             refused == null ? null : refused.reason());
       }
+  }
+
+  @Test
+  void aFullNodePassesABatchOfDeletesWithTheirReplies() {
+    Step delete = new Step(0, new TableId(1), PLACE, ALWAYS, new Operation.Delete(PLACE, ALWAYS));
+    Bytes other = Key.of("replies").place(PartitionBy.HASH);
+    for (int excess = 0; excess <= 1; excess++) {
+      Value replies =
+          Value.bytes(Bytes.wrap(new byte[TransactionRequest.FULL_DISK_BATCH_BYTES_MAX + excess]));
+      Step put =
+          new Step(1, new TableId(1), other, ALWAYS, new Operation.Put(other, ALWAYS, replies, 0));
+      Operation batch =
+          new Operation.OfTransaction(new TransactionRequest.Batch(List.of(delete, put)));
+      Result.Refused refused = admit(Mode.FULL, request().asks(batch));
+      assertEquals(
+          excess == 0 ? null : Result.Reason.READ_ONLY, refused == null ? null : refused.reason());
     }
   }
 

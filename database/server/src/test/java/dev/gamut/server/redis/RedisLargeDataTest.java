@@ -18,11 +18,15 @@ import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.redis.data.InternalKeys;
+import dev.gamut.server.diagnosis.TableDifference;
+import dev.gamut.wire.CatalogChange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +34,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -215,5 +220,92 @@ final class RedisLargeDataTest {
     client.pipeline(List.of("del copy", "del a:s a:z a:l a:x"));
     awaitItems(2 + 300);
     assertEquals("\"300\"", client.ask("hget a:h 300"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'rpush', 'k' .. i, text",
+        "'hset', 'k' .. i, 'f', text",
+        "'sadd', 'k' .. i, text",
+        "'zadd', 'k' .. i, 1, text"
+      })
+  void smallCollectionsCountTowardTheMemoryLimit(String call) throws IOException {
+    String script =
+        "eval \"local text = ('x'):rep(15000) for i = 1, 5000 do redis.call(%s) end\" 0";
+    assertHas("MiB of memory", client.ask(Text.format(script, call)));
+    assertEquals(":0", client.ask("dbsize"));
+  }
+
+  @Test
+  void theEscapesOfADocumentCountTowardTheMemoryLimit() throws IOException {
+    assertHas(
+        "MiB of memory",
+        client.ask(
+            "eval \"local text = string.char(34):rep(15000) for i = 1, 800 do redis.call('rpush',"
+                + " 'k' .. i, text) end\" 0"));
+    assertEquals(":0", client.ask("dbsize"));
+  }
+
+  private void pushMegabytes(int count) throws IOException {
+    for (int i = 0; i < count; i++) {
+      assertEquals(
+          ":" + (i + 1), client.ask("eval \"return redis.call('rpush', 'q', ('x'):rep(1e6))\" 0"));
+    }
+  }
+
+  @Test
+  void aWriteWhoseReplyIsTooLargeChangesNothing() throws IOException {
+    pushMegabytes(17);
+    assertHas("aborted without changes", client.ask("lpop q 100"));
+    assertHas("aborted without changes", client.ask("blmpop 0 1 q left count 100"));
+    assertEquals(":17", client.ask("llen q"));
+
+    node.gamut().createTable(TableSpec.consensus("cache"));
+    List<String> lines = new ArrayList<>(List.of("select 1", "setrange big 999999 x", "multi"));
+    lines.addAll(Collections.nCopies(17, "get big"));
+    lines.addAll(List.of("del big", "exec"));
+    assertHas("aborted without changes", client.pipeline(lines).getLast());
+    assertEquals(":1", client.ask("exists big"));
+  }
+
+  @Test
+  @Tag("slow")
+  void aWorkerThatDoesNotReadItsPopIsDisconnected() throws IOException {
+    pushMegabytes(12);
+    try (RespClient worker = node.connect()) {
+      worker.sendRaw("blmpop 0 1 q left count 12\r\n");
+      for (long length : List.of(0L, 12L)) {
+        while (client.number("llen q") != length) {
+          LockSupport.parkNanos(20_000_000);
+        }
+      }
+    }
+  }
+
+  @Test
+  void theCheckBeforeAConversionKnowsOfLargeCollectionsThatNoClientWrites() throws IOException {
+    fill("a", 130);
+    node.gamut().createTable(TableSpec.consensus("restored").withPartitions(1));
+    for (Reply.Row row : rows()) {
+      Value value = row.item().single().value();
+      if (!row.key().sortKey().toUtf8().startsWith("data/")) {
+        assertTrue(node.gamut().table("restored").put(row.key(), value).isApplied());
+      }
+    }
+    Call rename =
+        new Call.Change(new CatalogChange.RenameTable("restored", "cache"), 10_000_000_000L);
+    assertInstanceOf(Reply.Changed.class, node.gamut().send(rename).join());
+    assertEquals(List.of("+OK", "+hash"), client.pipeline(List.of("select 1", "type a:h")));
+    var table = Objects.requireNonNull(node.gamut().catalog().table("cache"));
+    TableSpec wanted = TableSpec.consensus("cache").forNodes(1);
+    while (TableDifference.of(
+            table,
+            wanted,
+            List.of(Objects.requireNonNull(node.gamut().status().getFirst().status())))
+        .stream()
+        .noneMatch(each -> each.isInTheWay() && each.text().contains("large collections"))) {
+      LockSupport.parkNanos(50_000_000);
+    }
   }
 }

@@ -248,4 +248,17 @@ final class RedisQueuesTest {
       assertTrue(reply.contains("more than 32 MiB"), reply);
     }
   }
+
+  @Test
+  void clientsCannotPublishSentinelEvents() throws IOException {
+    for (String command :
+        List.of(
+            "publish +switch-master x",
+            "publish -sdown x",
+            "eval \"return redis.call('publish', '+switch-master', 'x')\" 0")) {
+      String reply = client.ask(command);
+      assertTrue(reply.contains("reserved for Sentinel events"), reply);
+    }
+    assertEquals(":0", client.ask("publish +news x"));
+  }
 }

@@ -1,0 +1,303 @@
+package dev.gamut.simulation.redis;
+
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.jobs.TableWorkers;
+import dev.gamut.jobs.turn.Surroundings;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
+import dev.gamut.model.lock.LocksTable;
+import dev.gamut.node.Node;
+import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.Tuning;
+import dev.gamut.redis.cluster.RedisService;
+import dev.gamut.redis.cluster.Ticket;
+import dev.gamut.redis.command.CommandTable;
+import dev.gamut.redis.command.Job;
+import dev.gamut.redis.data.Database;
+import dev.gamut.redis.protocol.Resp;
+import dev.gamut.simulation.cluster.ProgramClient;
+import dev.gamut.simulation.cluster.ServerCluster;
+import dev.gamut.simulation.event.FaultMix;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.simulation.world.SimulatedProcess;
+import dev.gamut.simulation.world.SimulatedStore;
+import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.storage.Store;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.world.BatonSteps;
+import dev.gamut.world.Loop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Three simulated nodes with the Redis service and no faults, for a test that scripts its own.
+final class RedisScenario implements ServerCluster.Setup {
+  static final String TABLE = RedisRun.TABLE;
+  static final long SECOND = 1_000_000_000L;
+  private static final Tuning TUNING =
+      new Tuning(Database.Layout.DEFAULT, 1 << 20, 128 << 10, Database.COMMAND_BYTES_MAX);
+
+  final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
+  final ServerCluster cluster = new ServerCluster(world, 3, this);
+  final ProgramClient admin;
+
+  /// Starts the Redis services that [#restartWithoutRedis] has held back; null if there are none.
+  private @Nullable List<Runnable> heldBack;
+
+  private final Map<NodeId, Gateway> gateways = new TreeMap<>();
+  private long lastConnection;
+
+  private RedisScenario() {
+    cluster.start();
+    world.runFor(3 * SECOND);
+    admin = new ProgramClient(world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
+    SimulatedProcess process = requireNonNull(admin.machine().process());
+    Loop loop = process.loops().getFirst();
+    Surroundings surroundings =
+        new Surroundings(
+            admin::submit,
+            loop,
+            process.clock(),
+            process.entropy(),
+            "admin",
+            10_000,
+            Surroundings.ENTRY_BYTES);
+    loop.post(() -> new TableWorkers(surroundings).start());
+  }
+
+  static void run(Consumer<RedisScenario> test) {
+    BatonSteps.onVirtualThread(
+        () -> {
+          RedisScenario scenario = new RedisScenario();
+          try {
+            test.accept(scenario);
+            return true;
+          } finally {
+            scenario.world.end();
+          }
+        });
+  }
+
+  @Override
+  public void started(SimulatedProcess process, Node node) {
+    if (heldBack == null) {
+      startRedis(process, node);
+    } else {
+      heldBack.add(() -> process.loops().getFirst().post(() -> startRedis(process, node)));
+    }
+  }
+
+  private void startRedis(SimulatedProcess process, Node node) {
+    SimulatedRedisHost host = new SimulatedRedisHost(process, node, cluster.addresses());
+    CommandTable commands = new CommandTable();
+    RedisService service = new RedisService(host, commands, TUNING, 1, List.of(TABLE));
+    host.start(service);
+    gateways.put(node.self(), new Gateway(host, commands, service));
+  }
+
+  /// The Redis service of one node.
+  final class Gateway {
+    final SimulatedRedisHost host;
+    final CommandTable commands;
+    final RedisService service;
+
+    private Gateway(SimulatedRedisHost host, CommandTable commands, RedisService service) {
+      this.host = host;
+      this.commands = commands;
+      this.service = service;
+    }
+
+    SimulatedMachine machine() {
+      return requireNonNull(world.node(host.self()));
+    }
+
+    /// Returns a command as a connection of this node receives it.
+    Job.Command command(String... words) {
+      return commands.scripts().prepare(commands.job(Stream.of(words).map(Bytes::utf8).toList()));
+    }
+
+    /// Submits a job over a connection of its own.
+    Sent send(String principal, Job job) {
+      Sent sent = new Sent(this, principal, job);
+      host.loop().post(() -> service.submit(sent.ticket));
+      return sent;
+    }
+
+    Sent send(String... words) {
+      return send(RedisHost.NODE, command(words));
+    }
+
+    /// Runs a command, and returns its reply as text.
+    String ask(String... words) {
+      return send(words).received();
+    }
+  }
+
+  /// A submitted job.
+  final class Sent implements Ticket.Listener {
+    Ticket.Hold hold = Ticket.Hold.NONE;
+    private final Gateway gateway;
+    private final Ticket ticket;
+    private @Nullable Resp reply;
+
+    private Sent(Gateway gateway, String principal, Job job) {
+      this.gateway = gateway;
+      this.ticket = new Ticket(TABLE, ++lastConnection, principal, job, 100, this);
+    }
+
+    @Override
+    public void replied(Resp answer, Ticket.Hold held) {
+      reply = answer;
+      hold = held;
+    }
+
+    @Override
+    public void blocked() {}
+
+    @Override
+    public void rerouted() {
+      reply = new Resp.Status("rerouted");
+    }
+
+    /// Waits for the reply, without releasing it.
+    Resp reply() {
+      await(() -> reply != null);
+      return requireNonNull(reply);
+    }
+
+    void release(boolean wasDelivered) {
+      gateway.host.loop().post(() -> gateway.service.release(ticket, wasDelivered));
+    }
+
+    /// Waits for the reply, releases it, and returns it as text.
+    String received() {
+      String text = text(reply());
+      release(true);
+      return text;
+    }
+  }
+
+  private static String text(Resp reply) {
+    return switch (reply) {
+      case Resp.Bulk(Bytes bytes) -> bytes.toUtf8();
+      case Resp.Status(String text) -> text;
+      case Resp.Fault(String text) -> text;
+      case Resp.Int(long value) -> Long.toString(value);
+      case Resp.Nil _ -> "nil";
+      case Resp.Aggregate(_, List<Resp> parts) ->
+          parts.stream().map(RedisScenario::text).toList().toString();
+      case Resp.Real _, Resp.Bool _ -> reply.toString();
+    };
+  }
+
+  void await(BooleanSupplier condition) {
+    assertTrue(world.runUntil(condition, world.nowNanos() + 60 * SECOND), "it never happened");
+  }
+
+  Gateway gateway(int node) {
+    return requireNonNull(gateways.get(new NodeId(node)));
+  }
+
+  /// Returns the node that executes the database, which is created if necessary.
+  Gateway leader() {
+    assertEquals("OK", gateway(1).ask("set", "created", "1"));
+    return gateway(requireNonNull(gateway(1).service.master(TABLE)).node().value());
+  }
+
+  Gateway after(Gateway gateway) {
+    return gateway(gateway.host.self().value() % 3 + 1);
+  }
+
+  /// Makes all stores report a full disk, and continue on their reserves.
+  void fillDisks() {
+    stores().forEach(store -> store.become(new Store.Condition.Full("no room")));
+    world.runFor(SECOND / 100);
+    stores().forEach(store -> store.stall(null));
+    world.runFor(SECOND);
+  }
+
+  void freeDisks() {
+    stores().forEach(store -> store.become(new Store.Condition.Healthy()));
+  }
+
+  private Stream<SimulatedStore> stores() {
+    return cluster.machines().stream()
+        .flatMap(each -> requireNonNull(each.process()).stores().stream());
+  }
+
+  /// Kills all nodes, and starts them with free disks and no Redis service.
+  void restartWithoutRedis() {
+    heldBack = new ArrayList<>();
+    cluster.machines().forEach(SimulatedMachine::kill);
+    cluster.machines().forEach(SimulatedMachine::restart);
+    world.runFor(5 * SECOND);
+  }
+
+  void startRedis() {
+    requireNonNull(heldBack).forEach(Runnable::run);
+    heldBack = null;
+    world.runFor(2 * SECOND);
+  }
+
+  /// Reads an item through the native interface; null if there is none.
+  @Nullable Bytes get(Key key) {
+    Reply reply = admin.await(new Call.Get(TABLE, key, ReadTerms.within(10 * SECOND)));
+    Item item = assertInstanceOf(Reply.Read.class, reply).item();
+    return item == null ? null : item.single().value().bytes();
+  }
+
+  void write(Call.ItemWrite call) {
+    Reply reply = admin.await(call);
+    assertNotNull(
+        assertInstanceOf(Reply.Written.class, reply).outcome().written(), reply::toString);
+  }
+
+  void put(Key key, Bytes value) {
+    write(
+        new Call.Put(
+            TABLE,
+            key,
+            Value.bytes(value),
+            new Condition.Always(),
+            WriteTerms.within(10 * SECOND)));
+  }
+
+  void delete(Key key) {
+    write(new Call.Delete(TABLE, key, new Condition.Always(), WriteTerms.within(10 * SECOND)));
+  }
+
+  TableSpec spec() {
+    Reply reply = admin.await(new Call.GetTable(TABLE, 10 * SECOND));
+    return assertInstanceOf(Reply.TableIs.class, reply).table().spec();
+  }
+
+  /// Starts a conversion to a number of partitions, and gives it twenty seconds.
+  void convert(int partitions) {
+    var _ = admin.await(new Call.CreateTable(LocksTable.spec().withReplicas(3), 10 * SECOND));
+    TableSpec wanted = TableSpec.consensus(TABLE).withPartitions(partitions).withReplicas(3);
+    assertInstanceOf(
+        Reply.Changed.class,
+        admin.await(new Call.Change(new CatalogChange.CopyTable(wanted), 10 * SECOND)));
+    world.runFor(20 * SECOND);
+  }
+}

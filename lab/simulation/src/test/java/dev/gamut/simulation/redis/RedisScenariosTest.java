@@ -1,0 +1,274 @@
+package dev.gamut.simulation.redis;
+
+import static dev.gamut.simulation.redis.RedisScenario.SECOND;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.model.Cutover;
+import dev.gamut.model.Key;
+import dev.gamut.model.TableCopy;
+import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.cluster.Broker;
+import dev.gamut.redis.cluster.Ticket;
+import dev.gamut.redis.cluster.Topic;
+import dev.gamut.redis.command.Job;
+import dev.gamut.redis.command.Publication;
+import dev.gamut.redis.data.InternalKeys;
+import dev.gamut.redis.protocol.Resp;
+import dev.gamut.simulation.redis.RedisScenario.Gateway;
+import dev.gamut.simulation.redis.RedisScenario.Sent;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The Redis service across full disks, conversions and failovers at chosen moments.
+final class RedisScenariosTest {
+  private static final String LARGE_SCRIPT =
+      "for i = 1, 20 do redis.call('set', 'b' .. i, ('x'):rep(50000 + i)) end";
+
+  private static void assertHas(String part, String reply) {
+    assertTrue(reply.contains(part), reply);
+  }
+
+  /// Leaves a staged commit half applied, on nodes that run no executor.
+  private static void interruptLargeCommit(RedisScenario it) {
+    var _ = it.leader().send("eval", LARGE_SCRIPT, "0");
+    while (it.get(Key.of("b2")) == null) {
+      it.world.runFor(1_000);
+    }
+    it.restartWithoutRedis();
+    assertNotNull(it.get(InternalKeys.PENDING));
+    assertNull(it.get(Key.of("b19")));
+  }
+
+  @Test
+  void aCutoverWaitsForALargeCommit() {
+    RedisScenario.run(
+        it -> {
+          interruptLargeCommit(it);
+          it.convert(2);
+          assertEquals(1, it.spec().partitionCount());
+          assertHas("Redis", requireNonNull(Cutover.of(it.spec())).failedStep().description());
+          it.startRedis();
+          it.world.runFor(60 * SECOND);
+          assertEquals(2, it.spec().partitionCount());
+          for (int i = 1; i <= 20; i++) {
+            assertEquals(50_000 + i, requireNonNull(it.get(Key.of("b" + i))).length());
+          }
+        });
+  }
+
+  @Test
+  void aLargeCommitOfAnotherTableSparesNewerItems() {
+    RedisScenario.run(
+        it -> {
+          interruptLargeCommit(it);
+          it.convert(1);
+          assertNull(TableCopy.copy(it.spec()));
+          it.put(Key.of("b19"), Bytes.utf8("newer"));
+          it.startRedis();
+          assertEquals("5", it.gateway(1).ask("strlen", "b19"));
+          assertEquals("50020", it.gateway(1).ask("strlen", "b20"));
+        });
+  }
+
+  @Test
+  void aLargeCommitWaitsForDiskSpaceAndNamesTheRemedy() {
+    RedisScenario.run(
+        it -> {
+          interruptLargeCommit(it);
+          it.fillDisks();
+          it.startRedis();
+          assertHas("free disk space", it.gateway(1).ask("get", "created"));
+          it.freeDisks();
+          it.world.runFor(5 * SECOND);
+          assertEquals("50020", it.gateway(1).ask("strlen", "b20"));
+        });
+  }
+
+  @Test
+  void aFullDiskStillChecksWhatAScriptOrTransactionHasRead() {
+    RedisScenario.run(
+        it -> {
+          Gateway node = it.leader();
+          String script =
+              "if redis.call('get', 'lock') then return redis.call('del', 'x', 'y') end";
+          assertEquals("OK", node.ask("mset", "lock", "1", "watched", "1", "x", "1", "y", "1"));
+          it.fillDisks();
+          assertHas("disk is full", node.ask("set", "x", "2"));
+          it.delete(Key.of("lock"));
+          assertEquals("nil", node.ask("eval", script, "0"));
+
+          Resp watched =
+              node.send(RedisHost.NODE, new Job.Watch(List.of(Bytes.utf8("watched")))).reply();
+          it.delete(Key.of("watched"));
+          Job transaction =
+              new Job.Transaction(
+                  Job.Watch.result(((Resp.Bulk) watched).bytes()),
+                  List.of(node.command("del", "x")));
+          assertEquals("nil", node.send(RedisHost.NODE, transaction).received());
+          assertEquals("2", it.after(node).ask("del", "x", "y"));
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aJobThatIsUndeliveredOnAFullDiskReturnsOnceSpaceIsFreed(boolean restarts) {
+    RedisScenario.run(
+        it -> {
+          Gateway node = it.after(it.leader());
+          assertEquals("1", node.ask("rpush", "jobs", "job"));
+          it.fillDisks();
+          Sent pop = node.send("blpop", "jobs", "0");
+          assertInstanceOf(Resp.Aggregate.class, pop.reply());
+          pop.release(false);
+          it.world.runFor(10 * SECOND);
+          if (restarts) {
+            it.restartWithoutRedis();
+            it.startRedis();
+          }
+          it.freeDisks();
+          it.world.runFor(5 * SECOND);
+          it.world.runFor(10 * SECOND);
+          assertEquals("[job]", it.gateway(1).ask("lrange", "jobs", "0", "-1"));
+        });
+  }
+
+  @Test
+  void anUndeliveredJobReturnsWhenItsTableIsConvertedBack() {
+    RedisScenario.run(
+        it -> {
+          Gateway node = it.leader();
+          assertEquals("1", node.ask("rpush", "jobs", "job"));
+          Sent pop = node.send("blpop", "jobs", "0");
+          assertInstanceOf(Resp.Aggregate.class, pop.reply());
+          it.convert(2);
+          pop.release(false);
+          it.convert(1);
+          assertEquals("[job]", node.ask("lrange", "jobs", "0", "-1"));
+        });
+  }
+
+  @Test
+  void undeliveredPopsDoNotDelayOtherCommands() {
+    RedisScenario.run(
+        it -> {
+          Gateway node = it.leader();
+          for (int i = 0; i < 170; i++) {
+            assertEquals("1", node.ask("rpush", "jobs" + i, "x".repeat(100_000)));
+          }
+          List<Sent> pops = new ArrayList<>();
+          for (int i = 0; i < 170; i++) {
+            pops.add(node.send("blpop", "wake" + i, "0"));
+          }
+          String script = "for i = 0, 169 do redis.call('rename', 'jobs' .. i, 'wake' .. i) end";
+          assertEquals("nil", node.ask("eval", script, "0"));
+          pops.forEach(pop -> assertInstanceOf(Resp.Aggregate.class, pop.reply()));
+          assertEquals("1", node.ask("get", "created"));
+        });
+  }
+
+  @Test
+  void aMissingTableRequiresPrivileges() {
+    RedisScenario.run(
+        it -> {
+          Gateway node = it.gateway(1);
+          Job script = node.command("eval_ro", "return 1", "0");
+          assertHas("NOPERM user 'guest' may not read", node.send("guest", script).received());
+          assertEquals("1", node.send(RedisHost.NODE, script).received());
+        });
+  }
+
+  @Test
+  void aTransactionKeepsItsScriptWhenCachesEvictIt() {
+    RedisScenario.run(
+        it -> {
+          Gateway leader = it.leader();
+          Gateway node = it.after(leader);
+          String name =
+              node.commands.scripts().load(Bytes.utf8("return redis.call('incr', 'to')")).name();
+          assertEquals("1", node.ask("evalsha", name, "0"));
+          Job transfer =
+              new Job.Transaction(
+                  List.of(),
+                  List.of(node.command("decr", "from"), node.command("evalsha", name, "0")));
+          for (int i = 0; i < 12; i++) {
+            Bytes other = Bytes.utf8("return " + i + " --" + "x".repeat(200_000));
+            var _ = leader.commands.scripts().load(other);
+            var _ = node.commands.scripts().load(other);
+          }
+          assertEquals("[-1, 2]", node.send(RedisHost.NODE, transfer).received());
+        });
+  }
+
+  @Test
+  void aFlushedScriptIsUnknownOnEveryNode() {
+    RedisScenario.run(
+        it -> {
+          Gateway leader = it.leader();
+          Gateway node = it.after(leader);
+          String name = node.commands.scripts().load(Bytes.utf8("return 1")).name();
+          assertEquals("1", node.ask("evalsha", name, "0"));
+          leader.commands.scripts().flush();
+          leader.host.loop().post(() -> leader.service.shareScript(null, () -> {}));
+          it.world.runFor(SECOND);
+          assertHas("NOSCRIPT", node.ask("evalsha", name, "0"));
+        });
+  }
+
+  /// Returns a pop that has failed because its node had no executor for too long.
+  private static Sent abandonPop(RedisScenario it, Gateway leader, Gateway node) {
+    Sent pop = node.send("blpop", "jobs", "0");
+    it.world.runFor(SECOND);
+    leader.machine().pause(20 * SECOND);
+    it.after(node).machine().pause(20 * SECOND);
+    assertHas("UNKNOWN", pop.received());
+    return pop;
+  }
+
+  @Test
+  void aPopWithAnUnknownOutcomeEndsItsPipeline() {
+    RedisScenario.run(
+        it -> {
+          Gateway leader = it.leader();
+          assertEquals(Ticket.Hold.FAILURE, abandonPop(it, leader, it.after(leader)).hold);
+        });
+  }
+
+  @Test
+  void aPatternSubscriberLearnsOfTheFailoverThatDisconnectedIt() {
+    RedisScenario.run(
+        it -> {
+          Gateway leader = it.leader();
+          Gateway node = it.after(leader);
+          assertEquals("1", node.ask("get", "created"));
+          leader.machine().kill();
+          it.world.runFor(5 * SECOND);
+          List<String> events = new ArrayList<>();
+          Broker.Subscriber subscriber =
+              new Broker.Subscriber() {
+                @Override
+                public void deliver(Topic topic, Publication message) {
+                  events.add(message.channel().toUtf8() + " " + message.payload().toUtf8());
+                }
+
+                @Override
+                public void interrupted() {}
+              };
+          List<Topic> all = List.of(new Topic(Topic.Kind.PATTERN, Bytes.utf8("*")));
+          node.host
+              .loop()
+              .post(
+                  () -> node.service.broker().subscribe(subscriber, RedisHost.NODE, all, () -> {}));
+          it.await(() -> !events.isEmpty());
+          assertHas("+switch-master mymaster n" + leader.host.self().value(), events.getFirst());
+        });
+  }
+}
