@@ -100,7 +100,8 @@ final class Attachment {
       failed.values().removeAll(numbers);
     }
     for (Long each : unacknowledged.isEmpty() ? List.<Long>of() : numbers) {
-      if (unacknowledged.remove(each) instanceof Unacknowledged removed) {
+      Unacknowledged removed = unacknowledged.remove(each);
+      if (removed != null) {
         count(removed, -removed.bytes());
       }
     }

@@ -33,7 +33,8 @@ final class PeerScripts {
 
   /// Sends the scripts of a job that a peer lacks. The job must follow immediately.
   void send(NodeId peer, Job job) {
-    if (sent.get(peer) instanceof Sent earlier && earlier.bytes > BYTES_MAX) {
+    Sent earlier = sent.get(peer);
+    if (earlier != null && earlier.bytes > BYTES_MAX) {
       release(peer);
     }
     Sent known = sent.computeIfAbsent(peer, _ -> new Sent());

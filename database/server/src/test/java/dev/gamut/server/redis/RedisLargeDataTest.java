@@ -232,8 +232,8 @@ final class RedisLargeDataTest {
       })
   void smallCollectionsCountTowardTheMemoryLimit(String call) throws IOException {
     String script =
-        "eval \"local text = ('x'):rep(15000) for i = 1, 5000 do redis.call(%s) end\" 0";
-    assertHas("MiB of memory", client.ask(Text.format(script, call)));
+        "eval \"local text = ('x'):rep(15000) for i = 1, 5000 do redis.call(" + call + ") end\" 0";
+    assertHas("MiB of memory", client.ask(script));
     assertEquals(":0", client.ask("dbsize"));
   }
 
