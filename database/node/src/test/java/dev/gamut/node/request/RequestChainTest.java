@@ -143,6 +143,7 @@ final class RequestChainTest {
             write.equals(PUT) ? Result.Reason.READ_ONLY : null,
             refused == null ? null : refused.reason());
       }
+    }
   }
 
   @Test
