@@ -45,7 +45,6 @@ final class RedisRunTest {
     "SKIP_REDIS_WAKE_UP, no worker waits",
     "LOSE_UNDELIVERED_POP, a popped job reaches a worker",
     "ABANDON_REDIS_COMMIT, a large batch is atomic|a collection is damaged",
-    "SKIP_REDIS_FENCE, runs once|reaches a worker|is damaged|is atomic|cannot be finished",
     "SKIP_REDIS_READ_CHECK, the shared counter is linearizable",
     "TRUST_REDIS_CACHE, the shared counter is linearizable",
     "REORDER_REDIS_PIPELINE, in order|reordered|keeps its acknowledged"

@@ -1,6 +1,7 @@
 package dev.gamut.simulation.redis;
 
 import static dev.gamut.simulation.redis.RedisScenario.SECOND;
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -9,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.model.Cutover;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableCopy;
@@ -270,5 +272,30 @@ final class RedisScenariosTest {
           it.await(() -> !events.isEmpty());
           assertHas("+switch-master mymaster n" + leader.host.self().value(), events.getFirst());
         });
+  }
+
+  @Test
+  void aMissingFenceIsDetected() {
+    assertDetected(
+        Defect.SKIP_REDIS_FENCE,
+        "a command runs once",
+        30,
+        seed -> RedisScenario.run(it -> pauseDuringWrite(it, seed * 25_000)));
+  }
+
+  /// The paused leader resumes with a write that its successor has executed meanwhile.
+  private static void pauseDuringWrite(RedisScenario it, long delayNanos) {
+    Gateway leader = it.leader();
+    Gateway node = it.after(leader);
+    assertEquals("OK", node.ask("set", "key", "first"));
+    it.world.runFor(SECOND);
+    Sent resent = node.send("set", "key", "second");
+    it.world.runFor(delayNanos);
+    leader.machine().pause(10 * SECOND);
+    assertEquals("OK", resent.received());
+    assertEquals("OK", node.ask("set", "key", "third"));
+    leader.machine().resume();
+    it.world.runFor(3 * SECOND);
+    assertEquals("third", node.ask("get", "key"), "a command runs once");
   }
 }
