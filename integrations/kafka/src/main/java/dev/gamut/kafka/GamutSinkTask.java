@@ -33,6 +33,8 @@ public final class GamutSinkTask extends SinkTask {
   /// After this time without progress, Kafka Connect polls the broker and redelivers the batch.
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
+  private static final int REPORT_ATTEMPTS = 3;
+
   private @Nullable SinkConfig config;
   private @Nullable Gamut gamut;
 
@@ -125,27 +127,43 @@ public final class GamutSinkTask extends SinkTask {
       } else if (reporter == null) {
         LOG.warn("skipping {}", bad.error().getMessage());
       } else {
-        reports.add(reporter.report(bad.record(), bad.error()));
+        reports.add(send(reporter, bad));
       }
     }
-    // Kafka Connect ignores a report that has already failed when it is returned.
+
     for (int i = 0; i < reports.size(); i++) {
       await(reports.get(i), records.get(i));
     }
+  }
+
+  /// Kafka Connect returns success for a write to the queue that has already ended, even if the
+  /// producer has rejected it without contacting a broker. A write that is sent is almost always
+  /// still pending, so one that repeatedly is not has been rejected.
+  private Future<Void> send(ErrantRecordReporter reporter, BadRecord bad) {
+    for (int attempt = 0; attempt < REPORT_ATTEMPTS; attempt++) {
+      Future<Void> report = reporter.report(bad.record(), bad.error());
+      if (!report.isDone() || !requireNonNull(config).hasDeadLetterQueue()) {
+        return report;
+      }
+      await(report, bad);
+    }
+    throw notAccepted(bad, null);
+  }
+
+  private static ConnectException notAccepted(BadRecord bad, @Nullable Throwable cause) {
+    return new ConnectException(
+        "the dead letter queue did not accept "
+            + bad.error().getMessage()
+            + ". The worker's log has the cause. Check the privileges on the queue's topic, its"
+            + " max.message.bytes and producer.override.max.request.size, and restart the task.",
+        cause);
   }
 
   private static void await(Future<Void> report, BadRecord bad) {
     try {
       report.get();
     } catch (ExecutionException e) {
-      throw new ConnectException(
-          "the dead letter queue did not accept "
-              + bad.error().getMessage()
-              + " ("
-              + e.getCause()
-              + "). Check the privileges on its topic, the topic's max.message.bytes and"
-              + " producer.override.max.request.size, and restart the task.",
-          e);
+      throw notAccepted(bad, e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new RetriableException("interrupted while writing to the dead letter queue", e);

@@ -45,4 +45,8 @@ final class SinkConfig extends ConnectionConfig {
   boolean toleratesErrors() {
     return "all".equalsIgnoreCase(originalsStrings().get("errors.tolerance"));
   }
+
+  boolean hasDeadLetterQueue() {
+    return !originalsStrings().getOrDefault("errors.deadletterqueue.topic.name", "").isBlank();
+  }
 }

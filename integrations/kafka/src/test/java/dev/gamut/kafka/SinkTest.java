@@ -61,11 +61,13 @@ final class SinkTest {
         table,
         format,
         tolerance,
+        "",
         (record, error) ->
             CompletableFuture.runAsync(() -> deadLetters.add(record.kafkaOffset()), Runnable::run));
   }
 
-  private void put(String table, String format, String tolerance, ErrantRecordReporter reporter) {
+  private void put(
+      String table, String format, String tolerance, String queue, ErrantRecordReporter reporter) {
     GamutSinkTask task = new GamutSinkTask();
     task.initialize(SourceWorker.context(SinkTaskContext.class, "errantRecordReporter", reporter));
     task.start(
@@ -77,7 +79,9 @@ final class SinkTest {
             "value.format",
             format,
             "errors.tolerance",
-            tolerance));
+            tolerance,
+            "errors.deadletterqueue.topic.name",
+            queue));
     try {
       task.put(records);
     } finally {
@@ -193,12 +197,19 @@ final class SinkTest {
   void aRecordThatTheDeadLetterQueueRejectsFailsTheTask() {
     GAMUT.createTable(TableSpec.consensus("rejected").withPartitions(1));
     add("a", "x".repeat(2 << 20));
-    ErrantRecordReporter reporter =
-        (record, error) -> CompletableFuture.failedFuture(new RecordTooLargeException());
-    ConnectException failure =
-        assertThrows(ConnectException.class, () -> put("rejected", "auto", "all", reporter));
-    assertEquals(ConnectException.class, failure.getClass());
-    assertTrue(String.valueOf(failure.getMessage()).contains("did not accept offset 0 of topic-0"));
+    List<ErrantRecordReporter> reporters =
+        List.of(
+            (record, error) -> CompletableFuture.failedFuture(new RecordTooLargeException()),
+            // Kafka Connect's result if the producer rejects the record before sending it.
+            (record, error) -> CompletableFuture.completedFuture(null));
+    for (ErrantRecordReporter reporter : reporters) {
+      ConnectException failure =
+          assertThrows(
+              ConnectException.class, () -> put("rejected", "auto", "all", "dead", reporter));
+      assertEquals(ConnectException.class, failure.getClass());
+      assertTrue(
+          String.valueOf(failure.getMessage()).contains("did not accept offset 0 of topic-0"));
+    }
   }
 
   @Test
