@@ -58,11 +58,20 @@ public final class Replies {
       var _ = Thread.interrupted();
       throw (InterruptedException) new InterruptedException(message).initCause(failure);
     }
-    return refused(failure.refusal(), message);
+    return failure instanceof GamutException.ClusterReplacedException
+        ? clusterReplaced(message)
+        : refused(failure.refusal(), message);
   }
 
   static CommandException failed(Failure failure) {
-    return refused(failure.reason().refusal(), failure.message());
+    return failure.reason() == Failure.Reason.CLUSTER_REPLACED
+        ? clusterReplaced(failure.message())
+        : refused(failure.reason().refusal(), failure.message());
+  }
+
+  /// Has no refusal, because a diagnosis would replace the cause with an outage.
+  private static CommandException clusterReplaced(String message) {
+    return CommandException.unavailable(message, "");
   }
 
   private static CommandException refused(Refusal refusal, String message) {

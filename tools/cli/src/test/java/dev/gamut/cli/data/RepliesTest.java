@@ -1,6 +1,7 @@
 package dev.gamut.cli.data;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.item.ItemFields;
@@ -49,5 +50,13 @@ final class RepliesTest {
     Map<String, Object> fields = new LinkedHashMap<>();
     ItemFields.put(fields, value);
     return Json.write(fields);
+  }
+
+  @Test
+  void aReplacedClusterIsNotDiagnosedAsAnOutage() {
+    CommandException failure =
+        Replies.failed(new Failure(Failure.Reason.CLUSTER_REPLACED, "another cluster"));
+    assertEquals(ExitCode.UNAVAILABLE, failure.exit());
+    assertNull(failure.refusal());
   }
 }
