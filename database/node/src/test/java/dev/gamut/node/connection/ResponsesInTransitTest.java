@@ -30,7 +30,6 @@ import dev.gamut.wire.Result;
 import dev.gamut.world.Connection;
 import dev.gamut.world.Loop;
 import dev.gamut.world.StepLoop;
-import io.micrometer.core.instrument.Timer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

@@ -34,7 +34,7 @@ final class AddressProbe {
     }
     return CommandException.unavailable(
         "cannot reach any node: " + String.join("; ", found),
-        "Check that a node is running and that --server is the HOST:PORT of its client port (7400"
+        "Check that a node is running and that --server is the HOST:PORT of its native port (7400"
             + " for the first node of a local cluster).");
   }
 
@@ -65,12 +65,12 @@ final class AddressProbe {
       try {
         return switch (connection.getResponseCode()) {
           case HttpURLConnection.HTTP_OK -> httpPort(address, connection.getInputStream());
-          // No HTTP, as on a node's client port.
+          // No HTTP, as on a node's native port.
           case -1 ->
               address
                   + " responds, but has no cluster information: the node is busy or waiting for"
                   + " other nodes; see its log";
-          default -> address + " is an HTTP server, not a node's client port";
+          default -> address + " is an HTTP server, not a node's native port";
         };
       } finally {
         connection.disconnect();
@@ -94,6 +94,6 @@ final class AddressProbe {
             .matcher(status);
     return address
         + " is a node's HTTP port"
-        + (node.find() ? "; its client port is " + node.group(1) : "");
+        + (node.find() ? "; its native port is " + node.group(1) : "");
   }
 }

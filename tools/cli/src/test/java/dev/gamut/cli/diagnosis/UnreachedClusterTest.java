@@ -51,7 +51,7 @@ final class UnreachedClusterTest {
       String http = cluster.httpAddresses().getFirst();
       Run run = Run.gamut("get", "cities", "a", "--server", http, "--timeout", "2");
       assertEquals(ExitCode.UNAVAILABLE.code(), run.exit());
-      String right = "is a node's HTTP port; its client port is ";
+      String right = "is a node's HTTP port; its native port is ";
       assertTrue(run.err().contains(right + cluster.addresses().getFirst()), run.err());
     }
   }

@@ -5,8 +5,8 @@ import dev.gamut.protocol.raft.message.RaftMessage;
 /// Tracks whether a follower's log has what its leader has committed. A lagging follower is of no
 /// use to a majority, however promptly it answers heartbeats.
 ///
-/// It measures in rounds (Raft §4.2.1). A round ends when the follower has the commit index that
-/// it heard at the round's start. A short round shows that little is left, even under load.
+/// It measures in rounds (Raft §4.2.1). A round ends when the follower has the commit index that it
+/// heard at the round's start. A short round shows that little is left, even under load.
 final class FollowerLag {
   private static final long SHORT_ROUND_NANOS = 2_000_000_000L;
 
