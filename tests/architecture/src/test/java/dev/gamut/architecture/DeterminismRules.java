@@ -76,9 +76,10 @@ final class DeterminismRules {
           .and(DescribedPredicate.not(HARMLESS))
           .as("reach the outside world");
 
-  /// Where a loop and the journal's worker meet: the one hand-off between threads on a write's
-  /// path. Each has a test of its own for that.
-  private static final Set<String> HAND_OFFS = Set.of("dev.gamut.storage.journal.Journal");
+  /// The classes that threads share: where a loop and the journal's worker meet, and the count of
+  /// the responses between loops. Each has a concurrency test of its own.
+  private static final Set<String> HAND_OFFS =
+      Set.of("dev.gamut.storage.journal.Journal", "dev.gamut.node.connection.ResponsesInTransit");
 
   /// Has threads, of which one works at a time: what they do happens in one order.
   private static final String BATON = "dev.gamut.world.BatonSteps";

@@ -33,6 +33,8 @@ import dev.gamut.world.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 
 /// Reads that another loop answers while the connection's loop is busy.
@@ -158,5 +160,26 @@ final class ResponsesInTransitTest implements ClientConnections.ConnectionHost, 
   @Override
   public String remote() {
     return "test";
+  }
+
+  @Test
+  void concurrentLoopsLeaveTheCountExact() {
+    ResponsesInTransit shared = new ResponsesInTransit(2);
+    Runnable loop =
+        () -> {
+          for (int i = 0; i < 100_000; i++) {
+            if (shared.tryAcquire(1)) {
+              shared.release(1);
+            }
+          }
+        };
+    try (ExecutorService loops = Executors.newFixedThreadPool(4)) {
+      for (int i = 0; i < 4; i++) {
+        loops.execute(loop);
+      }
+    }
+    assertEquals(
+        List.of(true, true, false),
+        List.of(shared.tryAcquire(1), shared.tryAcquire(1), shared.tryAcquire(1)));
   }
 }

@@ -36,10 +36,10 @@ import picocli.CommandLine.Option;
       "Run a bank and a shop on real nodes under faults, and verify the results.",
       "",
       "Starts a temporary three-node cluster and uses it through the Java client, HTTP, gRPC and"
-          + " the Redis protocol. Meanwhile nodes are killed, paused, partitioned, wiped, added and removed, and"
-          + " tables are converted, backed up and restored. Acknowledged writes must be present"
-          + " exactly once, rejected writes must be absent, histories must pass the checkers, and"
-          + " restored backups must balance.",
+          + " the Redis protocol. Meanwhile nodes are killed, paused, partitioned, wiped, added and"
+          + " removed, and tables are converted, backed up and restored. Acknowledged writes must"
+          + " be present exactly once, rejected writes must be absent, histories must pass the"
+          + " checkers, and restored backups must balance.",
       "",
       "The test runs in rounds of a few minutes, each of which performs every action. It stops"
           + " after the first round with a violation, and then keeps the data, logs and histories."
@@ -105,7 +105,8 @@ public final class FaultTestCommand implements Callable<Integer> {
       names = "--data-size",
       paramLabel = "MEBIBYTES",
       description =
-          "The amount of bulk data that each round loads, of which every node stores a copy. A node has "
+          "The amount of bulk data that each round loads, of which every node stores a copy. A node"
+              + " has "
               + TestCluster.MEMORY_MEBIBYTES
               + " MiB of memory. Default: 2.")
   private int dataMebibytes = 2;

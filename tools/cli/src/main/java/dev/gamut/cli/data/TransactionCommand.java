@@ -44,9 +44,9 @@ import picocli.CommandLine.Parameters;
       "    {\"table\": \"orders\", \"key\": \"o1\", \"ifAbsent\": true,",
       "     \"document\": {\"article\": \"tv\", \"buyer\": \"ann\"}}]}",
       "",
-      "Exit codes: 0 committed; 1 a condition or bound failed, or a table was not found; 2 the"
-          + " file is not a valid transaction, or a size limit is exceeded; 3 the outcome is unknown (all writes were applied,"
-          + " or none); 4 not applied, for example because of contention."
+      "Exit codes: 0 committed; 1 a condition or bound failed, or a table was not found; 2 the file"
+          + " is not a valid transaction, or a size limit is exceeded; 3 the outcome is unknown"
+          + " (all writes were applied, or none); 4 not applied, for example because of contention."
     })
 public final class TransactionCommand extends DataCommand {
   @Parameters(

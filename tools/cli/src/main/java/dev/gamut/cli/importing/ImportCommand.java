@@ -228,7 +228,8 @@ public final class ImportCommand extends DataCommand.OfTable {
   private static String soFar(ImportRun run, RedisCollections writer) {
     if (writer.hasCollections()) {
       return Text.format(
-          "%,d records were written, so large Redis collections may be incomplete. Import the file again into a new table.",
+          "%,d records were written, so large Redis collections may be incomplete. Import the file"
+              + " again into a new table.",
           run.written());
     }
     return Text.format(
