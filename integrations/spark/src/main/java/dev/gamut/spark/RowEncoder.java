@@ -28,6 +28,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.InternalRow;
@@ -59,6 +60,10 @@ import org.jspecify.annotations.Nullable;
 final class RowEncoder {
   private final StructType schema;
   private final Map<String, Integer> keyColumns = new HashMap<>();
+
+  /// The positions of Base64 flags, by the name of their key column, which the DataFrame lacks.
+  private final Map<String, Integer> orphanedFlags = new TreeMap<>();
+
   private final @Nullable List<String> jsonColumns;
   private final Set<String> stringPaths = new HashSet<>();
   private final List<String> unlistedJsonPaths = new ArrayList<>();
@@ -86,6 +91,11 @@ final class RowEncoder {
     // A flag describes the column that it was read with, and no other column that is used as a key.
     keyColumns.put("_key_is_base64", names.indexOf(options.keyColumn() + "_is_base64"));
     keyColumns.put("_sort_is_base64", names.indexOf(sort + "_is_base64"));
+    for (String part : List.of("_key", "_sort")) {
+      if (!names.contains(part) && names.contains(part + "_is_base64")) {
+        orphanedFlags.put(part, names.indexOf(part + "_is_base64"));
+      }
+    }
     document = struct(schema, "");
     for (String path : jsonColumns == null ? List.<String>of() : jsonColumns) {
       Invariant.require(
@@ -123,6 +133,15 @@ final class RowEncoder {
   }
 
   Upserts.Write encode(InternalRow row) {
+    // The column may have been renamed, and its Base64 text would become the key.
+    orphanedFlags.forEach(
+        (part, flag) ->
+            Invariant.require(
+                !Boolean.TRUE.equals(column(row, flag)),
+                "%1$s_is_base64 is true in a row, but the DataFrame has no column %1$s; keep the"
+                    + " name %1$s to write the binary key, or drop %1$s_is_base64 to write the key"
+                    + " columns as they are",
+                part));
     Key key = new Key(keyPart(row, "_key"), keyPart(row, "_sort"));
     Invariant.require(
         !key.partitionKey().isEmpty(),
@@ -136,7 +155,10 @@ final class RowEncoder {
   }
 
   private @Nullable Object column(InternalRow row, String name) {
-    int index = keyColumns.getOrDefault(name, -1);
+    return column(row, keyColumns.getOrDefault(name, -1));
+  }
+
+  private @Nullable Object column(InternalRow row, int index) {
     return index < 0 || row.isNullAt(index)
         ? null
         : row.get(index, schema.fields()[index].dataType());
