@@ -148,6 +148,14 @@ class Checks:
         by_customer = self.db.create_table("by-customer", partitions=1)
         self.write(frame, "by-customer", keyColumn="customer", sortColumn="region")
         expect([item.key for item in by_customer.scan()], [("john", "east")], "the new key")
+        expect_failure(
+            "drop _key_is_base64",
+            lambda: self.write(frame.withColumnRenamed("_key", "id"), "binary", keyColumn="id"),
+        )
+        expect_failure(
+            "drop _sort_is_base64",
+            lambda: self.write(frame.withColumnRenamed("_sort", "at"), "binary", sortColumn="at"),
+        )
 
     def inserts(self):
         table = self.db.create_table("inserted", partitions=1)
@@ -255,6 +263,8 @@ class Checks:
         expect(reader.load("typed").count(), 3, "rows with the new token")
 
     def rebuilt_cluster(self):
+        self.testbed.gamut("table", "create", "fresh", "--partitions", 1)
+        expect(self.reader().option("snapshot", "daily").load("fresh").count(), 0, "rows")
         self.testbed.gamut("down", "--wipe")
         port = self.testbed.native[0].split(":")[1]
         self.testbed.gamut("up", "--secure", "--port", port)
@@ -265,6 +275,8 @@ class Checks:
         self.testbed.gamut("table", "create", "fresh", "--partitions", 1)
         self.write(self.spark.range(5), "fresh", keyColumn="id")
         expect(self.reader().load("fresh").count(), 5, "rows in the rebuilt cluster")
+        named = self.reader().option("snapshot", "daily").load("fresh")
+        expect(named.count(), 5, "rows in a snapshot with the name of one of the lost cluster")
 
     def sum_while_killing(self, worker):
         accounts = EXAMPLE["load_accounts"](self.spark, **self.options)

@@ -49,6 +49,10 @@ final class LeasedSnapshot {
             open.options.connection().equals(options.connection()),
             "snapshot %s was taken with other connection options; use the same ones",
             options.snapshotName());
+        if (!open.options.cluster().equals(options.cluster())) {
+          // The cluster was rebuilt at the same addresses.
+          continue;
+        }
         Invariant.require(
             open.snapshot.tables().contains(options.table()),
             "snapshot %s has only the tables %s; list %s in snapshotTables when you first load it",
