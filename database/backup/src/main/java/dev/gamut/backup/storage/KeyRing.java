@@ -81,34 +81,35 @@ public final class KeyRing {
             "Restore that file from a copy. The backups cannot be decrypted without it.");
   }
 
-  /// Makes `next` the only secret of a repository, and adds a data key for all later writes. If
-  /// only `next` unlocks it, an earlier run has done that.
+  /// Makes `next` the only secret of a repository, and adds a data key for all later writes.
   ///
   /// @param storage without encryption
-  /// @throws BackupException if neither secret unlocks it, or a third one may still do so
+  /// @throws BackupException if `current` does not unlock it, or a third secret may still do so
   public static void rotate(BackupStorage storage, Secret current, Secret next) throws IOException {
     if (files(storage).isEmpty()) {
       throw EncryptedStorage.notEncrypted(storage);
     }
     KeyRing ring = new KeyRing();
     List<String> damaged = ring.readAll(storage, current);
-    boolean isRotated = ring.keys.isEmpty();
+    boolean isLocked = ring.keys.isEmpty();
     // An interrupted rotation has left a file for the new secret.
     var _ = ring.readAll(storage, next);
     if (ring.keys.isEmpty()) {
       throw locked(storage, current, damaged);
     }
-    List<String> own = ring.files;
-    if (!isRotated || ring.files.size() > 1) {
-      ring.addKey(ring.current().naming());
-      own = List.of(ring.write(storage, next));
-      for (String file : ring.files) {
-        storage.delete(file);
-      }
+    if (isLocked) {
+      // An earlier run may have stopped before its deletions were durable.
+      storage.sync(Layout.KEYS);
+      throw unchanged(storage, current, next);
+    }
+    ring.addKey(ring.current().naming());
+    String own = ring.write(storage, next);
+    for (String file : ring.files) {
+      storage.delete(file);
     }
     storage.sync(Layout.KEYS);
     List<String> others = new ArrayList<>(files(storage));
-    others.removeAll(own);
+    others.remove(own);
     if (!others.isEmpty()) {
       throw BackupException.refused(
           Text.format(
@@ -118,6 +119,26 @@ public final class KeyRing {
           "Run the command again with that key as --key-file. If the key is lost, move the file out"
               + " of the location, and delete it once `gamut backup check --all` has passed.");
     }
+  }
+
+  /// A repeated rotation cannot be told from swapped secrets, after which an operator who is told
+  /// of success would destroy the only one that works.
+  private static BackupException unchanged(BackupStorage storage, Secret current, Secret next)
+      throws IOException {
+    String text =
+        Text.format(
+            "nothing was changed: %s opens %s, and %s does not", next, storage.location(), current);
+    String remedy =
+        Text.format(
+            "Keep %s. Either an earlier run has finished the rotation, or --key-file and"
+                + " --new-key-file are swapped.",
+            next);
+    List<String> files = files(storage);
+    if (files.size() > 1) {
+      text += "; an unfinished rotation has left several key files: " + String.join(", ", files);
+      remedy += " To leave only one file, run the command with each working key as --key-file.";
+    }
+    return BackupException.refused(text, remedy);
   }
 
   DataKey current() {

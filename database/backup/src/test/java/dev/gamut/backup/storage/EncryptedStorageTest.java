@@ -145,11 +145,20 @@ final class EncryptedStorageTest {
   }
 
   @Test
-  void repeatingAFinishedRotationChangesNothing() throws IOException {
+  void aRotationWithSwappedKeysFailsAndNamesTheKeyThatWorks() throws IOException {
+    open(OLD).write(FIRST, TEXT);
+    List<String> files = KeyRing.files(plain);
+    assertRejected("nothing was changed: OLD opens", () -> KeyRing.rotate(plain, NEW, OLD));
+    assertEquals(files, KeyRing.files(plain));
+    assertArrayEquals(TEXT, open(OLD).read(FIRST));
+  }
+
+  @Test
+  void repeatingAFinishedRotationFailsAndChangesNothing() throws IOException {
     open(OLD).write(FIRST, TEXT);
     KeyRing.rotate(plain, OLD, NEW);
     List<String> files = KeyRing.files(plain);
-    KeyRing.rotate(plain, OLD, NEW);
+    assertRejected("nothing was changed: NEW opens", () -> KeyRing.rotate(plain, OLD, NEW));
     assertEquals(files, KeyRing.files(plain));
   }
 }

@@ -95,8 +95,9 @@ final class KeyCommand implements Runnable {
         "Example:",
         "  gamut backup key rotate s3://bucket/gamut --key-file old.key --new-key-file new.key",
         "",
-        "Exit codes: 0 rotated; 1 the key is wrong, the location is not encrypted, or a third key"
-            + " may still open it; 2 usage; 4 the location cannot be written: run it again."
+        "Exit codes: 0 rotated; 1 the current key is wrong or already replaced, the location is not"
+            + " encrypted, or a third key may still open it; 2 usage; 4 the location cannot be"
+            + " written: run it again."
       })
   static final class Rotate implements Callable<Integer> {
     @Mixin private OutputOptions output = new OutputOptions();
