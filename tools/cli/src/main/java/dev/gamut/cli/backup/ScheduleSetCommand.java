@@ -116,7 +116,7 @@ final class ScheduleSetCommand extends DataCommand {
       ScheduleCommand.change(client, connection, new BackupChange.SetSchedule(previous));
       throw CommandException.refused(
           first.node() + " cannot run the schedule: " + first.error(),
-          (previous == null ? "No schedule is set." : "The previous schedule stays in effect.")
+          describeRollback(previous)
               + " Nodes use their own files, and the environment with which they were started.");
     }
     if (waits) {
@@ -134,6 +134,16 @@ final class ScheduleSetCommand extends DataCommand {
     }
     ScheduleCommand.print(output, state);
     return waits && !state.status().error().isEmpty() ? ExitCode.UNAVAILABLE : ExitCode.DONE;
+  }
+
+  private static String describeRollback(@Nullable BackupSchedule previous) {
+    if (previous == null) {
+      return "No schedule is set.";
+    }
+    return previous.isContinuous()
+        ? "The previous schedule stays in effect, and starts a new base backup, which reads every"
+            + " chunk that it reuses."
+        : "The previous schedule stays in effect.";
   }
 
   private BackupSchedule schedule() {

@@ -241,6 +241,18 @@ final class ScheduleTest {
   }
 
   @Test
+  void aRejectedScheduleReportsThatThePreviousOneStartsANewBaseBackup() {
+    try (RestoreFixture fixture = new RestoreFixture(EmbeddedConfig.inMemory())) {
+      fixture.run("backup", "schedule", "set", "--to", path("a"), "--continuous");
+      Run run =
+          fixture.attempt(
+              "backup", "schedule", "set", "--to", path("b"), "--key-file", path("key"));
+      assertEquals(1, run.exit(), run.err());
+      assertTrue(run.err().contains("starts a new base backup"), run.err());
+    }
+  }
+
+  @Test
   void anIncrementalBackupReadsOnlyTheChangedItemsAndRestoresAll() throws IOException {
     String location = path("backups");
     Path file = directory.resolve("items.jsonl");
