@@ -101,7 +101,8 @@ public final class TransactionLocks {
     holders.add(holder);
   }
 
-  private boolean isAllLocked() {
+  /// Returns whether the table is locked for a cutover. A replaced table stays locked.
+  public boolean isAllLocked() {
     return ofAll != null && !gone.contains(ofAll);
   }
 

@@ -6,11 +6,14 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.CopyCall;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
@@ -22,10 +25,14 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.RestoreStep;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Retries of writes that their callers number, as over HTTP and gRPC.
 final class NumberedRetriesTest {
@@ -46,9 +53,13 @@ final class NumberedRetriesTest {
     return new Call.Update(table, Key.of("k"), Change.add(1), new Condition.Always(), TERMS);
   }
 
-  private Reply send(Call write, long number, AttemptAge age) {
+  private Call named(Call write, long number, AttemptAge age) {
     OperationId id = new OperationId(client.client(), number, 1, client.expires());
-    return cluster.call(new Call.Named(write, id, age));
+    return new Call.Named(write, id, age);
+  }
+
+  private Reply send(Call write, long number, AttemptAge age) {
+    return cluster.call(named(write, number, age));
   }
 
   private Reply send(Call write, long number) {
@@ -96,6 +107,45 @@ final class NumberedRetriesTest {
     assertEquals(Refusal.TRANSACTION_CONFLICT, refusal(send(TRANSFER, 1)));
     assertEquals(Refusal.TRANSACTION_CONFLICT, refusal(retry(TRANSFER, 1)));
     assertNull(cluster.read("a", "k"));
+  }
+
+  /// A transaction that has read its key collides with the table lock immediately. Others wait.
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void aTransactionThatMeetsACutoverHasOneOutcome(boolean isSingleLeader, boolean hasRead) {
+    TableSpec home = isSingleLeader ? TableSpec.singleLeader("c") : TableSpec.consensus("c");
+    cluster.create(home.withPartitions(1).withReplicas(3));
+    cluster.create(spec("d"));
+    Condition read = hasRead ? new Condition.Absent() : new Condition.Always();
+    Call transfer =
+        new Call.Transact(
+            List.of(new Call.Part("c", Key.of("k"), read, add("c")), Call.Part.of(add("d"))),
+            TERMS);
+    List<Reply> replies = submitAfterHandover(named(transfer, 1, AttemptAge.first(0)));
+    cluster.setWorkerRoundTrip(SECOND / 50);
+    cluster.convert(home.withPartitions(2).withReplicas(3));
+    assertTrue(cluster.holdsWithin(() -> !replies.isEmpty(), 20));
+
+    Outcome later = outcome(send(transfer, 1));
+    assertInstanceOf(Outcome.Applied.class, later);
+    assertEquals(later, outcome(replies.getFirst()));
+    assertEquals("1", cluster.read("c", "k"));
+    assertEquals("1", cluster.read("d", "k"));
+  }
+
+  /// Submits a call when the table is locked and its copy has received the last outcomes.
+  private List<Reply> submitAfterHandover(Call call) {
+    List<Reply> replies = new ArrayList<>();
+    cluster.workerReplies =
+        (step, reply) -> {
+          if (step instanceof TableBoundCall(_, CopyCall.AskOfCopy of)
+              && of.request() instanceof CopyRequest.Open) {
+            cluster.workerReplies = (_, later) -> later;
+            cluster.client.submit(call, replies::add);
+          }
+          return reply;
+        };
+    return replies;
   }
 
   @Test

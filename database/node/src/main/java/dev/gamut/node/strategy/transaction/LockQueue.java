@@ -109,6 +109,10 @@ public final class LockQueue {
     return reads;
   }
 
+  boolean isReplaced() {
+    return isReplaced;
+  }
+
   boolean isEmpty() {
     return writes.isEmpty() && turns.isEmpty();
   }

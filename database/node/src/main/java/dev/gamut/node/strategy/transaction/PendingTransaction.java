@@ -51,6 +51,10 @@ final class PendingTransaction {
       Result.Refused.of(
           Result.Reason.STALE_EPOCH, "the replica was closed before it decided the transaction");
 
+  private static final Result.Refused IN_CUTOVER =
+      Result.Refused.forNow(
+          Result.Reason.RECOVERING, "the table is locked for the cutover of an online migration");
+
   private final TransactionCoordinator home;
   private final List<NodeCall> callers = new ArrayList<>();
   private final NodeCall first;
@@ -383,9 +387,7 @@ final class PendingTransaction {
   }
 
   private void settled(Result result, @Nullable Receipt receipt) {
-    // The next retry adopts the id of the stored outcome, and receives that outcome.
-    boolean needsRetry = isReused(result) && isDecidedInOtherFormat();
-    end(needsRetry ? TransactionCoordinator.LEADER_CHANGED : result, receipt);
+    end(forCallers(result), receipt);
     boolean isOpen =
         result instanceof Result.Written(Outcome.Unknown(Outcome.Cause cause)) && !cause.isFinal();
     if (isOpen) {
@@ -396,6 +398,23 @@ final class PendingTransaction {
     participants.remove(home.partition());
     // A stored outcome may be that of an earlier attempt, with other participants.
     home.settled(id, participants, isCommitted(result) && home.state.mayAwaitCommit(id));
+  }
+
+  /// Replaces a result that is not the last word on the operation id with one that causes a retry.
+  private Result forCallers(Result result) {
+    if (isReused(result) && isDecidedInOtherFormat()) {
+      // The next retry adopts the id of the stored outcome, and receives that outcome.
+      return TransactionCoordinator.LEADER_CHANGED;
+    }
+    if (!(result instanceof Result.Written(Outcome.Aborted _))) {
+      return result;
+    }
+    // The copy may have taken over the outcomes before this abort, and may commit another attempt,
+    // or have done so. If the cutover is canceled, the retry receives the stored abort.
+    if (home.queue.isReplaced()) {
+      return Refusals.REPLACED;
+    }
+    return home.state.locks().isAllLocked() ? IN_CUTOVER : result;
   }
 
   private static boolean isCommitted(Result result) {
