@@ -27,4 +27,9 @@ public record AttemptAge(boolean isFirst, long nanos) {
   public static AttemptAge repeated(long nanos) {
     return new AttemptAge(false, nanos);
   }
+
+  /// Returns this age after more time has passed. An unknown age remains unknown.
+  public AttemptAge plus(long elapsedNanos) {
+    return new AttemptAge(isFirst, Math.min(nanos + elapsedNanos, Attempts.AGE_UNKNOWN));
+  }
 }

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.CopyCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
@@ -24,6 +25,8 @@ import dev.gamut.model.Refusal;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.RestoreStep;
@@ -146,6 +149,32 @@ final class NumberedRetriesTest {
           return reply;
         };
     return replies;
+  }
+
+  @Test
+  void aRetryThatWaitsInTheGatewayIsNotAppliedToANewTableWithTheSameName() {
+    assertInstanceOf(Outcome.Changed.class, outcome(send(add("b"), 1)));
+    ProgramClient second =
+        new ProgramClient(
+            cluster.world, "gateway", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
+    SimulatedMachine gateway = second.machine();
+    NetworkPartition cut =
+        cluster
+            .world
+            .network()
+            .partition(
+                List.of(gateway),
+                cluster.world.machines().stream().filter(each -> each != gateway).toList());
+    List<Reply> replies = new ArrayList<>();
+    AttemptAge age = AttemptAge.repeated(cluster.world.nowNanos() - sentNanos);
+    second.submit(named(add("b"), 1, age), replies::add);
+    rename("b", "c");
+    cluster.create(spec("b"));
+    cluster.world.runFor(4 * SECOND);
+    cluster.world.network().mend(cut);
+    assertTrue(cluster.holdsWithin(() -> !replies.isEmpty(), 20));
+    assertNull(cluster.read("b", "k"));
+    assertInstanceOf(Outcome.Unknown.class, outcome(replies.getFirst()));
   }
 
   @Test

@@ -131,7 +131,7 @@ final class ItemCalls {
 
   private void write(Asked asked, Call write, TableView table, Call.@Nullable Named name) {
     // Each item of a batch comes here again, and has its own reply.
-    if (name != null && !(write instanceof Call.PutMany) && repeated.predatesTable(name)) {
+    if (name != null && !(write instanceof Call.PutMany) && repeated.predatesTable(asked, name)) {
       asked.answer(RepeatedWrite.UNKNOWN);
       return;
     }
@@ -252,21 +252,22 @@ final class ItemCalls {
       spec = spec.statedAs(RequestShape.of(write, Level.OF_TABLE, terms.quorum()).undated());
     }
     OperationId id = name == null ? null : name.operation();
-    submit(asked, spec.named(id, age(table, name)).until(asked.cancellation()));
+    submit(asked, spec.named(id, age(asked, table, name)).until(asked.cancellation()));
   }
 
   /// What replicas are told of earlier attempts. What this client names itself nobody else repeats.
   /// Those of counters have to know it; others without one order of writes look further for a write
   /// that they do not know when its caller says that it was sent before.
-  private static @Nullable AttemptAge age(TableView table, Call.@Nullable Named name) {
+  private @Nullable AttemptAge age(Asked asked, TableView table, Call.@Nullable Named name) {
     TableSpec spec = table.table().spec();
     if (spec.quorums().conflict() == ConflictPolicy.COUNTER) {
-      return name == null ? AttemptAge.first(0) : name.age();
+      return name == null ? AttemptAge.first(0) : repeated.age(asked, name);
     }
     if (name == null || spec.strategy().ordersWrites()) {
       return null;
     }
-    return name.age().isFirst() || name.age().equals(AttemptAge.UNKNOWN) ? null : name.age();
+    AttemptAge age = repeated.age(asked, name);
+    return age.isFirst() || age.equals(AttemptAge.UNKNOWN) ? null : age;
   }
 
   private static List<Call> puts(Call.PutMany many, Call.@Nullable Named name) {

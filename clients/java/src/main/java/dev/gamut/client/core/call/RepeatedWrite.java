@@ -42,14 +42,22 @@ final class RepeatedWrite {
     this.dispatcher = dispatcher;
   }
 
+  /// Returns the present age of a write. Its caller stated the age when it submitted the call,
+  /// which may since have waited for the catalog or for another table.
+  AttemptAge age(ClientCore.Asked asked, Call.Named named) {
+    long submittedNanos = asked.deadlineNanos() - asked.call().timeoutNanos();
+    return named.age().plus(Math.max(0, dispatcher.now() - submittedNanos));
+  }
+
   /// Returns whether an earlier attempt may have reached another table with the name of one of the
   /// write's tables: one that was renamed since, or whose backup was restored.
-  boolean predatesTable(Call.Named named) {
-    if (!isRetry(named.age())) {
+  boolean predatesTable(ClientCore.Asked asked, Call.Named named) {
+    AttemptAge age = age(asked, named);
+    if (!isRetry(age)) {
       return false;
     }
     Catalog catalog = requireNonNull(dispatcher.catalog().view()).catalog();
-    long earliestMillis = Math.max(0, sentMillis(named.age()) - MARGIN_MILLIS);
+    long earliestMillis = Math.max(0, sentMillis(age) - MARGIN_MILLIS);
     Stream<String> names =
         named.write() instanceof Call.Transact transact
             ? transact.parts().stream().map(Call.Part::table).distinct()
@@ -80,7 +88,7 @@ final class RepeatedWrite {
 
   /// Answers a write that the table before this one may have taken, and lets all others go on.
   void lookUp(ClientCore.Asked asked, Call.Named named, TableView table, Runnable otherwise) {
-    AttemptAge age = named.age();
+    AttemptAge age = age(asked, named);
     TableSpec spec = table.table().spec();
     if (!isRetry(age)
         || !(named.write() instanceof Call.ItemWrite write)
