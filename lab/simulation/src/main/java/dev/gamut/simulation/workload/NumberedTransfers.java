@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// [TableConverter] converts their tables. Now and then it reuses an id for a different request.
 ///
 /// Each request adds 1 to keys that no other request uses. So a retry is never refused as a reused
-/// id, a different request is never acknowledged, and in the end the keys of a request hold either
-/// all 1 or all nothing.
+/// id, a request is never reported as both committed and aborted, a different request is never
+/// acknowledged, and in the end the keys of a request hold either all 1 or all nothing.
 final class NumberedTransfers extends LogicalProcess {
   static final List<String> TABLES = List.of("payers", "payees");
 
@@ -47,6 +47,7 @@ final class NumberedTransfers extends LogicalProcess {
     final List<Account> accounts;
     final boolean isTransaction;
     boolean isCommitted;
+    boolean isAborted;
     boolean isInDoubt;
 
     /// Whether a retry was told that its id is reused and nothing was done.
@@ -132,16 +133,22 @@ final class NumberedTransfers extends LogicalProcess {
 
   private void send(Reply.Granted client, Transfer transfer) {
     Reply reply = ask(client, transfer, transfer.accounts, 1);
-    boolean isRefused =
-        reply instanceof Reply.Failed(Failure why)
-            && why.reason() == Failure.Reason.OPERATION_ID_REUSED;
+    boolean isRefused = hasFailed(reply, Failure.Reason.OPERATION_ID_REUSED);
+    boolean isAborted =
+        reply instanceof Reply.Written(Outcome.Aborted _, _)
+            || hasFailed(reply, Failure.Reason.TRANSACTION_ABORTED);
     Invariant.check(
-        !(isRefused || reply instanceof Reply.Written(Outcome.Aborted _, _))
-            || !transfer.isCommitted,
+        !(isRefused || isAborted) || !transfer.isCommitted,
         "a retry gets its first answer: %s was committed, and is now answered %s",
         transfer.accounts,
         reply);
+    Invariant.check(
+        !isWritten(reply) || !transfer.isAborted,
+        "a retry gets its first answer: %s was aborted, and is now answered %s",
+        transfer.accounts,
+        reply);
     transfer.isCommitted |= isWritten(reply);
+    transfer.isAborted |= isAborted;
     transfer.isInDoubt |= reply instanceof Reply.Written(Outcome.Unknown _, _);
     transfer.isRefused |= isRefused;
   }
@@ -158,6 +165,10 @@ final class NumberedTransfers extends LogicalProcess {
         other);
   }
 
+  private static boolean hasFailed(Reply reply, Failure.Reason reason) {
+    return reply instanceof Reply.Failed(Failure why) && why.reason() == reason;
+  }
+
   private static boolean isWritten(Reply reply) {
     return reply instanceof Reply.Written(Outcome outcome, _) && outcome.written() != null;
   }
@@ -172,7 +183,8 @@ final class NumberedTransfers extends LogicalProcess {
       values.add(value);
     }
     long least = transfer.isCommitted ? 1 : 0;
-    long most = transfer.isCommitted || (transfer.isInDoubt && !transfer.isRefused) ? 1 : 0;
+    boolean isOpen = transfer.isInDoubt && !transfer.isRefused && !transfer.isAborted;
+    long most = transfer.isCommitted || isOpen ? 1 : 0;
     Invariant.check(
         values.getFirst().equals(values.getLast())
             && values.getFirst() >= least
