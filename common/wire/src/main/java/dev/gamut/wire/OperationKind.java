@@ -90,7 +90,7 @@ public enum OperationKind {
   }
 
   /// Returns whether a node with a full disk rejects an operation. It accepts a transaction that
-  /// only reads and deletes.
+  /// only reads and deletes, and a batch that also stores a few Redis replies.
   public static boolean needsDiskSpace(Operation operation) {
     return switch (operation) {
       case Operation.OfTransaction(TransactionRequest.Batch batch) ->
@@ -106,7 +106,7 @@ public enum OperationKind {
   private static boolean storesMoreThanReplies(List<TransactionRequest.Step> steps) {
     long bytes = 0;
     for (TransactionRequest.Step step : steps) {
-      if (step.write() instanceof Operation.Put put) {
+      if (step.write() instanceof Operation.Put put && RedisItems.holdsReplies(put.encodedKey())) {
         bytes += put.value().bytes().length();
       } else if (storesAny(List.of(step))) {
         return true;

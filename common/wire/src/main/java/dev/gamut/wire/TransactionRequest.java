@@ -28,8 +28,8 @@ public sealed interface TransactionRequest {
   /// Nodes whose last operation has at least this number support a [Batch].
   int BATCH_OPERATION_NUMBER = 64;
 
-  /// A node with a full disk accepts a [Batch] of deletes whose other writes have at most this many
-  /// bytes. They hold the replies by which the deletes are applied exactly once.
+  /// A node with a full disk accepts a [Batch] of deletes whose other writes are stored replies
+  /// ([RedisItems#holdsReplies]) of at most this many bytes. They make the deletes exactly-once.
   int FULL_DISK_BATCH_BYTES_MAX = 32 << 10;
 
   /// One key of a transaction: what was read of it, and what is to be written.

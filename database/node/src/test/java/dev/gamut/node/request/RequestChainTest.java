@@ -149,7 +149,7 @@ final class RequestChainTest {
   @Test
   void aFullNodePassesABatchOfDeletesWithTheirReplies() {
     Step delete = new Step(0, new TableId(1), PLACE, ALWAYS, new Operation.Delete(PLACE, ALWAYS));
-    Bytes other = Key.of("replies").place(PartitionBy.HASH);
+    Bytes other = Key.of("@redis", "replies/1").place(PartitionBy.HASH);
     for (int excess = 0; excess <= 1; excess++) {
       Value replies =
           Value.bytes(Bytes.wrap(new byte[TransactionRequest.FULL_DISK_BATCH_BYTES_MAX + excess]));
@@ -160,6 +160,20 @@ final class RequestChainTest {
       Result.Refused refused = admit(Mode.FULL, request().asks(batch));
       assertEquals(
           excess == 0 ? null : Result.Reason.READ_ONLY, refused == null ? null : refused.reason());
+    }
+  }
+
+  @Test
+  void aFullNodeRejectsABatchThatStoresAnythingButReplies() {
+    for (Key key : List.of(Key.of("a", "replies/1"), Key.of("@redis", "pending"))) {
+      Bytes place = key.place(PartitionBy.HASH);
+      Operation.Put put = new Operation.Put(place, ALWAYS, Value.bytes(Bytes.utf8("x")), 0);
+      Operation batch =
+          new Operation.OfTransaction(
+              new TransactionRequest.Batch(
+                  List.of(new Step(0, new TableId(1), place, ALWAYS, put))));
+      Result.Refused refused = admit(Mode.FULL, request().asks(batch));
+      assertEquals(Result.Reason.READ_ONLY, refused == null ? null : refused.reason());
     }
   }
 

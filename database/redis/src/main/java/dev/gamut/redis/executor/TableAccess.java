@@ -28,6 +28,7 @@ import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.ItemWrite;
 import dev.gamut.redis.data.Keyspace;
 import dev.gamut.wire.Intent;
+import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.TransactionRequest;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -46,6 +47,13 @@ final class TableAccess {
   static final Commit.Rejected DISK_FULL =
       new Commit.Rejected(
           "the disk is full: only reads and deletes are accepted until space is freed", false);
+
+  /// An undelivered pop stays among its node's replies until there is space to push it back.
+  private static final Commit.Rejected REPLIES_TOO_LARGE =
+      new Commit.Rejected(
+          "the disk is full, and the node of this connection has more than 32 KiB of replies to"
+              + " store: delete through another node, or use FLUSHDB",
+          false);
 
   private static final String LOCK = "gamut.redis.executor";
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
@@ -264,8 +272,13 @@ final class TableAccess {
   Commit commit(List<ItemWrite> given, Map<Key, Condition> conditions) {
     // A write carries the fencing token, so there must be one.
     List<ItemWrite> writes = given.isEmpty() ? List.of(NO_CHANGE) : given;
-    if (host.isDiskFull() && valueBytes(writes) > TransactionRequest.FULL_DISK_BATCH_BYTES_MAX) {
-      return DISK_FULL;
+    if (host.isDiskFull()) {
+      if (writes.stream().anyMatch(this::storesData)) {
+        return DISK_FULL;
+      }
+      if (valueBytes(writes) > TransactionRequest.FULL_DISK_BATCH_BYTES_MAX) {
+        return REPLIES_TOO_LARGE;
+      }
     }
     WriteTerms terms = terms(intent);
     Condition always = new Condition.Always();
@@ -282,6 +295,11 @@ final class TableAccess {
     }
     unwritten.forEach((key, read) -> parts.add(new Call.Part(table.name(), key, read, null)));
     return outcome(await(new Call.Transact(parts, terms)), writes);
+  }
+
+  private boolean storesData(ItemWrite write) {
+    return write.value() != null
+        && !RedisItems.holdsReplies(write.key().place(table.spec().partitionBy()));
   }
 
   private static long valueBytes(List<ItemWrite> writes) {
