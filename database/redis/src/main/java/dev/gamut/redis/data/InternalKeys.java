@@ -23,7 +23,7 @@ public final class InternalKeys {
   public static final String REGISTRY = "owner/";
 
   /// The sort key prefix of the stored replies to forwarded commands.
-  public static final String RECEIPTS = "replies/";
+  public static final String RECEIPTS = RedisItems.REPLIES;
 
   /// The sort key prefix of the chunks of a staged commit.
   public static final String STAGED = "staged/";
@@ -56,6 +56,11 @@ public final class InternalKeys {
   /// Returns whether a key is internal.
   public static boolean isInternal(Key key) {
     return !key.sortKey().isEmpty() && key.partitionKey().equals(PARTITION_KEY);
+  }
+
+  /// Returns whether a key is the marker or a chunk of a staged commit.
+  public static boolean isOfStagedCommit(Key key) {
+    return key.equals(PENDING) || (isInternal(key) && key.sortKey().startsWith(Bytes.utf8(STAGED)));
   }
 
   /// Returns the first encoded key after all internal keys.

@@ -14,12 +14,25 @@ import dev.gamut.redis.data.ItemFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Protects large Redis collections during an import. Each consists of a header and one internal
 /// item per element, which are valid only together.
 final class RedisCollections implements ImportRun.Target {
+  /// The table may hold another state of the same collections, and a mixture would be damaged.
+  private static final String HAS_COLLECTIONS =
+      "part of a large Redis collection, and the table already has such collections: import the"
+          + " file into a new table";
+
+  /// The table's next executor would replay the commit over newer writes.
+  private static final String UNFINISHED_COMMIT =
+      "part of a large Redis write that was unfinished during the export, so the file may have"
+          + " only some of its changes: run a Redis command on the source table, export it again,"
+          + " and import that file into a new table";
+
   private final ImportRun.Target writer;
   private final Supplier<CompletableFuture<Reply>> probe;
 
@@ -61,6 +74,14 @@ final class RedisCollections implements ImportRun.Target {
 
   @Override
   public CompletableFuture<List<Reply>> write(List<Wanted> wanted) {
+    return rejecting(
+        wanted,
+        each -> InternalKeys.isOfStagedCommit(each.key()),
+        UNFINISHED_COMMIT,
+        this::writeData);
+  }
+
+  private CompletableFuture<List<Reply>> writeData(List<Wanted> wanted) {
     if (wanted.stream().noneMatch(RedisCollections::isPart)) {
       return writer.write(wanted);
     }
@@ -76,7 +97,7 @@ final class RedisCollections implements ImportRun.Target {
           }
           return page.rows().isEmpty()
               ? writer.write(wanted.stream().map(RedisCollections::withoutTtl).toList())
-              : writeOthers(wanted);
+              : rejecting(wanted, RedisCollections::isPart, HAS_COLLECTIONS, writer::write);
         });
   }
 
@@ -88,19 +109,21 @@ final class RedisCollections implements ImportRun.Target {
         : item;
   }
 
-  /// The table may hold another state of the same collections, and a mixture would be damaged.
-  private CompletableFuture<List<Reply>> writeOthers(List<Wanted> wanted) {
-    Reply rejection =
-        Reply.Failed.of(
-            Failure.Reason.LIMIT,
-            "part of a large Redis collection, and the table already has such collections: import"
-                + " the file into a new table");
-    return writer
-        .write(wanted.stream().filter(each -> !isPart(each)).toList())
+  /// Rejects the items that pass a test, and writes the others.
+  private static CompletableFuture<List<Reply>> rejecting(
+      List<Wanted> wanted,
+      Predicate<Wanted> isRejected,
+      String reason,
+      Function<List<Wanted>, CompletableFuture<List<Reply>>> write) {
+    Reply rejection = Reply.Failed.of(Failure.Reason.LIMIT, reason);
+    return write
+        .apply(wanted.stream().filter(isRejected.negate()).toList())
         .thenApply(
             replies -> {
               Iterator<Reply> next = replies.iterator();
-              return wanted.stream().map(each -> isPart(each) ? rejection : next.next()).toList();
+              return wanted.stream()
+                  .map(each -> isRejected.test(each) ? rejection : next.next())
+                  .toList();
             });
   }
 }

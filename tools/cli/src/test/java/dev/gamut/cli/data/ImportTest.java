@@ -148,6 +148,23 @@ final class ImportTest {
   }
 
   @Test
+  void anUnfinishedRedisCommitIsNotImported() {
+    create("staged");
+    create("staged-copy");
+    node.run("put", "staged", "@redis", "marker", "--sort", "pending");
+    node.run("put", "staged", "@redis", "chunk", "--sort", "staged/00000000");
+    assertEquals(1, load("staged-copy", node.run("export", "staged").out()).exit());
+    node.run("put", "staged", "plain", "text");
+    Run run = load("staged-copy", node.run("export", "staged").out());
+    assertEquals(1, run.exit());
+    assertTrue(
+        run.out().contains("2 lines rejected") && run.err().contains("export it again"), run.err());
+    assertEquals(
+        List.of(true),
+        node.run("export", "staged-copy").out().lines().map(it -> it.contains("plain")).toList());
+  }
+
+  @Test
   void aLargeRedisCollectionIsImportedOnlyWholeAndIntoATableWithoutOthers() {
     create("queues");
     create("queues-copy");
