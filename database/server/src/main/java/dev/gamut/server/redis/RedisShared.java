@@ -30,6 +30,7 @@ final class RedisShared {
   final CommandTable commands = new CommandTable();
   final KeyQueues queues = new KeyQueues();
   final ServerRedisHost host;
+  final Tuning tuning;
   final RedisService service;
 
   final RedisCounters counters;
@@ -53,11 +54,12 @@ final class RedisShared {
     this.counters = node.redisCounters();
     this.host = new ServerRedisHost(node, loop);
     MemoryPlan plan = MemoryPlan.of(node.config());
+    this.tuning = Tuning.of(plan.heapBytes(), plan.redisCacheBytes());
     this.service =
         new RedisService(
             host,
             commands,
-            Tuning.of(plan.heapBytes(), plan.redisCacheBytes()),
+            tuning,
             config == null ? 0 : config.port(),
             config == null ? List.of() : config.databases());
   }

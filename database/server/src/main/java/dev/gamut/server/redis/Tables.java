@@ -62,7 +62,7 @@ final class Tables implements AutoCloseable {
     TableSpec spec = table == null ? RedisService.defaultTable(name, node.catalog()) : table.spec();
     Database database =
         new Database(
-            spec, restriction(name), false, Database.Layout.DEFAULT, Database.COMMAND_BYTES_MAX);
+            spec, restriction(name), false, Database.Layout.DEFAULT, shared.tuning.commandBytes());
     return new Keyspace(
         database,
         shared.host.clock(spec),

@@ -70,6 +70,17 @@ final class RedisLargeDataTest {
                 count, key)));
   }
 
+  @Test
+  void aTableWithoutAnExecutorLimitsATransactionToAQuarterOfTheHeap() throws IOException {
+    var _ = node.gamut().openTable(TableSpec.consensus("cache").withPartitions(2));
+    assertEquals("+OK", client.ask("select 1"));
+    assertEquals("+OK", client.ask("multi"));
+    for (int i = 0; i < 32; i++) {
+      assertEquals("+QUEUED", client.ask("setrange k" + i + " 999999 x"));
+    }
+    assertHas("used more than 28 MiB", client.ask("exec"));
+  }
+
   private List<Reply.Row> rows() {
     Call scan =
         new Call.Scan(
