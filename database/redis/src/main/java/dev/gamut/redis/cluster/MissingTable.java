@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles the jobs of a database whose table the local catalog lacks. It confirms that the table
 /// does not exist, answers from an empty keyspace, and creates the table for the first job that
-/// writes. A blocked command does not, or an idle worker would recreate a dropped table.
+/// writes. A blocked command does not, or an idle worker would recreate a dropped table, and
+/// neither does a [Requeue].
 final class MissingTable {
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
   private static final long CREATE_NANOS = 15_000_000_000L;
@@ -97,7 +98,9 @@ final class MissingTable {
       if (!forwarder.isUnsent(ticket)) {
         continue;
       }
-      if (ticket.isInDoubt) {
+      if (ticket.listener instanceof Requeue) {
+        forwarder.answer(ticket, Requeue.TABLE_GONE);
+      } else if (ticket.isInDoubt) {
         forwarder.drop(ticket);
       } else if (!host.may(ticket.principal, Right.READ, table)) {
         forwarder.answer(ticket, Privileges.denial(ticket.principal, Right.READ, table).answer());

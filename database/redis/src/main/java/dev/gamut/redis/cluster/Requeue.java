@@ -3,6 +3,7 @@ package dev.gamut.redis.cluster;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.command.BlockingCommands;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.protocol.Resp;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// Pushes back the elements of a blocking pop whose client is gone. It tries until the push has
 /// run, also after an unknown outcome: delivering an element twice is better than losing it.
 final class Requeue implements Ticket.Listener {
+  /// The reply to a push whose table is confirmed missing. A push never creates its table.
+  static final Resp TABLE_GONE = new Resp.Fault("ERR the table no longer exists");
+
   private static final long RETRY_NANOS = 1_000_000_000L;
 
   private final RedisHost host;
@@ -43,10 +47,10 @@ final class Requeue implements Ticket.Listener {
       submit();
     } else if (!(reply instanceof Resp.Fault(String error))) {
       done.run();
-    } else if (error.startsWith("WRONGTYPE")) {
-      host.report(
-          pop.table, "undelivered elements are dropped, because their key has another type", null);
-      done.run();
+    } else if (BlockingCommands.Taken.isUnrestorable(reply)) {
+      drop(BlockingCommands.Taken.DROPPED);
+    } else if (reply.equals(TABLE_GONE)) {
+      drop("undelivered elements are dropped, because their table no longer exists");
     } else {
       retryLater(error);
     }
@@ -60,8 +64,13 @@ final class Requeue implements Ticket.Listener {
     retryLater("the table has no executor");
   }
 
+  private void drop(String problem) {
+    host.report(pop.table, problem, null);
+    done.run();
+  }
+
   private void retryLater(String reason) {
-    host.warn(pop.table, "undelivered elements wait to be pushed back: " + reason);
+    host.warn(pop.table, BlockingCommands.Taken.DELAYED + reason);
     host.loop().schedule(host.nanos() + RETRY_NANOS, this::submit);
   }
 }

@@ -99,6 +99,18 @@ public final class BlockingCommands {
     RIGHT,
     SORTED_SET;
 
+    /// The log message for elements that are [#isUnrestorable].
+    public static final String DROPPED =
+        "undelivered elements are dropped, because their key has another type";
+
+    /// The start of the log message for any other error of an [#undo], which is retried.
+    public static final String DELAYED = "undelivered elements wait to be pushed back: ";
+
+    /// Returns whether the reply to an [#undo] is an error that rules out a retry.
+    public static boolean isUnrestorable(Resp reply) {
+      return reply instanceof Resp.Fault(String error) && error.startsWith("WRONGTYPE");
+    }
+
     /// Classifies the reply to a job.
     public static Taken by(Job job, Resp reply) {
       if (!(reply instanceof Resp.Aggregate)

@@ -46,6 +46,12 @@ final class Attempt {
 
   final Map<SessionId, Set<Long>> undone = new LinkedHashMap<>();
 
+  /// The errors of the tasks that could not restore their elements.
+  final Map<Task, String> failedUndos = new LinkedHashMap<>();
+
+  /// Whether it gives up the elements of a pop, because their key has another type.
+  boolean dropsElements;
+
   /// The tasks that have changed a key, and whose replies are not stored.
   final List<Task> unrecorded = new ArrayList<>();
 
@@ -158,7 +164,7 @@ final class Attempt {
 
   private void finish(Task task, Resp given, boolean wrote) {
     if (task.isUndo) {
-      undone.computeIfAbsent(task.session, _ -> new HashSet<>()).add(task.number);
+      finishUndo(task, given);
       return;
     }
     long weight = given.weight();
@@ -177,6 +183,17 @@ final class Attempt {
     } else if (wrote) {
       unrecorded.add(task);
     }
+  }
+
+  /// A pop keeps its stored reply until its elements are back, or have no place to go.
+  private void finishUndo(Task task, Resp reply) {
+    if (BlockingCommands.Taken.isUnrestorable(reply)) {
+      dropsElements = true;
+    } else if (reply instanceof Resp.Fault(String error)) {
+      failedUndos.put(task, error);
+      return;
+    }
+    undone.computeIfAbsent(task.session, _ -> new HashSet<>()).add(task.number);
   }
 
   /// Serves the blocked commands whose keys have changed, and those that they wake in turn.

@@ -3,6 +3,7 @@ package dev.gamut.redis.executor;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Defect;
+import dev.gamut.redis.command.BlockingCommands;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.data.Database;
 import dev.gamut.redis.data.Elements;
@@ -73,8 +74,7 @@ final class GroupRun {
         attempt.replies.forEach(
             (id, added) ->
                 added.forEach(each -> state.sessions.of(id).replies.put(each.number(), each)));
-        attempt.undone.forEach(
-            (id, numbers) -> state.sessions.of(id).replies.keySet().removeAll(numbers));
+        endUndos(attempt);
         attempt.outputs.replaceAll(
             each ->
                 each instanceof Output.Replied(Task task, Resp reply, _) && reply.equals(CONTENDED)
@@ -84,6 +84,20 @@ final class GroupRun {
       }
       state.waiters.rollBack();
     }
+  }
+
+  private void endUndos(Attempt attempt) {
+    String table = database.table().name();
+    attempt.undone.forEach(
+        (id, numbers) -> state.sessions.of(id).replies.keySet().removeAll(numbers));
+    if (attempt.dropsElements) {
+      state.host.report(table, BlockingCommands.Taken.DROPPED, null);
+    }
+    attempt.failedUndos.forEach(
+        (task, error) -> {
+          state.sessions.of(task.session).failedUndoNanos.put(task.number, state.host.nanos());
+          state.host.warn(table, BlockingCommands.Taken.DELAYED + error);
+        });
   }
 
   /// Returns a complete attempt, or null if one was aborted.
@@ -231,9 +245,7 @@ final class GroupRun {
   private boolean reject(Attempt attempt, Resp error) {
     if (attempt.count > 1) {
       tasks = tasks.subList(0, attempt.count / 2);
-    } else if (attempt.count == 0
-        || errors.put(tasks.getFirst(), error) != null
-        || tasks.getFirst().isUndo) {
+    } else if (attempt.count == 0 || errors.put(tasks.getFirst(), error) != null) {
       throw new Resignation(
           error instanceof Resp.Fault(String text) ? text : error.toString(), false);
     } else {

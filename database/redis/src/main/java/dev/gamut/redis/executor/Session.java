@@ -9,10 +9,12 @@ import dev.gamut.model.Key;
 import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemWrite;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.LongPredicate;
@@ -31,6 +33,9 @@ final class Session {
 
   final SessionId id;
   final SequencedMap<Long, StoredReply> replies = new LinkedHashMap<>();
+
+  /// When a pop's elements recently failed to be restored, by its number.
+  final Map<Long, Long> failedUndoNanos = new HashMap<>();
 
   boolean isAttached;
   long detachedNanos;

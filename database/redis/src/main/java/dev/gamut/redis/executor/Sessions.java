@@ -19,7 +19,8 @@ import java.util.function.Consumer;
 
 /// The sessions of an executor, including those whose gateway is gone.
 final class Sessions {
-  /// After this time without its gateway, the elements of unacknowledged pops are restored.
+  /// After this time without its gateway, the elements of unacknowledged pops are restored. A
+  /// failed attempt is repeated after the same time.
   private static final long UNDO_NANOS = 5_000_000_000L;
 
   /// After this time, the other replies are deleted. A gateway stops resending much earlier.
@@ -73,6 +74,7 @@ final class Sessions {
   List<Task> expire(long nowNanos, Shared shared) {
     List<Task> undos = new ArrayList<>();
     for (Session session : sessions.values()) {
+      session.failedUndoNanos.values().removeIf(failed -> nowNanos - failed >= UNDO_NANOS);
       long absentNanos = session.isAttached ? 0 : nowNanos - session.detachedNanos;
       if (absentNanos < UNDO_NANOS) {
         continue;
@@ -84,7 +86,7 @@ final class Sessions {
                       || Defect.LOSE_UNDELIVERED_POP.isPlanted()
                   : absentNanos >= EXPIRY_NANOS);
       for (StoredReply each : session.replies.sequencedValues().reversed()) {
-        if (each.isPop()) {
+        if (each.isPop() && !session.failedUndoNanos.containsKey(each.number())) {
           Task undo =
               new Task(
                   session.id,

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs a [RedisService] in the process of a simulated node.
 final class SimulatedRedisHost implements RedisHost, Meter {
+  /// Collects the reported problems of a test that provokes them; null if they fail the run.
+  @Nullable List<String> reports;
+
   private final SimulatedProcess process;
   private final Node node;
   private final ClientCore client;
@@ -155,7 +158,10 @@ final class SimulatedRedisHost implements RedisHost, Meter {
 
   @Override
   public void report(String table, String problem, @Nullable Throwable cause) {
-    throw new AssertionError(self() + " reports: " + problem, cause);
+    if (reports == null) {
+      throw new AssertionError(self() + " reports: " + problem, cause);
+    }
+    reports.add(problem);
   }
 
   @Override

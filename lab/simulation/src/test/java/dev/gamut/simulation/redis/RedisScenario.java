@@ -228,6 +228,13 @@ final class RedisScenario implements ServerCluster.Setup {
     return gateway(gateway.host.self().value() % 3 + 1);
   }
 
+  /// Returns the list to which the running services add their problems, instead of failing.
+  List<String> collectReports() {
+    List<String> reports = new ArrayList<>();
+    gateways.values().forEach(each -> each.host.reports = reports);
+    return reports;
+  }
+
   /// Makes all stores report a full disk, and continue on their reserves.
   void fillDisks() {
     stores().forEach(store -> store.become(new Store.Condition.Full("no room")));
@@ -272,14 +279,8 @@ final class RedisScenario implements ServerCluster.Setup {
         assertInstanceOf(Reply.Written.class, reply).outcome().written(), reply::toString);
   }
 
-  void put(Key key, Bytes value) {
-    write(
-        new Call.Put(
-            TABLE,
-            key,
-            Value.bytes(value),
-            new Condition.Always(),
-            WriteTerms.within(10 * SECOND)));
+  void put(Key key, Value value) {
+    write(new Call.Put(TABLE, key, value, new Condition.Always(), WriteTerms.within(10 * SECOND)));
   }
 
   void delete(Key key) {

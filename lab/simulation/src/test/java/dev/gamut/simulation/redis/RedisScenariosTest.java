@@ -11,9 +11,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
 import dev.gamut.model.Cutover;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableCopy;
+import dev.gamut.model.Value;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.cluster.Broker;
 import dev.gamut.redis.cluster.Ticket;
@@ -74,7 +77,7 @@ final class RedisScenariosTest {
           interruptLargeCommit(it);
           it.convert(1);
           assertNull(TableCopy.copy(it.spec()));
-          it.put(Key.of("b19"), Bytes.utf8("newer"));
+          it.put(Key.of("b19"), Value.bytes(Bytes.utf8("newer")));
           it.startRedis();
           assertEquals("5", it.gateway(1).ask("strlen", "b19"));
           assertEquals("50020", it.gateway(1).ask("strlen", "b20"));
@@ -155,6 +158,88 @@ final class RedisScenariosTest {
           pop.release(false);
           it.convert(1);
           assertEquals("[job]", node.ask("lrange", "jobs", "0", "-1"));
+        });
+  }
+
+  /// Pops a job, and returns the pop without releasing it.
+  private static Sent popUndelivered(Gateway node, String job) {
+    assertEquals("1", node.ask("rpush", "jobs", job));
+    Sent pop = node.send("blpop", "jobs", "0");
+    assertInstanceOf(Resp.Aggregate.class, pop.reply());
+    return pop;
+  }
+
+  /// Makes an executor push a job back to a key with this value, and returns what is reported.
+  private static List<String> pushBackOnto(RedisScenario it, Value value) {
+    var _ = popUndelivered(it.leader(), "job");
+    it.restartWithoutRedis();
+    it.put(Key.of("jobs"), value);
+    it.startRedis();
+    List<String> reports = it.collectReports();
+    assertEquals("1", it.gateway(1).ask("get", "created"));
+    it.world.runFor(12 * SECOND);
+    assertEquals("1", it.gateway(1).ask("del", "jobs"));
+    it.world.runFor(6 * SECOND);
+    return reports;
+  }
+
+  @Test
+  void anExecutorRetriesAFailedPushOfAnUndeliveredJobAfterAPause() {
+    RedisScenario.run(
+        it -> {
+          String withoutElements =
+              "{\"@redis\":{\"format\":1,\"type\":\"list\",\"id\":\"00000000000000aa\","
+                  + "\"count\":200,\"next\":201}}";
+          List<String> reports = pushBackOnto(it, Value.document(withoutElements));
+          assertEquals("[job]", it.gateway(1).ask("lrange", "jobs", "0", "-1"));
+          assertEquals(2, reports.size(), reports::toString);
+        });
+  }
+
+  @Test
+  void anExecutorLogsThatItDropsAJobWhoseKeyHasAnotherType() {
+    RedisScenario.run(
+        it -> {
+          assertEquals(
+              List.of("undelivered elements are dropped, because their key has another type"),
+              pushBackOnto(it, Value.bytes(Bytes.utf8("text"))));
+          assertEquals("0", it.gateway(1).ask("exists", "jobs"));
+        });
+  }
+
+  @Test
+  void anUndeliveredJobDoesNotRecreateItsDroppedTable() {
+    RedisScenario.run(
+        it -> {
+          Sent pop = popUndelivered(it.after(it.leader()), "job");
+          List<String> reports = it.collectReports();
+          it.fillDisks();
+          pop.release(false);
+          it.world.runFor(2 * SECOND);
+          assertInstanceOf(
+              Reply.Changed.class,
+              it.admin.await(new Call.DropTable(RedisScenario.TABLE, 10 * SECOND)));
+          it.freeDisks();
+          it.world.runFor(20 * SECOND);
+          assertInstanceOf(
+              Reply.Failed.class,
+              it.admin.await(new Call.GetTable(RedisScenario.TABLE, 10 * SECOND)));
+          assertEquals(
+              List.of("undelivered elements are dropped, because their table no longer exists"),
+              reports);
+        });
+  }
+
+  @Test
+  void aDeleteThatALargeUndeliveredJobPreventsOnAFullDiskNamesTheRemedy() {
+    RedisScenario.run(
+        it -> {
+          Gateway node = it.after(it.leader());
+          Sent pop = popUndelivered(node, "x".repeat(40_000));
+          it.fillDisks();
+          pop.release(false);
+          assertHas("through another node", node.ask("del", "created"));
+          assertEquals("1", it.after(node).ask("del", "created"));
         });
   }
 
@@ -276,11 +361,16 @@ final class RedisScenariosTest {
 
   @Test
   void aMissingFenceIsDetected() {
+    int delays = 30;
     assertDetected(
         Defect.SKIP_REDIS_FENCE,
         "a command runs once",
-        30,
+        delays,
         seed -> RedisScenario.run(it -> pauseDuringWrite(it, seed * 25_000)));
+    for (long step = 1; step <= delays; step++) {
+      long delayNanos = step * 25_000;
+      RedisScenario.run(it -> pauseDuringWrite(it, delayNanos));
+    }
   }
 
   /// The paused leader resumes with a write that its successor has executed meanwhile.
