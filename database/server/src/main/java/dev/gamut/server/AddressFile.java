@@ -99,7 +99,7 @@ record AddressFile(String self, List<Member> first) {
   /// Returns null for a new directory, and for one of release 0.4.0 or earlier.
   private static @Nullable AddressFile read(Path directory) throws IOException {
     Path file = directory.resolve(NAME);
-    if (!Files.exists(file)) {
+    if (!DurableFile.exists(file)) {
       return null;
     }
     List<String> lines =

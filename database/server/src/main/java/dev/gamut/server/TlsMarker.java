@@ -26,7 +26,7 @@ final class TlsMarker {
     Path directory = config.dataDirectory();
     Path marker = directory.resolve(NAME);
     TlsConfig tls = config.tls();
-    boolean isMarked = Files.exists(marker);
+    boolean isMarked = DurableFile.exists(marker);
     if (tls == null && isMarked) {
       throw new ConfigException(
           Text.format(

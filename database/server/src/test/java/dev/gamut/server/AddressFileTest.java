@@ -14,6 +14,7 @@ import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeOptions;
 import dev.gamut.server.config.Setting;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -21,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class AddressFileTest {
   private static final List<Member> FIRST =
@@ -101,6 +104,24 @@ final class AddressFileTest {
     serve();
     assertEquals(FIRST, start("a", "b", Map.of()));
     assertEquals(FIRST, start("c", "b", Map.of()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"addresses", "tls-required"})
+  void aFileThatCannotBeExaminedIsNotTakenForAMissingOne(String name) throws IOException {
+    start("a", "b", Map.of());
+    Path file = data.resolve(name);
+    Files.deleteIfExists(file);
+    Files.createSymbolicLink(file, file);
+    NodeOptions options =
+        NodeOptions.of(Map.of(Setting.CONFIG, data.resolve("config.json").toString()), Map.of());
+    NodeConfig config = options.read();
+    assertThrows(
+        FileSystemException.class,
+        () -> {
+          AddressFile.claim(options, config);
+          TlsMarker.claim(options, config);
+        });
   }
 
   @Test

@@ -223,8 +223,8 @@ public final class NodeOptions {
     }
   }
 
-  private Fields placeholder(List<String> seeds) throws ConfigException {
-    if (Files.exists(dataDirectory().resolve(StoredLoops.FILE))) {
+  private Fields placeholder(List<String> seeds) throws IOException {
+    if (DurableFile.exists(dataDirectory().resolve(StoredLoops.FILE))) {
       throw new ConfigException(
           dataDirectory()
               + " belongs to a node that was started with a configuration file: start it with"
