@@ -19,6 +19,7 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -86,12 +87,19 @@ final class CatalogProposals {
   /// @param answer hears whether it is; false also when nobody said so
   void checkNewest(Consumer<Boolean> answer) {
     long version = catalog.get().version();
+    askVersion(newest -> answer.accept(newest.equals(OptionalLong.of(version))));
+  }
+
+  /// Reads the version of the catalog linearizably; the answer is empty if the read fails.
+  void askVersion(Consumer<OptionalLong> answer) {
+    long known = catalog.get().version();
     askLeader(
-        version,
+        known,
         result ->
             answer.accept(
                 result instanceof Result.CatalogResult(Bytes newest)
-                    && (newest.isEmpty() || isOfVersion(newest, version))));
+                    ? versionOf(newest, known)
+                    : OptionalLong.empty()));
   }
 
   /// Finds out whether a linearizable read of the catalog succeeds from this node.
@@ -112,12 +120,12 @@ final class CatalogProposals {
             (result, _) -> first.run(() -> answer.accept(result))));
   }
 
-  /// The first catalog of a cluster, of version 0, is always sent.
-  private static boolean isOfVersion(Bytes encoded, long version) {
+  /// The leader omits a catalog of the known version, unless that is version 0.
+  private static OptionalLong versionOf(Bytes encoded, long known) {
     try {
-      return Catalog.decode(encoded).version() == version;
+      return OptionalLong.of(encoded.isEmpty() ? known : Catalog.decode(encoded).version());
     } catch (MalformedException _) {
-      return false;
+      return OptionalLong.empty();
     }
   }
 

@@ -60,6 +60,7 @@ public final class Node {
   private boolean isStopping;
   private final AppliedCatalog catalog;
   private final CatalogProposals proposals;
+  private final CatalogLatch catalogLatch;
   private final ReplicaRegistry registry;
   private final RequestForwarder forwarder;
   private final PeerBreakers breakers;
@@ -80,6 +81,7 @@ public final class Node {
     this.shards = new Shards(settings, world, new Owner());
     this.catalog = new AppliedCatalog(settings.firstCatalog(), settings.isOpen());
     this.proposals = new CatalogProposals(self, catalog, shards.first());
+    this.catalogLatch = new CatalogLatch(catalog, proposals, shards.first());
     NodeContext context = new NodeContext(settings, world, shards, catalog);
     this.detector =
         new FailureDetector(settings.raft(), shards.first().loop(), world.clock(), new Others());
@@ -212,6 +214,12 @@ public final class Node {
     proposals.checkQuorum(answer);
   }
 
+  /// Calls `listener` once this node has applied every change of the catalog that was committed
+  /// before it started; on the first loop.
+  public void whenCatalogIsCurrent(Runnable listener) {
+    catalogLatch.await(listener);
+  }
+
   /// Asks the other nodes to give this one no leadership; on the first loop.
   public void announceShutdown() {
     isStopping = true;
@@ -230,6 +238,7 @@ public final class Node {
   /// Stops every replica; on the first loop, in a world whose loops are one thread or still run.
   public void close() {
     housekeeping.close();
+    catalogLatch.close();
     detector.close();
     registry.close();
     forwarder.close();

@@ -12,7 +12,6 @@ import dev.gamut.node.Node;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.environment.NodeWorld;
 import dev.gamut.node.request.Access;
-import dev.gamut.node.request.Mode;
 import dev.gamut.node.strategy.ReplicaStarter;
 import dev.gamut.real.RealConfiguration;
 import dev.gamut.real.RealWorld;
@@ -76,6 +75,7 @@ public final class ServerNode implements AutoCloseable {
   private volatile Access access;
   private volatile Catalog catalog;
   private volatile boolean hasTableWork;
+  private volatile boolean mayLackUsers;
   private final @Nullable TlsEndpoint tls;
 
   private ServerNode(
@@ -111,6 +111,7 @@ public final class ServerNode implements AutoCloseable {
     this.access = new Access(settings.isOpen(), settings.firstCatalog(), List.of());
     this.catalog = settings.firstCatalog();
     this.tls = tls;
+    this.mayLackUsers = tls != null;
   }
 
   /// Blocks until the node listens; it may still be recovering then.
@@ -169,6 +170,9 @@ public final class ServerNode implements AutoCloseable {
             setup, world, List.copyOf(stores), recovered, node, network, members, settings, tls);
     first.post(() -> node.tellAccess(access -> server.access = access));
     first.post(server::followCatalog);
+    if (server.mayLackUsers) {
+      first.post(() -> node.whenCatalogIsCurrent(() -> server.mayLackUsers = false));
+    }
     first.post(node::start);
     first.post(() -> members.awaitServing(node));
     return server;
@@ -291,12 +295,10 @@ public final class ServerNode implements AutoCloseable {
     return access;
   }
 
-  /// Returns whether the node is still loading its replicas, so that [#access] may lack valid
-  /// users.
-  public CompletableFuture<Boolean> mayLackUsers() {
-    return modeSoon()
-        .thenApply(
-            mode -> mode.equals(Mode.RECOVERING.label()) || mode.equals(Mode.CATCHING_UP.label()));
+  /// Returns whether [#access] may lack users that were created before this node started; from any
+  /// thread. Call it before [#access], which may gain them in between.
+  public boolean mayLackUsers() {
+    return mayLackUsers;
   }
 
   /// By how much the stamps of writes are ahead of this machine's clock: they are the latest that

@@ -1,5 +1,9 @@
 package dev.gamut.server;
 
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,7 +12,10 @@ import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.Table;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.User;
 import dev.gamut.protocol.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.protocol.raft.message.RaftConfig;
 import dev.gamut.real.network.SiteLinks;
@@ -18,6 +25,7 @@ import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.TlsConfig;
 import dev.gamut.storage.journal.segment.JournalConfig;
 import dev.gamut.testing.TestCertificates;
+import dev.gamut.wire.CatalogChange;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,6 +35,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -213,6 +222,37 @@ final class SecureClusterTest {
           assertThrows(GamutException.class, () -> gamut.table("carts").get("key1")).getMessage();
       assertTrue(String.valueOf(reason).contains("accepts only TLS connections"), reason);
     }
+  }
+
+  @Test
+  void aRestartedNodeMayLackUsersUntilItHasCaughtUpWithAQuorum() throws Exception {
+    Path administrator = authority.administrator();
+    startAll(true, administrator);
+    stop(0);
+    User ann = new User("ann", User.digest("token"), new TreeMap<>());
+    try (Gamut gamut = Gamut.connect(options(administrator))) {
+      CatalogChange added = new CatalogChange.SetUser(ann, CatalogChange.SetUser.Part.NEW);
+      assertInstanceOf(Reply.Changed.class, gamut.call(new Call.Change(added, DEADLINE.toNanos())));
+    }
+    stop(1);
+    stop(2);
+
+    start(0, new TlsConfig(folder.resolve("certificates/n1"), false));
+    awaitServing();
+    ServerNode restarted = requireNonNull(nodes[0]);
+    assertNull(restarted.access().user(ann.digest()));
+    assertTrue(restarted.mayLackUsers());
+
+    start(1, new TlsConfig(folder.resolve("certificates/n2"), false));
+    while (restarted.mayLackUsers()) {
+      LockSupport.parkNanos(1_000_000);
+    }
+    assertNotNull(restarted.access().user(ann.digest()));
+  }
+
+  private void stop(int index) throws IOException {
+    requireNonNull(nodes[index]).close();
+    nodes[index] = null;
   }
 
   /// Waits until each node answers somebody with these credentials, and is believed by it.

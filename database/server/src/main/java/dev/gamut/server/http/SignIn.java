@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,7 @@ final class SignIn implements DecoratingHttpServiceFunction {
           "this node is recovering and cannot verify the token yet: retry, or use another node");
 
   private final Supplier<Access> access;
-  private final Supplier<CompletableFuture<Boolean>> mayLackUsers;
+  private final BooleanSupplier mayLackUsers;
   private final HttpTls tls;
   private final ReentrantLock telling = new ReentrantLock();
   private final RepeatFilter refusals = new RepeatFilter();
@@ -61,7 +62,7 @@ final class SignIn implements DecoratingHttpServiceFunction {
   /// @param revocation see [Revocation#attach]; null for a caller without a credential
   private record Identity(String principal, @Nullable Supplier<@Nullable String> revocation) {}
 
-  SignIn(Supplier<Access> access, Supplier<CompletableFuture<Boolean>> mayLackUsers, HttpTls tls) {
+  SignIn(Supplier<Access> access, BooleanSupplier mayLackUsers, HttpTls tls) {
     this.mayLackUsers = mayLackUsers;
     this.access = access;
     this.tls = tls;
@@ -104,10 +105,7 @@ final class SignIn implements DecoratingHttpServiceFunction {
         CompletableFuture.delayedExecutor(
             SECOND_LOOK_MILLIS, TimeUnit.MILLISECONDS, context.eventLoop());
     return HttpResponse.of(
-        mayLackUsers
-            .get()
-            .thenApplyAsync(
-                isRecovering -> lookAgain(token, isRecovering, service, context, request), later));
+        CompletableFuture.supplyAsync(() -> lookAgain(token, service, context, request), later));
   }
 
   /// Returns null for a caller who is not accepted.
@@ -155,11 +153,8 @@ final class SignIn implements DecoratingHttpServiceFunction {
   }
 
   private HttpResponse lookAgain(
-      String token,
-      boolean isRecovering,
-      HttpService service,
-      ServiceRequestContext context,
-      HttpRequest request) {
+      String token, HttpService service, ServiceRequestContext context, HttpRequest request) {
+    boolean isRecovering = mayLackUsers.getAsBoolean();
     Identity identity = identify(token, context.sslSession());
     if (identity == null) {
       return isRecovering

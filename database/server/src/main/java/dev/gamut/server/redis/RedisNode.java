@@ -4,7 +4,6 @@ import dev.gamut.node.request.Access;
 import dev.gamut.server.ServerNode;
 import dev.gamut.server.config.RedisConfig;
 import io.netty.channel.EventLoop;
-import java.util.concurrent.CompletableFuture;
 
 /// The node as the Redis connections of one event loop see it. Confined to that loop.
 final class RedisNode {
@@ -31,7 +30,7 @@ final class RedisNode {
   }
 
   /// See [ServerNode#mayLackUsers].
-  CompletableFuture<Boolean> mayLackUsers() {
+  boolean mayLackUsers() {
     return node.mayLackUsers();
   }
 

@@ -162,16 +162,13 @@ final class RedisSession {
         Executor later =
             CompletableFuture.delayedExecutor(
                 SECOND_LOOK_MILLIS, TimeUnit.MILLISECONDS, channel.eventLoop());
-        var _ =
-            node.mayLackUsers()
-                .exceptionally(_ -> true)
-                .thenAcceptAsync(
-                    isRecovering -> done.accept(lookAgain(user, shown, isRecovering)), later);
+        later.execute(() -> done.accept(lookAgain(user, shown)));
       }
     }
   }
 
-  private @Nullable Resp lookAgain(String user, Bytes shown, boolean isRecovering) {
+  private @Nullable Resp lookAgain(String user, Bytes shown) {
+    boolean isRecovering = node.mayLackUsers();
     if (take(user, shown)) {
       return null;
     }

@@ -1,0 +1,54 @@
+package dev.gamut.node;
+
+import dev.gamut.model.Catalog;
+import dev.gamut.node.shard.Shard;
+import dev.gamut.world.Loop;
+import java.util.function.Supplier;
+
+/// Detects when a node has applied the catalog up to a version that a quorum has confirmed since
+/// the node started. Until then, it may lack changes that were made while it was down. At most one
+/// request to the leader is in flight, and none is sent once a version is confirmed. On the first
+/// loop.
+final class CatalogLatch {
+  private static final long UNCONFIRMED = Long.MAX_VALUE;
+  private static final long PAUSE_NANOS = 50_000_000L;
+
+  private final Supplier<Catalog> catalog;
+  private final CatalogProposals proposals;
+  private final Shard first;
+  private long confirmedVersion = UNCONFIRMED;
+  private Loop.Timer timer = () -> {};
+  private boolean isClosed;
+
+  CatalogLatch(Supplier<Catalog> catalog, CatalogProposals proposals, Shard first) {
+    this.catalog = catalog;
+    this.proposals = proposals;
+    this.first = first;
+  }
+
+  /// Calls `listener` when the latch opens. There is at most one listener.
+  void await(Runnable listener) {
+    if (confirmedVersion == UNCONFIRMED && proposals.hasLeader()) {
+      proposals.askVersion(
+          version -> {
+            confirmedVersion = version.orElse(UNCONFIRMED);
+            openOrRetry(listener);
+          });
+    } else {
+      openOrRetry(listener);
+    }
+  }
+
+  private void openOrRetry(Runnable listener) {
+    if (catalog.get().version() >= confirmedVersion) {
+      listener.run();
+    } else if (!isClosed) {
+      timer = first.loop().schedule(first.monotonicNanos() + PAUSE_NANOS, () -> await(listener));
+    }
+  }
+
+  void close() {
+    isClosed = true;
+    timer.cancel();
+  }
+}
