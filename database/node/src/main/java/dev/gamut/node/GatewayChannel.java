@@ -11,6 +11,8 @@ import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.world.Network;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,7 @@ public final class GatewayChannel {
   private final Network network;
   private final Shards shards;
   private final NodeMode mode;
+  private final Set<PartitionId> needingFullDisk = ConcurrentHashMap.newKeySet();
 
   /// Confined to the first loop.
   private Network.Receiver receiver = (_, _) -> {};
@@ -59,8 +62,18 @@ public final class GatewayChannel {
     shard.run(
         () -> {
           Replica replica = shard.replicas().get(partition);
+          if (replica != null && replica.needsFullDisk()) {
+            needingFullDisk.add(partition);
+          } else {
+            needingFullDisk.remove(partition);
+          }
           answer.accept(replica == null ? null : replica.status().leader());
         });
+  }
+
+  /// Returns [Replica#needsFullDisk] as of the last [#findLeader] for the partition.
+  public boolean needsFullDisk(PartitionId partition) {
+    return needingFullDisk.contains(partition);
   }
 
   /// Reports the node's mode and what it knows of the releases of the others.

@@ -47,6 +47,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Takes an admitted request to the replica that it is for, or says why it cannot.
 final class Router {
+  /// Followers accept every entry, so their leader protects the space they reserve for deletes.
+  private static final Result.Refused NO_QUORUM_WITH_SPACE =
+      Result.Refused.forNow(
+          Result.Reason.READ_ONLY,
+          "too few replicas have disk space to form a quorum: the partition accepts only reads and"
+              + " deletes until space is freed");
+
   private final Shards shards;
   private final Supplier<Catalog> catalog;
   private final ReplicaRegistry registry;
@@ -273,7 +280,12 @@ final class Router {
     if (shard.monotonicNanos() >= call.deadlineNanos()) {
       return Refusals.TOO_LATE;
     }
-    return checkOperation(call, replica, shard);
+    Result.Refused refused = checkOperation(call, replica, shard);
+    return refused == null
+            && replica.needsFullDisk()
+            && OperationKind.needsDiskSpace(call.request().operation())
+        ? NO_QUORUM_WITH_SPACE
+        : refused;
   }
 
   private Result.@Nullable Refused checkOperation(NodeCall call, Replica replica, Shard shard) {

@@ -48,8 +48,9 @@ public interface RedisHost {
   /// May be called from any thread.
   Support support();
 
-  /// Returns whether the node accepts only reads and deletes; from any thread.
-  boolean isDiskFull();
+  /// Returns whether this node, or a partition that it leads, accepts only reads and deletes; from
+  /// any thread. The partition's state is that of the last [#findLeader].
+  boolean isDiskFull(PartitionId partition);
 
   /// Returns the clock for one attempt on a table; from any thread.
   KeyClock clock(TableSpec table);

@@ -58,6 +58,7 @@ public final class StorePressure {
   void update(double pressure) {
     local = pressure;
     reports.values().removeIf(this::isExpired);
+    readOnlyReportedNanos.values().removeIf(reported -> !isRecent(reported));
   }
 
   private boolean isExpired(Report report) {
@@ -101,6 +102,11 @@ public final class StorePressure {
   /// Returns whether this node is read-only, or a peer has recently reported that it is.
   public boolean isReadOnly(NodeId node) {
     return node.equals(self) ? isReadOnly : isRecent(readOnlyReportedNanos.get(node));
+  }
+
+  /// Returns whether [#isReadOnly] may be true for some node. Cheap enough for every request.
+  public boolean isAnyReadOnly() {
+    return isReadOnly || !readOnlyReportedNanos.isEmpty();
   }
 
   private boolean isRecent(@Nullable Long reported) {

@@ -83,7 +83,7 @@ public final class Engine {
   public Result start(Runnable reserve) {
     try {
       // Each attempt would use up more of the space that is reserved for deletes.
-      if (state.host.isDiskFull() && state.access.readVersion(InternalKeys.PENDING) != null) {
+      if (state.access.isDiskFull() && state.access.readVersion(InternalKeys.PENDING) != null) {
         throw new Resignation(
             "table "
                 + table
@@ -120,7 +120,7 @@ public final class Engine {
     group.controls().forEach(control -> apply(control, outputs));
     state.waiters.commit();
     List<Task> tasks =
-        group.maintains() && !state.host.isDiskFull()
+        group.maintains() && !state.access.isDiskFull()
             ? state.sessions.expire(state.host.nanos(), state.shared)
             : group.tasks();
     Database database =
@@ -161,7 +161,7 @@ public final class Engine {
   }
 
   private boolean hasStaleRecords() {
-    return !state.host.isDiskFull() && state.sessions.all().stream().anyMatch(Session::isStale);
+    return !state.access.isDiskFull() && state.sessions.all().stream().anyMatch(Session::isStale);
   }
 
   private void apply(Control control, List<Output> outputs) {

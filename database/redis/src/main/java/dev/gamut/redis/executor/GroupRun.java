@@ -170,7 +170,7 @@ final class GroupRun {
     if (attempt.keys.changeCount() == 0 && !attempt.needsFence && !tasks.isEmpty()) {
       return source.confirm(attempt.keys.itemsRead(), isDivisible(attempt)) || conflict(attempt);
     }
-    boolean isDiskFull = state.host.isDiskFull();
+    boolean isDiskFull = state.access.isDiskFull();
     if (isDiskFull && set.writes().stream().anyMatch(write -> write.value() != null)) {
       return reject(attempt, notExecuted(TableAccess.DISK_FULL));
     }

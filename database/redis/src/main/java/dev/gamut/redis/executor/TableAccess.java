@@ -96,6 +96,10 @@ final class TableAccess {
     return table.partitions().getFirst().origin();
   }
 
+  boolean isDiskFull() {
+    return host.isDiskFull(table.partitions().getFirst().id());
+  }
+
   private void submit(Call.OfTable call, Consumer<Reply> done) {
     host.call(RedisHost.NODE, new TableBoundCall(table.id(), call), done);
   }
@@ -272,7 +276,7 @@ final class TableAccess {
   Commit commit(List<ItemWrite> given, Map<Key, Condition> conditions) {
     // A write carries the fencing token, so there must be one.
     List<ItemWrite> writes = given.isEmpty() ? List.of(NO_CHANGE) : given;
-    if (host.isDiskFull()) {
+    if (isDiskFull()) {
       if (writes.stream().anyMatch(this::storesData)) {
         return DISK_FULL;
       }

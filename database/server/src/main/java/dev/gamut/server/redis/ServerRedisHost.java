@@ -198,8 +198,8 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
   }
 
   @Override
-  public boolean isDiskFull() {
-    return status.mode().isReadOnly();
+  public boolean isDiskFull(PartitionId partition) {
+    return status.mode().isReadOnly() || node.gateways().needsFullDisk(partition);
   }
 
   @Override

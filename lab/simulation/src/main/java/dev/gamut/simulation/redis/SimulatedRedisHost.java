@@ -127,8 +127,8 @@ final class SimulatedRedisHost implements RedisHost, Meter {
   }
 
   @Override
-  public boolean isDiskFull() {
-    return mode.isReadOnly();
+  public boolean isDiskFull(PartitionId partition) {
+    return mode.isReadOnly() || node.gateways().needsFullDisk(partition);
   }
 
   @Override

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
@@ -16,6 +17,8 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.node.Node;
+import dev.gamut.storage.Store;
+import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,8 +36,7 @@ final class FullDiskFailoverTest {
   @ParameterizedTest
   @EnumSource(names = {"CONSENSUS", "SINGLE_LEADER"})
   void aNodeWithAFullDiskLeadsNothingUntilItHasSpace(StrategyKind strategy) {
-    cluster.create(new TableSpec("t", strategy, PartitionBy.HASH, 3, 3, List.of()));
-    cluster.world.runFor(5 * SECOND);
+    createTable(strategy);
     assertTrue(node(FULL).leading() > 0);
 
     fill(List.of(FULL));
@@ -58,6 +60,60 @@ final class FullDiskFailoverTest {
       cluster.world.runFor(SECOND / 10);
       assertEquals(leading, leading());
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CONSENSUS", "SINGLE_LEADER"})
+  void twoDisksThatFillTogetherRejectPutsAndAcceptDeletes(StrategyKind strategy) {
+    createTable(strategy);
+    fill(ALL.subList(0, 2));
+    assertAcceptsOnlyDeletes();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CONSENSUS", "SINGLE_LEADER"})
+  void twoDisksThatFillInTurnRejectPutsAndAcceptDeletes(StrategyKind strategy) {
+    createTable(strategy);
+    fill(List.of(FULL));
+    assertTrue(cluster.holdsWithin(() -> node(FULL).leading() == 0, 5), "it still leads");
+    // The node would recover from a full journal by shortening it.
+    var stores = requireNonNull(cluster.machine(ALL.get(1)).process()).stores();
+    stores.forEach(store -> store.become(new Store.Condition.Full("no space")));
+    cluster.world.runFor(SECOND / 100);
+    stores.forEach(store -> store.stall(null));
+    assertAcceptsOnlyDeletes();
+  }
+
+  @Test
+  void aFullDiskAndAStoppedNodeRejectPutsAndAcceptDeletes() {
+    createTable(StrategyKind.CONSENSUS);
+    fill(List.of(FULL));
+    cluster.stop(ALL.get(1));
+    assertAcceptsOnlyDeletes();
+  }
+
+  private void createTable(StrategyKind strategy) {
+    cluster.create(new TableSpec("t", strategy, PartitionBy.HASH, 3, 3, List.of()));
+    cluster.world.runFor(5 * SECOND);
+  }
+
+  private void assertAcceptsOnlyDeletes() {
+    cluster.world.runFor(5 * SECOND);
+    for (int key = 0; key < KEYS; key++) {
+      Reply.Failed failed = assertInstanceOf(Reply.Failed.class, put(key));
+      assertEquals(Failure.Reason.READ_ONLY, failed.failure().reason());
+      Call delete =
+          new Call.Delete(
+              "t", Key.of("k" + key), new Condition.Always(), WriteTerms.within(5 * SECOND));
+      assertInstanceOf(Reply.Written.class, cluster.call(delete));
+    }
+    cluster.change(new CatalogChange.DropTable("t"));
+
+    cluster.machine(FULL).disk().full(false);
+    assertTrue(cluster.holdsWithin(() -> node(FULL).mode().equals("serving"), 30), "still full");
+    cluster.world.runFor(5 * SECOND);
+    createTable(StrategyKind.CONSENSUS);
+    assertInstanceOf(Reply.Written.class, put(0));
   }
 
   private List<Integer> leading() {

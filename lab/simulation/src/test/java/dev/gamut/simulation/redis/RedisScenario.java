@@ -237,9 +237,18 @@ final class RedisScenario implements ServerCluster.Setup {
 
   /// Makes all stores report a full disk, and continue on their reserves.
   void fillDisks() {
-    stores().forEach(store -> store.become(new Store.Condition.Full("no room")));
+    fill(stores().toList());
+  }
+
+  void fillDisk(Gateway node) {
+    SimulatedMachine machine = cluster.machines().get(node.host.self().value() - 1);
+    fill(requireNonNull(machine.process()).stores());
+  }
+
+  private void fill(List<SimulatedStore> stores) {
+    stores.forEach(store -> store.become(new Store.Condition.Full("no room")));
     world.runFor(SECOND / 100);
-    stores().forEach(store -> store.stall(null));
+    stores.forEach(store -> store.stall(null));
     world.runFor(SECOND);
   }
 

@@ -99,6 +99,23 @@ final class RedisScenariosTest {
   }
 
   @Test
+  void aLeaderWhoseFollowersAreFullAcceptsOnlyDeletes() {
+    RedisScenario.run(
+        it -> {
+          Gateway node = it.leader();
+          it.fillDisk(it.after(node));
+          assertEquals("OK", node.ask("set", "x", "1"));
+          it.fillDisk(it.after(it.after(node)));
+          it.world.runFor(2 * SECOND);
+          assertHas("disk is full", node.ask("set", "x", "2"));
+          assertEquals("1", node.ask("del", "x"));
+          it.freeDisks();
+          it.world.runFor(5 * SECOND);
+          assertEquals("OK", node.ask("set", "x", "3"));
+        });
+  }
+
+  @Test
   void aFullDiskStillChecksWhatAScriptOrTransactionHasRead() {
     RedisScenario.run(
         it -> {

@@ -119,8 +119,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     this.replicaReads = new ReplicaReads(descriptor);
     this.reads = new LinearizableReads(host, descriptor, reader, answeredBy, locks.reads());
     this.compaction = new LogCompaction(host, origin.kept(), origin.tuning().entriesKept());
-    this.rebalancing =
-        new LeaderRebalancing(host.self(), descriptor, host.backpressure().pressure());
+    this.rebalancing = new LeaderRebalancing(host, descriptor);
     this.leaderChanges = new LeaderChangeReporter(host, descriptor.id());
     this.members =
         new GroupMembers(host, descriptor, origin.tuning(), this::step, () -> resignLeadership());
@@ -222,6 +221,11 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   @Override
   public boolean coordinatesWrites() {
     return raft.role() == Role.LEADER;
+  }
+
+  @Override
+  public boolean needsFullDisk() {
+    return rebalancing.needsFullDisk(raft, host.monotonicNanos());
   }
 
   private void writeToLog(NodeCall call) {

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.admission.StorePressure;
+import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.raft.FollowerStatus;
 import dev.gamut.protocol.raft.Raft;
 import dev.gamut.protocol.raft.message.RaftEvent;
@@ -11,17 +12,23 @@ import dev.gamut.protocol.raft.message.Role;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when leadership returns to the preferred replica: once that is up and has the log, and
 /// no snapshot is being sent. A leader whose store is about to stall, or whose disk is full, hands
-/// leadership to a replica that can accept writes.
+/// leadership to a replica that can accept writes. A full disk is no reason to do so unless a
+/// quorum has space.
 ///
 /// One that was asked and did not come to lead may reach this leader and nobody else; asking it at
 /// every turn would depose a healthy leader again and again. So each attempt in vain doubles the
 /// pause before the next.
 final class LeaderRebalancing {
   private static final long CONTACT_NANOS_MAX = 500_000_000L;
+
+  /// A follower that has not responded for this long does not count toward a quorum with space.
+  private static final long SILENCE_NANOS = 2_000_000_000L;
+
   private static final long LAG_MAX = 1_000;
   private static final long PAUSE_NANOS_MIN = 1_000_000_000L;
 
@@ -52,9 +59,9 @@ final class LeaderRebalancing {
   private long resignPauseNanos = RESIGN_PAUSE_NANOS_MIN;
   private long resignNotBeforeNanos = Long.MIN_VALUE;
 
-  LeaderRebalancing(NodeId self, PartitionDescriptor descriptor, StorePressure pressure) {
-    this.self = self;
-    this.pressure = pressure;
+  LeaderRebalancing(ReplicaHost host, PartitionDescriptor descriptor) {
+    this.self = host.self();
+    this.pressure = host.backpressure().pressure();
     this.preferred = descriptor.replicas().getFirst();
   }
 
@@ -100,7 +107,7 @@ final class LeaderRebalancing {
 
   /// Returns leadership if that is due.
   void runMaintenance(Raft raft, long nowNanos, Consumer<RaftEvent> step) {
-    if (pressure.isLagging() || pressure.isReadOnly(self)) {
+    if (pressure.isLagging() || (pressure.isReadOnly(self) && !needsFullDisk(raft, nowNanos))) {
       resign(raft, nowNanos, pressure::isKeepingUp, step);
       return;
     }
@@ -108,6 +115,23 @@ final class LeaderRebalancing {
     if (target != null) {
       step.accept(new RaftEvent.TransferLeadership(target));
     }
+  }
+
+  /// Returns whether this replica leads, and can commit only with the help of a read-only voter.
+  boolean needsFullDisk(Raft raft, long nowNanos) {
+    if (!pressure.isAnyReadOnly() || raft.role() != Role.LEADER) {
+      return false;
+    }
+    List<NodeId> voters = raft.members().latest().members().voters();
+    long withSpace =
+        Stream.concat(
+                Stream.of(self),
+                raft.followers().stream()
+                    .filter(follower -> nowNanos - follower.lastContactNanos() < SILENCE_NANOS)
+                    .map(FollowerStatus::node))
+            .filter(node -> voters.contains(node) && !pressure.isReadOnly(node))
+            .count();
+    return withSpace <= voters.size() / 2 && voters.stream().anyMatch(pressure::isReadOnly);
   }
 
   /// Lets another replica lead, because this node is about to stop or to leave. To be repeated: it

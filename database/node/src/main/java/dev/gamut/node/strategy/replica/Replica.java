@@ -40,6 +40,11 @@ public interface Replica {
     return true;
   }
 
+  /// Returns whether this replica leads, and has no quorum without a node whose disk is full.
+  default boolean needsFullDisk() {
+    return false;
+  }
+
   /// Takes what another replica of the partition sent with [ReplicaHost#send].
   void receive(NodeId from, ByteReader message) throws MalformedException;
 

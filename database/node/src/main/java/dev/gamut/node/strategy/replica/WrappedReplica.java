@@ -46,6 +46,11 @@ public abstract class WrappedReplica implements Replica {
   }
 
   @Override
+  public final boolean needsFullDisk() {
+    return log.needsFullDisk();
+  }
+
+  @Override
   public final boolean isRecovering() {
     return log.isRecovering();
   }

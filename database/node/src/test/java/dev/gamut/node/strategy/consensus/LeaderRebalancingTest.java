@@ -82,8 +82,7 @@ final class LeaderRebalancingTest {
             new PartitionId(1), new TableId(1), 1, 1, Bytes.EMPTY, null, REPLICAS);
     List.of(stopping).forEach(host.backpressure().pressure()::reportedStopping);
     List<RaftEvent> events = new ArrayList<>();
-    new LeaderRebalancing(SELF, descriptor, host.backpressure().pressure())
-        .runMaintenance(raft, 0, events::add);
+    new LeaderRebalancing(host, descriptor).runMaintenance(raft, 0, events::add);
     return events;
   }
 
