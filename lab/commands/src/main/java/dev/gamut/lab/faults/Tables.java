@@ -11,6 +11,7 @@ import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,21 +48,16 @@ public final class Tables {
     return retry("listing tables", gamut::tables).stream().map(TableSpec::name).toList();
   }
 
-  /// Returns the values of each key, with one value for each sibling.
+  /// Returns the values of each partition key, with one value for each item and sibling.
   public Map<String, List<String>> scan(String name) throws IOException, InterruptedException {
     return retry(
         "scanning table " + name,
         () -> {
           Map<String, List<String>> items = new TreeMap<>();
           for (Row row : gamut.table(name).scan()) {
-            String key =
-                row.keyText() + (row.sortKeyText().isEmpty() ? "" : "/" + row.sortKeyText());
-            if (!key.startsWith(REDIS_REPLIES)) {
-              items.put(
-                  key,
-                  row.siblings().stream()
-                      .map(sibling -> Contents.textOf(sibling.value()))
-                      .toList());
+            if (!(row.keyText() + "/" + row.sortKeyText()).startsWith(REDIS_REPLIES)) {
+              List<String> values = items.computeIfAbsent(row.keyText(), _ -> new ArrayList<>());
+              row.siblings().forEach(sibling -> values.add(Contents.textOf(sibling.value())));
             }
           }
           return items;
