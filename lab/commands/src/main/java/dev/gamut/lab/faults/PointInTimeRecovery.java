@@ -105,8 +105,8 @@ final class PointInTimeRecovery {
     }
     round.report("restoring the cluster to its last restore point");
     var _ = restore();
-    if (!round.tables().scanAll().equals(current.tables())) {
-      findings.violation("lost-write", "the last restore point differs from the cluster");
+    for (String key : current.differences(round.tables().scanAll())) {
+      findings.violation("lost-write", "the last restore point differs from the cluster in " + key);
     }
   }
 

@@ -23,8 +23,9 @@ import java.util.function.Supplier;
 public final class Tables {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-  /// A Redis executor stores recent replies here, and deletes them in the background.
-  private static final String REDIS_REPLIES = "@redis/replies/";
+  /// Of the items with this partition key, only the elements of collections are data. A Redis
+  /// executor changes the others in the background, also after a restore.
+  private static final String REDIS_ITEMS = "@redis";
 
   private final Gamut gamut;
 
@@ -55,7 +56,7 @@ public final class Tables {
         () -> {
           Map<String, List<String>> items = new TreeMap<>();
           for (Row row : gamut.table(name).scan()) {
-            if (!(row.keyText() + "/" + row.sortKeyText()).startsWith(REDIS_REPLIES)) {
+            if (!row.keyText().equals(REDIS_ITEMS) || row.sortKeyText().startsWith("data/")) {
               List<String> values = items.computeIfAbsent(row.keyText(), _ -> new ArrayList<>());
               row.siblings().forEach(sibling -> values.add(Contents.textOf(sibling.value())));
             }

@@ -1,8 +1,12 @@
 package dev.gamut.lab.faults.workload;
 
 import dev.gamut.model.Value;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.zip.CRC32C;
 
 /// The items of all tables, as the cluster or a restored backup holds them.
@@ -24,6 +28,31 @@ public record Contents(
     CRC32C checksum = new CRC32C();
     checksum.update(value.bytes().toByteArray());
     return value.bytes().length() + " bytes with checksum " + checksum.getValue();
+  }
+
+  /// Returns the tables that only one side has, and the keys whose values differ.
+  public List<String> differences(Map<String, Map<String, List<String>>> other) {
+    List<String> found = new ArrayList<>();
+    for (String name : union(tables.keySet(), other.keySet())) {
+      Map<String, List<String>> own = tables.get(name);
+      Map<String, List<String>> theirs = other.get(name);
+      if (own == null || theirs == null) {
+        found.add("table " + name);
+        continue;
+      }
+      for (String key : union(own.keySet(), theirs.keySet())) {
+        if (!Objects.equals(own.get(key), theirs.get(key))) {
+          found.add("key " + key + " of table " + name);
+        }
+      }
+    }
+    return found;
+  }
+
+  private static Set<String> union(Set<String> first, Set<String> second) {
+    Set<String> all = new TreeSet<>(first);
+    all.addAll(second);
+    return all;
   }
 
   Map<String, List<String>> table(String name) {
