@@ -11,8 +11,6 @@ import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.world.Network;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +23,6 @@ public final class GatewayChannel {
   private final Network network;
   private final Shards shards;
   private final NodeMode mode;
-  private final Set<PartitionId> needingFullDisk = ConcurrentHashMap.newKeySet();
 
   /// Confined to the first loop.
   private Network.Receiver receiver = (_, _) -> {};
@@ -33,6 +30,10 @@ public final class GatewayChannel {
   /// @param allSupport whether every member has reported that it supports batch transactions
   /// @param anyLacks whether a member is known to run a release without them
   public record Status(Mode mode, boolean allSupport, boolean anyLacks) {}
+
+  /// @param leader null if this node has no replica or knows no leader
+  /// @param needsFullDisk see [Replica#needsFullDisk]
+  public record Leadership(@Nullable NodeId leader, boolean needsFullDisk) {}
 
   GatewayChannel(Network network, Shards shards, NodeMode mode) {
     this.network = network;
@@ -56,24 +57,17 @@ public final class GatewayChannel {
     frame.lend(bytes -> network.send(to, bytes));
   }
 
-  /// Reports the leader of a partition, or null if this node has no replica or knows no leader.
-  public void findLeader(PartitionId partition, Consumer<@Nullable NodeId> answer) {
+  /// Reports what this node knows of the leader of a partition.
+  public void findLeader(PartitionId partition, Consumer<Leadership> answer) {
     Shard shard = shards.of(partition);
     shard.run(
         () -> {
           Replica replica = shard.replicas().get(partition);
-          if (replica != null && replica.needsFullDisk()) {
-            needingFullDisk.add(partition);
-          } else {
-            needingFullDisk.remove(partition);
-          }
-          answer.accept(replica == null ? null : replica.status().leader());
+          answer.accept(
+              replica == null
+                  ? new Leadership(null, false)
+                  : new Leadership(replica.status().leader(), replica.needsFullDisk()));
         });
-  }
-
-  /// Returns [Replica#needsFullDisk] as of the last [#findLeader] for the partition.
-  public boolean needsFullDisk(PartitionId partition) {
-    return needingFullDisk.contains(partition);
   }
 
   /// Reports the node's mode and what it knows of the releases of the others.

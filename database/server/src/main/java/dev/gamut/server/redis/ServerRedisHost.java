@@ -32,6 +32,8 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.lang.management.ManagementFactory;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +55,10 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
   private static final long POLL_MILLIS = 500;
 
   private final ServerNode node;
+
+  /// As of the last [#findLeader] for each partition.
+  private final Set<PartitionId> needingFullDisk = ConcurrentHashMap.newKeySet();
+
   private final EventLoop eventLoop;
   private final NettyLoop loop;
   private final ExecutorService threads =
@@ -199,7 +205,7 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
 
   @Override
   public boolean isDiskFull(PartitionId partition) {
-    return status.mode().isReadOnly() || node.gateways().needsFullDisk(partition);
+    return status.mode().isReadOnly() || needingFullDisk.contains(partition);
   }
 
   @Override
@@ -237,7 +243,17 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
 
   @Override
   public void findLeader(PartitionId partition, Consumer<@Nullable NodeId> done) {
-    node.gateways().findLeader(partition, leader -> post(() -> done.accept(leader)));
+    node.gateways()
+        .findLeader(
+            partition,
+            found -> {
+              if (found.needsFullDisk()) {
+                needingFullDisk.add(partition);
+              } else {
+                needingFullDisk.remove(partition);
+              }
+              post(() -> done.accept(found.leader()));
+            });
   }
 
   @Override

@@ -23,7 +23,9 @@ import dev.gamut.world.Network;
 import dev.gamut.world.Steps;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,10 @@ final class SimulatedRedisHost implements RedisHost, Meter {
 
   private final SimulatedProcess process;
   private final Node node;
+
+  /// As of the last [#findLeader] for each partition.
+  private final Set<PartitionId> needingFullDisk = new HashSet<>();
+
   private final ClientCore client;
   private Mode mode = Mode.RECOVERING;
 
@@ -128,7 +134,7 @@ final class SimulatedRedisHost implements RedisHost, Meter {
 
   @Override
   public boolean isDiskFull(PartitionId partition) {
-    return mode.isReadOnly() || node.gateways().needsFullDisk(partition);
+    return mode.isReadOnly() || needingFullDisk.contains(partition);
   }
 
   @Override
@@ -153,7 +159,17 @@ final class SimulatedRedisHost implements RedisHost, Meter {
 
   @Override
   public void findLeader(PartitionId partition, Consumer<@Nullable NodeId> done) {
-    node.gateways().findLeader(partition, leader -> loop().post(() -> done.accept(leader)));
+    node.gateways()
+        .findLeader(
+            partition,
+            found -> {
+              if (found.needsFullDisk()) {
+                needingFullDisk.add(partition);
+              } else {
+                needingFullDisk.remove(partition);
+              }
+              loop().post(() -> done.accept(found.leader()));
+            });
   }
 
   @Override
