@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A credentials folder, whose files may be replaced at any time: they are read again only when
-/// somebody asks, and usually at most once a second ([#refresh]). While they are wrong, because
-/// only half of them are new for example, what they said before goes on. From any thread.
+/// A credentials directory, whose files may be replaced at any time. They are reloaded on demand,
+/// and usually at most once a second ([#refresh]). While they are invalid, for example when only
+/// some have been replaced, the previous credentials stay in use. Thread-safe.
 final class CredentialsFolder {
   private static final Logger LOG = LoggerFactory.getLogger(CredentialsFolder.class);
   private static final List<String> NAMES =

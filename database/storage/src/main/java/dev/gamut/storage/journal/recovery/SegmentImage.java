@@ -112,8 +112,8 @@ final class SegmentImage {
     if (!Format.isRecord(bytes, at, limit, journal, Format.position(number, at), checksum)) {
       return false;
     }
-    // Zeros instead of what is missing may happen to be right, but whoever reads the record
-    // later will not get them.
+    // The zeros that replace the missing bytes may match the checksum, but a later read of the
+    // record would fail.
     return !isTruncatedBefore(at + Format.recordSize(Format.payloadLength(bytes, at)));
   }
 
