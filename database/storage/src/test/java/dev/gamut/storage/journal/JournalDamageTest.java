@@ -3,11 +3,11 @@ package dev.gamut.storage.journal;
 import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
 import dev.gamut.base.RandomSource;
+import dev.gamut.storage.disk.DiskFault;
 import dev.gamut.storage.disk.MemoryDisk;
 import dev.gamut.storage.journal.segment.JournalReadException;
 import dev.gamut.testing.Cases;
@@ -65,7 +65,7 @@ class JournalDamageTest {
         Kind kind = Kind.values()[entropy.below(Kind.values().length)];
         String what = kind + " " + damage(kind, disk, earlier, entropy);
         if (kind == Kind.UNREADABLE_SECTOR) {
-          assertThrows(JournalReadException.class, () -> open(run, disk), what);
+          assertOpenFailsOnReadError(run, disk, what);
           disk.zeroUnreadable();
         }
         RecoveredJournal recovered = open(run, disk);
@@ -100,6 +100,18 @@ class JournalDamageTest {
       damage(Kind.FLIPPED_BIT, disk, now, entropy);
       assertNull(run.difference(open(run, disk)), "silent data loss");
     }
+  }
+
+  /// Recovery does not read a file that a later copy of the same segment supersedes.
+  private static void assertOpenFailsOnReadError(JournalRun run, MemoryDisk disk, String what)
+      throws IOException {
+    boolean failed = false;
+    try {
+      assertNull(run.difference(open(run, disk)), what);
+    } catch (JournalReadException _) {
+      failed = true;
+    }
+    assertEquals(disk.count(DiskFault.SECTOR_UNREADABLE) > 0, failed, what);
   }
 
   private static boolean isDamaged(RecoveredJournal recovered) {
