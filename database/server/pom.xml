@@ -37,11 +37,6 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-resilience</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>dev.gamut</groupId>
       <artifactId>gamut-channel</artifactId>
       <version>${project.version}</version>
     </dependency>

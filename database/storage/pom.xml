@@ -25,11 +25,6 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-model</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>dev.gamut</groupId>
       <artifactId>gamut-world</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -61,6 +61,7 @@
       <artifactId>gamut-server</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- Unused here; applications compile against it from the release's lib directory. -->
     <dependency>
       <groupId>dev.gamut</groupId>
       <artifactId>gamut-testkit</artifactId>

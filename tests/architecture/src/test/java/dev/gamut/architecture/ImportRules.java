@@ -61,7 +61,7 @@ final class ImportRules {
         floor("client", rpc),
         floor("api", ""),
         floor("protocol", "base model"),
-        floor("storage", "base model world"),
+        floor("storage", "base world"),
         floor("rocksdb", "base world storage real"),
         // Every replica must reach the same outcome, so this package sees no state of its node.
         floor("node.apply", "base model wire"),
