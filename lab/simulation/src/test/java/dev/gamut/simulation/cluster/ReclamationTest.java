@@ -149,7 +149,7 @@ final class ReclamationTest {
       Value value = Value.document("{\"n\":1}").withTtl(ttlMillis);
       write(i -> new Call.Put("t", Key.of("k" + i), value, new Condition.Always(), TIMEOUT_NANOS));
       world.runFor(SECOND / 2);
-      // A follower of an async table can apply the last write of a burst almost a second late.
+      // Until a read arrives, a follower applies entries in batches: see RaftConfig.gatheringNanos.
       await(1, "unreplicated writes", () -> items() == ITEMS * partition.replicas().size());
     }
 
