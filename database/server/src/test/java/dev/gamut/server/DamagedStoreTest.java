@@ -264,6 +264,49 @@ final class DamagedStoreTest {
     }
   }
 
+  /// Corrupts a node's manifest, so that it loses its whole store, and waits for the rebuild.
+  private void loseStore(Gamut gamut, int node) throws IOException {
+    NodeConfig config = configs.get(node);
+    nodes.get(node).stop();
+    String before = identity(config);
+    Path manifest =
+        store(config).resolve(Files.readString(store(config).resolve("CURRENT")).strip());
+    byte[] content = Files.readAllBytes(manifest);
+    content[20] ^= 1;
+    Files.write(manifest, content);
+    nodes.set(node, start(config));
+    assertNotEquals(before, identity(config), "the damage was not met");
+    readEverywhere(gamut);
+    while (!isHealed(gamut, config.nodeId())) {
+      readEverywhere(gamut);
+    }
+  }
+
+  @Test
+  @Timeout(120)
+  void rebuiltReplicasAndLaterTablesSurviveARestartOfTheCluster() throws Exception {
+    startAll();
+    try (Gamut gamut = connect()) {
+      KINDS.stream().filter(StrategyKind::isReplicated).forEach(kind -> write(gamut, kind));
+      for (int node = 0; node < NODES; node++) {
+        loseStore(gamut, node);
+      }
+      gamut.createTable(TableSpec.consensus("solo").withReplicas(1)).put("k", "v");
+    }
+    restartAll();
+    try (Gamut gamut = connect()) {
+      assertEquals("v", gamut.table("solo").get(Key.of("k"), PATIENT).text().orElseThrow());
+      write(gamut, StrategyKind.LOCAL);
+      assertWhole(gamut);
+    }
+  }
+
+  private void restartAll() throws Exception {
+    stop();
+    nodes.clear();
+    startAll();
+  }
+
   @AfterEach
   void stop() {
     nodes.forEach(NodeProcess::stop);

@@ -1,8 +1,11 @@
 package dev.gamut.node.strategy;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
+import dev.gamut.base.PartitionId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.node.statemachine.AppliedPosition;
@@ -21,6 +24,7 @@ import dev.gamut.node.strategy.replica.StrategySettings;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.RecoveredGroup;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Brings a replica to life from what the journal and the store hold of it, which may be nothing:
@@ -79,15 +83,26 @@ public final class ReplicaStarter {
             : ConsensusStarter.hasLeft(group.state()));
   }
 
-  /// Whether the store has all that it was given of this replica.
+  /// Returns whether the store has all that it was given of this replica.
+  ///
+  /// Checks only keys that a rebuild writes or deletes. The unused keys between them remain lost
+  /// forever, and would have a rebuilt replica discarded at every start.
   private boolean isStoreWhole() {
+    PartitionId id = descriptor.id();
+    return isDataWhole()
+        && Stream.of(StoreKeys.position(id), StoreKeys.installing(id), StoreKeys.behind(id))
+            .allMatch(key -> host.store().isWhole(key, key.successor()));
+  }
+
+  private boolean isDataWhole() {
     Store store = host.store();
-    Bytes protocol = StoreKeys.protocol(descriptor);
-    Bytes protocolEnd = protocol.prefixEnd();
-    return store.isWhole(StoreKeys.itemsFrom(descriptor), StoreKeys.itemsTo(descriptor))
-        && (protocolEnd == null || store.isWhole(protocol, protocolEnd))
-        && store.isWhole(
-            StoreKeys.position(descriptor.id()), StoreKeys.behind(descriptor.id()).successor());
+    if (descriptor.isLeaderless()) {
+      Bytes protocol = StoreKeys.protocol(descriptor);
+      return store.isWhole(StoreKeys.itemsFrom(descriptor), StoreKeys.itemsTo(descriptor))
+          && store.isWhole(protocol, StoreKeys.behind(protocol));
+    }
+    return machine.snapshotRanges().stream()
+        .allMatch(range -> store.isWhole(range.from(), requireNonNull(range.to())));
   }
 
   /// What is derived from items is made again when a part of it was lost.
@@ -97,13 +112,15 @@ public final class ReplicaStarter {
       next.run();
       return;
     }
-    host.event(
-        LogLine.of(
-            "indexes-lost",
-            "partition",
-            descriptor.id(),
-            "help",
-            "the affected replicas are being rebuilt"));
+    if (machine.indexes() != null) {
+      host.event(
+          LogLine.of(
+              "indexes-lost",
+              "partition",
+              descriptor.id(),
+              "help",
+              "the affected replicas are being rebuilt"));
+    }
     Store.Batch batch = new Store.Batch();
     LocalIndexes.deleteAll(descriptor, batch);
     write(batch, next);

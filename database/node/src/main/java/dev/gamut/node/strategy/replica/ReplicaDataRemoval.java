@@ -12,12 +12,21 @@ public final class ReplicaDataRemoval {
 
   /// Goes on once that is done for every later look and write: a store that stalls takes it later.
   ///
+  /// If a repair of the store has lost some of these keys, it also waits for a flush. A crash would
+  /// otherwise mark them as lost again, and the next replica here would be considered damaged.
+  ///
   /// @param isWanted asked before each attempt: another replica may have begun in the meantime
   public static void remove(
       Store store, PartitionDescriptor partition, BooleanSupplier isWanted, Runnable done) {
     Store.Batch batch = new Store.Batch();
     addTo(batch, partition);
-    write(store, batch, isWanted, done);
+    boolean isWhole = batch.changes().stream().allMatch(change -> isWhole(store, change));
+    write(store, batch, isWanted, isWhole ? done : () -> store.flush(done));
+  }
+
+  private static boolean isWhole(Store store, Store.Batch.Change change) {
+    Bytes end = change.end();
+    return store.isWhole(change.key(), end == null ? change.key().successor() : end);
   }
 
   /// Adds the deletion of all of a partition's data to a batch.
