@@ -9,13 +9,19 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.node.shard.Shard;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Finds out whether this node is a member still, once nobody leads the catalog for it. When a
 /// cluster is returned to a backup, a node that joined after that was made is none: what it has
 /// belongs to a history that was undone, and it must not serve it. Any member that has the newest
-/// catalog can tell. On the first loop.
+/// catalog can tell.
+///
+/// A node that was declared lost receives no more catalogs, so it learns of that in the same way.
+/// It counts as lost until it has a current catalog in which it is not. On the first loop.
 final class MemberCheck {
   /// Frames for this one are for no replica.
   static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 4);
@@ -27,29 +33,53 @@ final class MemberCheck {
   private final NodeId self;
   private final Supplier<Catalog> catalog;
   private final CatalogProposals proposals;
+  private final MemberLiveness liveness;
   private final Shard first;
   private final Consumer<Throwable> fatal;
-  private boolean isTold;
+  private final List<Consumer<Boolean>> listeners = new ArrayList<>();
+  private boolean isLost;
 
   MemberCheck(
       NodeId self,
       Supplier<Catalog> catalog,
       CatalogProposals proposals,
+      MemberLiveness liveness,
       Shard first,
       Consumer<Throwable> fatal) {
     this.self = self;
     this.catalog = catalog;
     this.proposals = proposals;
+    this.liveness = liveness;
     this.first = first;
     this.fatal = fatal;
   }
 
-  /// Asks the others.
+  /// @param listener hears whether this node was declared lost, whenever that changes
+  void tellLost(Consumer<Boolean> listener) {
+    listeners.add(listener);
+    if (isLost) {
+      listener.accept(true);
+    }
+  }
+
+  /// Asks the others. The leader also tells lost nodes that run, because a learner that was paused
+  /// still believes that it has a leader.
   void runMaintenance() {
+    if (standing(self) == GIVEN_UP) {
+      declaredLost();
+    } else if (isLost && proposals.hasLeader()) {
+      proposals.askVersion(this::resumeIfCanceled);
+    }
     if (!proposals.hasLeader()) {
       for (Member member : catalog.get().members()) {
         if (!member.id().equals(self)) {
           first.send(member.id(), CHANNEL, 0, out -> out.u8(ASK));
+        }
+      }
+    } else if (proposals.isLeader()) {
+      for (Member member : catalog.get().members()) {
+        if (member.state() == Member.State.LOST && liveness.isAlive(member.id())) {
+          answer(member.id());
         }
       }
     }
@@ -62,7 +92,7 @@ final class MemberCheck {
       switch (kind) {
         case ASK -> answer(from);
         case NO_MEMBER -> end();
-        case GIVEN_UP -> tell();
+        case GIVEN_UP -> declaredLost();
         default -> throw new MalformedException("kind " + kind + " is not known here");
       }
     } catch (MalformedException e) {
@@ -105,15 +135,30 @@ final class MemberCheck {
     }
   }
 
+  /// A newer catalog alone proves nothing: it may precede the declaration.
+  private void resumeIfCanceled(OptionalLong newest) {
+    if (isLost
+        && newest.isPresent()
+        && catalog.get().version() >= newest.getAsLong()
+        && standing(self) == 0) {
+      setLost(false);
+    }
+  }
+
+  private void setLost(boolean next) {
+    isLost = next;
+    listeners.forEach(listener -> listener.accept(next));
+  }
+
   /// The others take over what this node had, and it hears no more of the catalog.
-  private void tell() {
-    if (!isTold) {
-      isTold = true;
+  private void declaredLost() {
+    if (!isLost) {
+      setLost(true);
       first.event(
           LogLine.of(
               "given-up",
               "reason",
-              self + " was declared lost, and the other nodes are replacing its replicas",
+              self + " was declared lost, and rejects requests; other nodes replace its replicas",
               "help",
               "stop the node, then run: gamut node remove "
                   + self

@@ -57,6 +57,10 @@ final class MemberLiveness {
     return !node.equals(self) && detector.isSilentFor(node, nanos);
   }
 
+  boolean isAlive(NodeId node) {
+    return detector.isAlive(node);
+  }
+
   boolean isDown(NodeId node) {
     return detector.hasEnded(node) || isSilentFor(node, SILENT_NANOS);
   }

@@ -103,6 +103,7 @@ public final class Node {
     this.clocks = new ClockMonitor(self, world.clock(), shards, catalog);
     this.housekeeping = new Housekeeping(settings, journal, shards, this::runMaintenance);
     this.gateways = new GatewayChannel(world.network(), shards, mode);
+    registry.memberCheck().tellLost(mode::lostChanged);
   }
 
   /// The owner of the shards, which passes on what they tell.
@@ -218,6 +219,12 @@ public final class Node {
   /// before it started; on the first loop.
   public void whenCatalogIsCurrent(Runnable listener) {
     catalogLatch.await(listener);
+  }
+
+  /// Tells `listener` whether the cluster has declared this node lost, whenever that changes. The
+  /// mode does not show it during recovery and shutdown. On the first loop.
+  public void tellLost(Consumer<Boolean> listener) {
+    registry.memberCheck().tellLost(listener);
   }
 
   /// Asks the other nodes to give this one no leadership; on the first loop.

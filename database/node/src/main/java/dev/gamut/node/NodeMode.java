@@ -20,6 +20,7 @@ final class NodeMode {
   private final Map<Shard, Mode> full = new LinkedHashMap<>();
 
   private final Set<Shard> recovering = new LinkedHashSet<>();
+  private boolean isLost;
   private Mode mode = Mode.RECOVERING;
 
   /// The mode if there were room, and no replica recovered.
@@ -62,9 +63,17 @@ final class NodeMode {
     enterWhatIsDue();
   }
 
+  void lostChanged(boolean isLost) {
+    this.isLost = isLost;
+    enterWhatIsDue();
+  }
+
   private Mode due() {
     if (intended != Mode.NORMAL) {
       return intended;
+    }
+    if (isLost) {
+      return Mode.LOST;
     }
     if (isCatalogQuarantined.getAsBoolean()) {
       return Mode.CATALOG_QUARANTINED;

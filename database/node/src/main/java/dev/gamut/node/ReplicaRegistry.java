@@ -119,7 +119,8 @@ final class ReplicaRegistry {
     this.switches = new TableSwitches(shards.first(), proposals, node.catalog().get());
     this.acceptance = new ReplicaAcceptance(self, node.catalog(), proposals, shards.first());
     this.memberCheck =
-        new MemberCheck(self, node.catalog(), proposals, shards.first(), node.world().fatal());
+        new MemberCheck(
+            self, node.catalog(), proposals, liveness, shards.first(), node.world().fatal());
     this.announcement =
         new MemberAnnouncement(
             settings,

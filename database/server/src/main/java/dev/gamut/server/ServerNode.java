@@ -76,6 +76,7 @@ public final class ServerNode implements AutoCloseable {
   private volatile Catalog catalog;
   private volatile boolean hasTableWork;
   private volatile boolean mayLackUsers;
+  private volatile boolean isLost;
   private final @Nullable TlsEndpoint tls;
 
   private ServerNode(
@@ -170,6 +171,7 @@ public final class ServerNode implements AutoCloseable {
             setup, world, List.copyOf(stores), recovered, node, network, members, settings, tls);
     first.post(() -> node.tellAccess(access -> server.access = access));
     first.post(server::followCatalog);
+    first.post(() -> node.tellLost(isLost -> server.isLost = isLost));
     if (server.mayLackUsers) {
       first.post(() -> node.whenCatalogIsCurrent(() -> server.mayLackUsers = false));
     }
@@ -299,6 +301,12 @@ public final class ServerNode implements AutoCloseable {
   /// thread. Call it before [#access], which may gain them in between.
   public boolean mayLackUsers() {
     return mayLackUsers;
+  }
+
+  /// Returns whether the cluster has declared this node lost, so that [#access] and [#catalog] are
+  /// no longer updated and must not be acted on; from any thread.
+  public boolean isLost() {
+    return isLost;
   }
 
   /// By how much the stamps of writes are ahead of this machine's clock: they are the latest that

@@ -16,9 +16,13 @@ import dev.gamut.server.config.Setting;
 import dev.gamut.testing.TestCertificates;
 import dev.gamut.wire.CatalogChange;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -89,6 +93,48 @@ final class SeedsTest {
     nodes.await(() -> Files.exists(nodes.data(3).resolve(archive + "-n5")));
     nodes.awaitMode(3, "serving");
     assertEquals(new NodeId(6), nodes.identity(3).nodeId());
+  }
+
+  @Test
+  void aNodeThatWasDeclaredLostRejectsRequestsUntilThatIsCanceled() throws IOException {
+    NodeId lost = new NodeId(3);
+    try (SeededNodes nodes = new SeededNodes(folder)) {
+      nodes.startAll(1, SINGLE);
+      for (int i = 1; i < 3; i++) {
+        nodes.start(i, Map.of(Setting.SEEDS, nodes.address(0)));
+        nodes.awaitMode(i, "serving");
+      }
+      try (Gamut gamut = Gamut.connect(nodes.address(0))) {
+        nodes.stop(2);
+        Call declare =
+            new Call.Change(
+                new CatalogChange.SetMemberState(lost, Member.State.LOST), TIMEOUT_NANOS);
+        nodes.await(() -> gamut.call(declare) instanceof Reply.Changed);
+        nodes.start(2, Map.of());
+        nodes.awaitMode(2, "declared lost");
+        assertEquals("503 {\"mode\":\"declared lost\"}", nodes.probe(2, "/health"));
+        assertEquals("200 {\"live\":true}", nodes.probe(2, "/livez"));
+        for (String path : List.of("/v1/tables/t/items/k", "/v1/cluster", "/v1/hot")) {
+          String response = nodes.probe(2, path);
+          assertTrue(response.matches("(?s)503 .*declared lost.*"), response);
+        }
+        assertEquals(-1, pingRedis(nodes, 2));
+        nodes.await(() -> nodes.probe(0, "/v1/cluster").contains("n3 was declared lost but is"));
+
+        change(gamut, new CatalogChange.SetMemberState(lost, Member.State.JOINING));
+        nodes.awaitMode(2, "serving");
+        assertTrue(nodes.probe(2, "/v1/tables").startsWith("200 "));
+        assertEquals('+', pingRedis(nodes, 2));
+      }
+    }
+  }
+
+  /// Returns the first byte of the reply, or -1 if the node ends the connection.
+  private static int pingRedis(SeededNodes nodes, int index) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), nodes.redisPort(index))) {
+      socket.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.UTF_8));
+      return socket.getInputStream().read();
+    }
   }
 
   static void drain(SeededNodes nodes, Gamut gamut, NodeId node) {

@@ -162,7 +162,7 @@ public final class Access {
     return isTrusted(principal) || (user != null && user.mayBackUp());
   }
 
-  private static boolean isTrusted(String principal) {
+  static boolean isTrusted(String principal) {
     return principal.isEmpty() || principal.equals(ADMINISTRATOR);
   }
 

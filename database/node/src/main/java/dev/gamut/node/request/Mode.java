@@ -18,6 +18,10 @@ public enum Mode {
   /// The only replica of the catalog is damaged, so no table can be served.
   CATALOG_QUARANTINED("catalog quarantined"),
 
+  /// The cluster has declared the node lost. Its catalog and replicas are no longer updated, and
+  /// what it stores is discarded, so it serves nothing.
+  LOST("declared lost"),
+
   /// The node reads its state back and serves nothing yet.
   RECOVERING("recovering"),
   /// The node is about to stop: nothing new is begun.

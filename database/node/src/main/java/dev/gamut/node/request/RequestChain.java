@@ -40,6 +40,9 @@ public final class RequestChain {
       Result.Refused.of(
           Result.Reason.BAD_REQUEST, "a write requires an operation id: request a client id first");
 
+  private static final Result.Refused LOST =
+      later(Result.Reason.DRAINING, "the node was declared lost: use another node");
+
   private final List<Stage> stages =
       List.of(this::authorize, this::checkLoad, this::checkForm, this::checkMode, this::admit);
   private final long budgetBytes;
@@ -218,6 +221,9 @@ public final class RequestChain {
     if (refused == null) {
       return null;
     }
+    if (arrival.mode() == Mode.LOST && !(arrival.caller() instanceof Caller.Anybody)) {
+      return LOST;
+    }
     // A node that starts does not know its users yet, or not their newest rights.
     return arrival.mode() == Mode.RECOVERING && !(arrival.caller() instanceof Caller.Anybody)
         ? later(Result.Reason.RECOVERING, "the node is recovering; retry shortly")
@@ -342,6 +348,7 @@ public final class RequestChain {
       case NORMAL, CATCHING_UP, CATALOG_QUARANTINED -> null;
       case FULL, UNWRITABLE, CATCHING_UP_READ_ONLY ->
           OperationKind.needsDiskSpace(request.operation()) ? readOnly() : null;
+      case LOST -> isStatusForOperator(request, arrival.caller()) ? null : LOST;
       case RECOVERING ->
           request.operation() instanceof Operation.NodeRead
               ? null
@@ -351,6 +358,13 @@ public final class RequestChain {
               ? null
               : later(Result.Reason.DRAINING, "the node is shutting down");
     };
+  }
+
+  /// A status names keys, so a node with outdated users shows it to none of them.
+  private static boolean isStatusForOperator(Request request, Caller caller) {
+    return request.operation() instanceof Operation.GetStatus
+        && !(caller instanceof Caller.User)
+        && Access.isTrusted(request.envelope().principal());
   }
 
   private Result.@Nullable Refused admit(Request request, Stage.Arrival arrival) {

@@ -22,6 +22,7 @@ import dev.gamut.model.Priority;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.User;
 import dev.gamut.model.Value;
 import dev.gamut.node.Requests;
 import dev.gamut.node.admission.Admission;
@@ -37,6 +38,7 @@ import dev.gamut.world.Caller;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -124,6 +126,7 @@ final class RequestChainTest {
     assertEquals(passing(Mode.FULL), passing(Mode.CATCHING_UP_READ_ONLY));
     assertEquals(List.of(STATUS, CATALOG), passing(Mode.RECOVERING));
     assertEquals(List.of(STATUS, CATALOG), passing(Mode.DRAINING));
+    assertEquals(List.of(STATUS), passing(Mode.LOST));
   }
 
   @Test
@@ -179,17 +182,35 @@ final class RequestChainTest {
 
   @Test
   void aRefusalByModeNamesItAndSaysWhenToComeBack() {
-    for (Mode mode : List.of(Mode.FULL, Mode.RECOVERING, Mode.DRAINING)) {
+    for (Mode mode : List.of(Mode.FULL, Mode.RECOVERING, Mode.DRAINING, Mode.LOST)) {
       Result.Reason reason =
           switch (mode) {
             case FULL, UNWRITABLE, CATCHING_UP_READ_ONLY -> Result.Reason.READ_ONLY;
             case RECOVERING -> Result.Reason.RECOVERING;
-            case DRAINING -> Result.Reason.DRAINING;
+            case DRAINING, LOST -> Result.Reason.DRAINING;
             case NORMAL, CATCHING_UP, CATALOG_QUARANTINED -> throw new AssertionError();
           };
       Result.Refused refused = assertRefused(reason, admit(mode, request().asks(PUT)));
       assertTrue(refused.retryAfterMillis() > 0, refused.toString());
       assertTrue(refused.reason().isRetryable(), refused.toString());
+    }
+  }
+
+  @Test
+  void aLostNodeNeitherAcceptsNorDeniesAUser() {
+    Bytes known = User.digest("known");
+    Catalog catalog = Catalog.first(new UUID(1, 1), List.of(new Member(new NodeId(1), "a:1", "")));
+    Access access =
+        new Access(false, catalog.with(1, new User("ann", known, new TreeMap<>())), List.of());
+    RequestChain chain = new RequestChain(1 << 20, new Admission(AdmissionConfig.off()), access);
+    chain.enter(Mode.NORMAL);
+    assertNull(chain.admit(new Caller.User(known), request().asks(STATUS)));
+    chain.enter(Mode.LOST);
+    for (Bytes token : List.of(known, User.digest("created later"))) {
+      for (Operation operation : ALL) {
+        assertRefused(
+            Result.Reason.DRAINING, chain.admit(new Caller.User(token), request().asks(operation)));
+      }
     }
   }
 

@@ -202,7 +202,7 @@ public record ClusterHealth(
       troubles.add(
           "no node has returned the list of tables: the nodes are busy or have just started");
     } else {
-      addLost(catalog, troubles);
+      addLost(facts, catalog, troubles);
       PartitionView.Known known = facts.known();
       for (Table table : catalog.tables().values()) {
         addPartitions(table, known, troubles);
@@ -244,8 +244,8 @@ public record ClusterHealth(
         .orElse(id.toString());
   }
 
-  /// A node that is given up for lost matters until others have its replicas.
-  private static void addLost(Catalog catalog, List<String> troubles) {
+  /// A node that is given up for lost matters until others have its replicas, and while it runs.
+  private static void addLost(ObservedCluster facts, Catalog catalog, List<String> troubles) {
     for (Member member : catalog.members()) {
       long replicas =
           catalog.partitions().values().stream()
@@ -256,6 +256,13 @@ public record ClusterHealth(
             Text.format(
                 "%s is lost, and other nodes have yet to rebuild %s",
                 member.id(), Text.count(replicas, "replica")));
+      }
+      if (member.state() == Member.State.LOST && facts.status(member.id()) != null) {
+        troubles.add(
+            Text.format(
+                "%s was declared lost but is running: stop it, or keep it with `gamut node drain"
+                    + " %1$s --cancel`",
+                member.id()));
       }
     }
   }

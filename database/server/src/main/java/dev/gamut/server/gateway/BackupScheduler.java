@@ -56,7 +56,7 @@ public final class BackupScheduler implements AutoCloseable {
   }
 
   private @Nullable BackupSchedule schedule() {
-    return isClosed ? null : node.catalog().backups().schedule();
+    return isClosed || node.isLost() ? null : node.catalog().backups().schedule();
   }
 
   private void run() {

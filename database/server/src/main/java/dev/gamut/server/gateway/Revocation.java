@@ -1,7 +1,6 @@
 package dev.gamut.server.gateway;
 
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.gamut.model.Refusal;
 import io.netty.util.AttributeKey;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -22,18 +21,18 @@ public final class Revocation {
   /// How often a waiting call is checked. Results are checked regardless of this interval.
   private static final long CHECK_MILLIS = 500;
 
-  private final Supplier<@Nullable String> reason;
+  private final Supplier<@Nullable ApiError> reason;
   private final CompletableFuture<Void> detected = new CompletableFuture<>();
 
-  private Revocation(Supplier<@Nullable String> reason) {
+  private Revocation(Supplier<@Nullable ApiError> reason) {
     this.reason = reason;
   }
 
   /// Attaches the check of a request's credential.
   ///
-  /// @param reason returns why the credential is no longer valid, or null while it is; called from
-  ///   any thread
-  public static void attach(ServiceRequestContext context, Supplier<@Nullable String> reason) {
+  /// @param reason returns the error if the credential is no longer valid or cannot be verified,
+  ///   and otherwise null; called from any thread
+  public static void attach(ServiceRequestContext context, Supplier<@Nullable ApiError> reason) {
     context.setAttr(KEY, new Revocation(reason));
   }
 
@@ -93,11 +92,11 @@ public final class Revocation {
   }
 
   private @Nullable ApiException find() {
-    String why = reason.get();
+    ApiError why = reason.get();
     if (why == null) {
       return null;
     }
     detected.complete(null);
-    return new ApiException(ApiError.of(Refusal.UNAUTHENTICATED, why));
+    return new ApiException(why);
   }
 }

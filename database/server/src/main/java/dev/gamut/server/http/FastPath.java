@@ -62,7 +62,11 @@ final class FastPath {
   /// The checks that precede every request, which Armeria runs as decorators.
   ///
   /// @param signIn null on a node without TLS, which authenticates no caller
-  record Filters(@Nullable SignIn signIn, WebPageFilter webPages, RequestsAfterPause pauses) {}
+  record Filters(
+      LostNodeFilter lost,
+      @Nullable SignIn signIn,
+      WebPageFilter webPages,
+      RequestsAfterPause pauses) {}
 
   /// @param isGrpcReady whether the gRPC classes are loaded, which must not delay an event loop
   FastPath(
@@ -147,7 +151,9 @@ final class FastPath {
   /// @return null if nothing was started, and Armeria has to serve the request
   @Nullable FastRequest start(
       FastConnection connection, RequestHeaders headers, byte[] body, FastRequest.Sender send) {
-    if (filters.pauses().isAfterPause() || !filters.webPages().isFromProgram(headers)) {
+    if (filters.lost().isLost()
+        || filters.pauses().isAfterPause()
+        || !filters.webPages().isFromProgram(headers)) {
       return null;
     }
     SignIn signIn = filters.signIn();

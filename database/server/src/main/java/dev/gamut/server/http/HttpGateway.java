@@ -92,9 +92,11 @@ public final class HttpGateway implements AutoCloseable {
     metrics = new PrometheusExporter(node, gate, consumerLag);
     TlsEndpoint endpoint = node.tls();
     HttpTls tls = endpoint == null ? null : new HttpTls(endpoint);
+    LostNodeFilter lost = new LostNodeFilter(node::isLost);
     var filters =
         new FastPath.Filters(
-            tls == null ? null : new SignIn(node::access, node::mayLackUsers, tls),
+            lost,
+            tls == null ? null : new SignIn(node::access, node::mayLackUsers, lost, tls),
             new WebPageFilter(node.config()),
             new RequestsAfterPause(workers));
     limit = new ConnectionLimit(node.fileDescriptors().http());
@@ -163,6 +165,7 @@ public final class HttpGateway implements AutoCloseable {
             .meterRegistry(new CompositeMeterRegistry())
             .errorHandler(new JsonErrors())
             .decorator(signIn(filters.signIn()))
+            .decorator(filters.lost())
             .decorator(filters.webPages().decorator())
             .decorator(filters.pauses())
             .decorator(new CallerAttempt());

@@ -53,16 +53,18 @@ final class SignIn implements DecoratingHttpServiceFunction {
 
   private final Supplier<Access> access;
   private final BooleanSupplier mayLackUsers;
+  private final LostNodeFilter lost;
   private final HttpTls tls;
   private final ReentrantLock telling = new ReentrantLock();
   private final RepeatFilter refusals = new RepeatFilter();
 
   /// An authenticated caller.
   ///
-  /// @param revocation see [Revocation#attach]; null for a caller without a credential
+  /// @param revocation returns why the credential is no longer valid; null for a caller without one
   private record Identity(String principal, @Nullable Supplier<@Nullable String> revocation) {}
 
-  SignIn(Supplier<Access> access, BooleanSupplier mayLackUsers, HttpTls tls) {
+  SignIn(Supplier<Access> access, BooleanSupplier mayLackUsers, LostNodeFilter lost, HttpTls tls) {
+    this.lost = lost;
     this.mayLackUsers = mayLackUsers;
     this.access = access;
     this.tls = tls;
@@ -127,12 +129,12 @@ final class SignIn implements DecoratingHttpServiceFunction {
     return current != null && current.name().equals(authenticated.name());
   }
 
-  private static HttpResponse serve(
+  private HttpResponse serve(
       Identity identity, HttpService service, ServiceRequestContext context, HttpRequest request)
       throws Exception {
     Supplier<@Nullable String> revocation = identity.revocation();
     if (revocation != null) {
-      Revocation.attach(context, revocation);
+      Revocation.attach(context, () -> revocationError(revocation.get()));
     }
     Principal.set(context, identity.principal());
     Channel channel = context.log().partial().channel();
@@ -140,6 +142,14 @@ final class SignIn implements DecoratingHttpServiceFunction {
       audit(identity.principal(), channel);
     }
     return service.serve(context, request);
+  }
+
+  /// A lost node would never learn of a revocation, so it ends the requests in progress.
+  private @Nullable ApiError revocationError(@Nullable String reason) {
+    if (reason != null) {
+      return ApiError.of(Refusal.UNAUTHENTICATED, reason);
+    }
+    return lost.isLost() ? LostNodeFilter.ERROR : null;
   }
 
   /// Once for each connection, and whenever it changes hands.

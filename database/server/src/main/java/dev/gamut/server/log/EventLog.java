@@ -18,6 +18,7 @@ public record EventLog(Logger log, Path data) {
   private static final Set<String> WARNINGS =
       Set.of(
           "catalog-unknown",
+          "given-up",
           "no-room",
           "older-copy",
           "replica-behind",

@@ -57,6 +57,7 @@ public final class RedisGateway implements AutoCloseable {
   private static final long CLOSE_SECONDS_MAX = 10;
   private static final long TOKEN_CHECK_MILLIS = 100;
 
+  private final ServerNode server;
   private final EventLoopGroup loops;
   private final Map<EventExecutor, RedisNode> nodes = new LinkedHashMap<>();
   private final ChannelGroup channels;
@@ -66,6 +67,7 @@ public final class RedisGateway implements AutoCloseable {
   private volatile boolean isDraining;
 
   private RedisGateway(ServerNode node, @Nullable RedisConfig config) {
+    this.server = node;
     this.loops =
         new MultiThreadIoEventLoopGroup(
             config == null ? 1 : node.config().loops(),
@@ -116,23 +118,24 @@ public final class RedisGateway implements AutoCloseable {
           bound.cause());
     }
     gateway.channels.add(bound.channel());
-    if (node.tls() != null) {
-      gateway.checkTokens(node, node.access());
-    }
+    gateway.checkConnections(node.access());
     return gateway;
   }
 
-  /// A blocked or subscribed connection sends no command that would notice a revoked token.
+  /// A blocked or subscribed connection sends no command that would notice a revoked token. A node
+  /// that was declared lost learns of no revocation, so it ends all connections.
   @SuppressWarnings("ReferenceEquality")
-  private void checkTokens(ServerNode node, Access checked) {
-    Access current = node.access();
-    if (current != checked) {
+  private void checkConnections(Access checked) {
+    Access current = server.access();
+    if (server.isLost()) {
+      endConnections();
+    } else if (tls != null && current != checked) {
       shared.connections().forEach(RedisConnection::checkToken);
     }
     if (!loops.isShuttingDown()) {
       var _ =
           loops.schedule(
-              () -> checkTokens(node, current), TOKEN_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+              () -> checkConnections(current), TOKEN_CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -159,7 +162,7 @@ public final class RedisGateway implements AutoCloseable {
     RedisNode node = Objects.requireNonNull(nodes.get(channel.eventLoop()));
     channel.pipeline().addLast(new RedisConnection(node, channel));
     channels.add(channel);
-    if (isDraining) {
+    if (isDraining || server.isLost()) {
       drain(channel);
     }
   }

@@ -1,0 +1,80 @@
+package dev.gamut.simulation.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Member;
+import dev.gamut.model.PartitionBy;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.simulation.event.FaultMix;
+import dev.gamut.simulation.workload.RunParameters;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.wire.CatalogChange;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// A node is declared lost while it is paused or partitioned, and then returns.
+final class ReturningLostNodeTest {
+  private static final long SECOND = 1_000_000_000L;
+
+  /// The last node is a voter of the catalog among four nodes, and a learner among six.
+  @ParameterizedTest
+  @CsvSource({"4, false", "4, true", "6, false", "6, true"})
+  void itServesNothingUntilTheDeclarationIsCanceled(int nodes, boolean isPaused) {
+    SimulatedWorld world = new SimulatedWorld(5, FaultMix.quiet());
+    RunParameters shape =
+        new RunParameters(
+            nodes,
+            1,
+            1,
+            1,
+            1,
+            1,
+            1,
+            3,
+            StrategyKind.CONSENSUS,
+            PartitionBy.HASH,
+            Quorums.NONE,
+            false,
+            false);
+    SimulatedCluster cluster = new SimulatedCluster(world, shape, (_, _, _) -> {});
+    cluster.start();
+    world.runFor(5 * SECOND);
+    NodeId lost = new NodeId(nodes);
+    SimulatedMachine machine = cluster.machines().getLast();
+    List<SimulatedMachine> others = cluster.machines().subList(0, nodes - 1);
+    NodeClient client = new NodeClient(world, machine, cluster.addresses());
+
+    if (isPaused) {
+      machine.pause(600 * SECOND);
+    }
+    var cut = world.network().partition(isPaused ? List.of() : List.of(machine), others);
+    set(client, lost, Member.State.LOST);
+    world.runFor(5 * SECOND);
+    world.network().mend(cut);
+    machine.resume();
+    world.runFor(10 * SECOND);
+    assertEquals("declared lost", Objects.requireNonNull(cluster.node(lost)).mode());
+
+    machine.crash();
+    machine.restart();
+    world.runFor(5 * SECOND);
+    assertEquals("declared lost", Objects.requireNonNull(cluster.node(lost)).mode());
+
+    set(client, lost, Member.State.JOINING);
+    world.runFor(10 * SECOND);
+    assertEquals("serving", Objects.requireNonNull(cluster.node(lost)).mode());
+  }
+
+  private static void set(NodeClient client, NodeId node, Member.State state) {
+    client.await(
+        new Call.Change(new CatalogChange.SetMemberState(node, state), SECOND),
+        reply -> reply instanceof Reply.Changed);
+  }
+}
