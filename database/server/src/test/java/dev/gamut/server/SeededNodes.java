@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -49,6 +50,7 @@ final class SeededNodes implements AutoCloseable {
   private final Path folder;
   private final List<Integer> ports = new ArrayList<>();
   private final Map<Integer, Running> running = new TreeMap<>();
+  private final Map<Integer, String> listenHosts = new ConcurrentHashMap<>();
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
 
   private record Running(NodeRunner runner, Thread starter) {}
@@ -97,6 +99,7 @@ final class SeededNodes implements AutoCloseable {
       flags.put(Setting.SEEDS, String.join(",", address(0), address(1), address(2)));
     }
     flags.putAll(more);
+    listenHosts.put(index, more.getOrDefault(Setting.LISTEN, "127.0.0.1"));
     NodeRunner runner =
         new NodeRunner(
             NodeOptions.of(flags, Map.of()),
@@ -167,7 +170,13 @@ final class SeededNodes implements AutoCloseable {
   /// Like [#probe], but sends a POST unless the body is empty.
   String request(int index, String path, String body) {
     try {
-      URI uri = URI.create("http://127.0.0.1:" + httpPort(index) + path);
+      URI uri =
+          URI.create(
+              "http://"
+                  + listenHosts.getOrDefault(index, "127.0.0.1")
+                  + ":"
+                  + httpPort(index)
+                  + path);
       HttpURLConnection http = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
       http.setReadTimeout(30_000);
       if (!body.isEmpty()) {

@@ -1,9 +1,14 @@
 package dev.gamut.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.Table;
@@ -12,7 +17,9 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Member;
 import dev.gamut.model.TableSpec;
 import dev.gamut.server.config.NodeConfig;
+import dev.gamut.server.config.NodeOptions;
 import dev.gamut.server.config.Setting;
+import dev.gamut.server.discovery.Discovery;
 import dev.gamut.testing.TestCertificates;
 import dev.gamut.wire.CatalogChange;
 import java.io.IOException;
@@ -25,10 +32,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /// The life of nodes that are always started with the same options.
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
@@ -99,11 +108,7 @@ final class SeedsTest {
   void aNodeThatWasDeclaredLostRejectsRequestsUntilThatIsCanceled() throws IOException {
     NodeId lost = new NodeId(3);
     try (SeededNodes nodes = new SeededNodes(folder)) {
-      nodes.startAll(1, SINGLE);
-      for (int i = 1; i < 3; i++) {
-        nodes.start(i, Map.of(Setting.SEEDS, nodes.address(0)));
-        nodes.awaitMode(i, "serving");
-      }
+      growToThree(nodes);
       try (Gamut gamut = Gamut.connect(nodes.address(0))) {
         nodes.stop(2);
         Call declare =
@@ -126,6 +131,14 @@ final class SeedsTest {
         assertTrue(nodes.probe(2, "/v1/tables").startsWith("200 "));
         assertEquals('+', pingRedis(nodes, 2));
       }
+    }
+  }
+
+  private static void growToThree(SeededNodes nodes) throws IOException {
+    nodes.startAll(1, SINGLE);
+    for (int i = 1; i < 3; i++) {
+      nodes.start(i, Map.of(Setting.SEEDS, nodes.address(0)));
+      nodes.awaitMode(i, "serving");
     }
   }
 
@@ -239,6 +252,41 @@ final class SeedsTest {
 
   private static void assertContains(String expected, String actual) {
     assertTrue(actual.contains(expected), actual);
+  }
+
+  /// The fourth node advertises the address of the third, which is restarting.
+  @Test
+  void anEmptyNodeTakesAMembersIdOnlyIfTheClusterReachesItAtThatAddress() throws IOException {
+    AtomicBoolean isWaiting = new AtomicBoolean();
+    AppenderBase<ILoggingEvent> appender =
+        new AppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            if (event.getMessage().contains("is the address of n3, but no member has connected")) {
+              isWaiting.set(true);
+            }
+          }
+        };
+    Logger log = (Logger) LoggerFactory.getLogger(Discovery.class);
+    Level level = log.getLevel();
+    log.setLevel(Level.INFO);
+    appender.start();
+    log.addAppender(appender);
+    try (SeededNodes nodes = new SeededNodes(folder)) {
+      growToThree(nodes);
+      nodes.stop(2);
+      String port = nodes.address(2).substring("127.0.0.1:".length());
+      nodes.start(3, Map.of(Setting.PORT, port, Setting.LISTEN, "127.0.0.2"));
+      Path identity = nodes.data(3).resolve(NodeOptions.IDENTITY_FILE);
+      nodes.await(() -> isWaiting.get() || Files.exists(identity));
+      assertFalse(Files.exists(identity));
+      nodes.start(2, Map.of());
+      nodes.awaitMode(2, "serving");
+      assertFalse(Files.exists(identity));
+    } finally {
+      log.detachAppender(appender);
+      log.setLevel(level);
+    }
   }
 
   /// The advertised address refuses connections, like a stale DNS answer.

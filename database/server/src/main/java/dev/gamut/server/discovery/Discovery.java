@@ -11,6 +11,7 @@ import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.TlsConfig;
 import dev.gamut.server.http.ProbeServer;
+import dev.gamut.wire.frame.Hello;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -42,6 +43,7 @@ public final class Discovery {
   private final List<String> seeds;
   private final @Nullable TlsEndpoint tls;
   private final Founding founding;
+  private final AddressClaims claims = new AddressClaims();
   private String loggedReason = "";
   private long loggedNanos = System.nanoTime() - LOG_PAUSE_MAX.toNanos();
 
@@ -73,10 +75,7 @@ public final class Discovery {
     try (var _ = ProbeServer.open(settings, "discovering");
         var port =
             new UninitializedPort(
-                settings.listenAddress(settings.self().framePort()),
-                tls,
-                founding::called,
-                fatal)) {
+                settings.listenAddress(settings.self().framePort()), tls, this::called, fatal)) {
       Identity found = poll(port);
       while (found == null) {
         Thread.sleep(POLL);
@@ -87,6 +86,11 @@ public final class Discovery {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while looking for the cluster");
     }
+  }
+
+  private String called(Hello hello) {
+    claims.called(hello);
+    return founding.called(hello);
   }
 
   private @Nullable Identity poll(UninitializedPort port) throws ConfigException {
@@ -115,10 +119,10 @@ public final class Discovery {
       logWaiting(describe(probes), founding.help());
       return null;
     }
-    try (Joining joining = new Joining(settings.self(), members, tls)) {
-      return joining.attempt(founding.callOfMember());
+    try (Joining joining = new Joining(settings.self(), members, tls, claims)) {
+      return joining.attempt();
     } catch (Joining.NotYetException e) {
-      logWaiting(String.valueOf(e.getMessage()), founding.help());
+      logWaiting(String.valueOf(e.getMessage()), e.help().orElseGet(founding::help));
       return null;
     }
   }

@@ -40,7 +40,7 @@ final class Founding {
 
   private final Map<String, Integer> httpPorts = new HashMap<>();
   private boolean hasSeenNode;
-  private @Nullable Hello callOfMember;
+  private boolean wasCalledByMember;
   private @Nullable UUID invitation;
   private @Nullable Long quietSinceNanos;
 
@@ -63,7 +63,7 @@ final class Founding {
     if (hello.role() == Hello.ConnectionRole.PEER) {
       hasSeenNode = !Defect.CREATE_SECOND_CLUSTER.isPlanted();
       if (hello.membership().hasServed()) {
-        callOfMember = hello;
+        wasCalledByMember = true;
       } else if (isInvitation(hello)) {
         invitation = hello.cluster();
       }
@@ -88,11 +88,6 @@ final class Founding {
         + ", and has HTTP port ";
   }
 
-  /// Returns the latest handshake of a node that has served in a cluster, or null.
-  synchronized @Nullable Hello callOfMember() {
-    return callOfMember;
-  }
-
   /// Returns this node's identity in a new cluster, or null if there is none yet.
   ///
   /// @param probes the state of every seed
@@ -104,7 +99,7 @@ final class Founding {
     // An invitation from a reused IP address may be meant for a node of another cluster.
     UUID invited = invitation;
     if (invited != null
-        && callOfMember == null
+        && !wasCalledByMember
         && probes.values().stream().anyMatch(probe -> invited.equals(probe.cluster()))) {
       return identity(invited.getLeastSignificantBits());
     }

@@ -19,6 +19,7 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.frame.Hello;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -29,18 +30,31 @@ final class Joining implements AutoCloseable {
 
   private final MemberAddress self;
   private final @Nullable TlsEndpoint tls;
+  private final AddressClaims claims;
   private final Gamut client;
 
   /// The attempt has failed, and a later one may succeed.
   static final class NotYetException extends Exception {
     private static final long serialVersionUID = 1;
 
+    private final @Nullable String help;
+
     NotYetException(String reason) {
+      this(reason, null);
+    }
+
+    NotYetException(String reason, @Nullable String help) {
       super(reason);
+      this.help = help;
+    }
+
+    Optional<String> help() {
+      return Optional.ofNullable(help);
     }
   }
 
-  Joining(MemberAddress self, List<String> seeds, @Nullable TlsEndpoint tls) {
+  Joining(MemberAddress self, List<String> seeds, @Nullable TlsEndpoint tls, AddressClaims claims) {
+    this.claims = claims;
     this.self = self;
     this.tls = tls;
     client =
@@ -49,16 +63,25 @@ final class Joining implements AutoCloseable {
             RealClientWorld.openWith(Hello.ANY_CLUSTER, SiteLinks.NONE, tls));
   }
 
-  /// @param callOfMember a member's handshake with this node, if there was one
   /// @throws ConfigException if the node's settings do not fit the cluster
-  Identity attempt(@Nullable Hello callOfMember) throws NotYetException, ConfigException {
+  Identity attempt() throws NotYetException, ConfigException {
     Catalog catalog;
     try {
       catalog = newestCatalog();
     } catch (NotYetException noQuorum) {
-      return recoverWithoutQuorum(callOfMember, noQuorum);
+      return recoverWithoutQuorum(noQuorum);
     }
     Member known = memberAtOwnAddress(catalog);
+    if (known != null && !claims.contains(catalog.cluster(), known.id())) {
+      throw new NotYetException(
+          Text.format(
+              "%s is the address of %s, but no member has connected to this node there yet",
+              known.address(), known.id()),
+          "give each node its own --host or --port; if this node replaces "
+              + known.id()
+              + ", stop the old process, and make sure that the other nodes reach this one at"
+              + " that address");
+    }
     if (known != null && (known.takesReplicas() || hasReplicas(catalog, known.id()))) {
       return recover(catalog, known);
     }
@@ -67,6 +90,7 @@ final class Joining implements AutoCloseable {
       change(new CatalogChange.RemoveMember(known.id()));
       catalog = newestCatalog();
     }
+    claims.requested(catalog.cluster(), catalog.nextNode());
     change(
         CatalogChange.AddMember.to(catalog, self.frameAddress(), self.httpAddress(), self.site()));
     catalog = newestCatalog();
@@ -79,14 +103,11 @@ final class Joining implements AutoCloseable {
 
   /// The catalog may need this node for its quorum. A member's copy can be stale, so it counts only
   /// if a member also dials this node under the same id.
-  private Identity recoverWithoutQuorum(@Nullable Hello call, NotYetException noQuorum)
-      throws NotYetException {
-    if (call != null) {
+  private Identity recoverWithoutQuorum(NotYetException noQuorum) throws NotYetException {
+    if (!claims.isEmpty()) {
       Catalog catalog = ask(new Call.GetCatalog(TIMEOUT_NANOS), Reply.CatalogIs.class).catalog();
       Member known = memberAtOwnAddress(catalog);
-      if (known != null
-          && known.id().value() == call.target()
-          && catalog.cluster().equals(call.cluster())) {
+      if (known != null && claims.contains(catalog.cluster(), known.id())) {
         return recover(catalog, known);
       }
     }
