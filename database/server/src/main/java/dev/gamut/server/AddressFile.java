@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The file `addresses` of a data directory.
@@ -57,7 +56,7 @@ record AddressFile(String self, List<Member> first) {
     boolean isFromFile =
         !options.discoversIdentity() && !options.has(Setting.HOST) && !options.has(Setting.PORT);
     if (stored != null && knowsCluster && !isFromFile) {
-      stored.requireSameOrMoved(config, options.movedFrom());
+      stored.requireSameOrMoved(config, options);
     }
     boolean hasServed = membership != null && !membership.founders().isEmpty();
     List<Member> first =
@@ -72,10 +71,9 @@ record AddressFile(String self, List<Member> first) {
     }
   }
 
-  private void requireSameOrMoved(NodeConfig config, String movedFrom) throws ConfigException {
+  private void requireSameOrMoved(NodeConfig config, NodeOptions options) throws ConfigException {
     String address = config.self().frameAddress();
-    if (Stream.of(address, movedFrom, movedFrom + ":" + config.self().framePort())
-        .noneMatch(self::equalsIgnoreCase)) {
+    if (!self.equalsIgnoreCase(address) && !options.hasMovedFrom(self, config.self().framePort())) {
       throw new ConfigException(
           Text.format(
               "%s belongs to the node at %s, but this node is at %s. If the node has moved and the"

@@ -108,7 +108,7 @@ final class NodeRunner {
     Identity identity =
         options.isSingleNode()
             ? Discovery.ofSingleNode(settings)
-            : new Discovery(settings, options.seeds(), isNewCluster, wasRemoved).run(halt);
+            : new Discovery(settings, options, isNewCluster, wasRemoved).run(halt);
     if (options.isSingleNode()) {
       BootstrapFile.allow(data);
     } else if (identity.kind() != Identity.Kind.CREATED) {

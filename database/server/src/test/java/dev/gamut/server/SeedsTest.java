@@ -214,6 +214,8 @@ final class SeedsTest {
       nodes.startAll(1, SINGLE);
       nodes.start(1, Map.of(Setting.SEEDS, nodes.address(0)));
       nodes.awaitMode(1, "serving");
+      Map<Setting, String> withoutData = Map.of(Setting.MOVED_FROM, nodes.address(1));
+      assertContains("gamut node replace n2", nodes.startRejected(3, withoutData));
       nodes.stop(1);
       String remedy = "--moved-from " + nodes.address(1);
       Map<Setting, String> copy = Map.of(Setting.DATA_DIRECTORY, nodes.data(1).toString());

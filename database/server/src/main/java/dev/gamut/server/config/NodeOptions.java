@@ -165,9 +165,13 @@ public final class NodeOptions {
     return List.copyOf(seeds);
   }
 
-  /// Returns the `HOST` or `HOST:PORT` from which the node has moved; empty if it was not given.
-  public String movedFrom() {
-    return values.getOrDefault(Setting.MOVED_FROM, "");
+  /// Returns whether `--moved-from` specifies an address.
+  ///
+  /// @param ownPort the port of a value that is only a host
+  public boolean hasMovedFrom(String address, int ownPort) {
+    String given = values.get(Setting.MOVED_FROM);
+    return given != null
+        && (address.equalsIgnoreCase(given) || address.equalsIgnoreCase(given + ":" + ownPort));
   }
 
   /// Returns the members without the overrides of this node's address, which other nodes do not

@@ -9,6 +9,7 @@ import dev.gamut.real.tls.TlsEndpoint;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
+import dev.gamut.server.config.NodeOptions;
 import dev.gamut.server.config.TlsConfig;
 import dev.gamut.server.http.ProbeServer;
 import dev.gamut.wire.frame.Hello;
@@ -39,6 +40,7 @@ public final class Discovery {
   private static final Duration LOG_PAUSE_MAX = Duration.ofMinutes(1);
 
   private final NodeConfig settings;
+  private final NodeOptions options;
   private final String self;
   private final List<String> seeds;
   private final @Nullable TlsEndpoint tls;
@@ -48,14 +50,14 @@ public final class Discovery {
   private long loggedNanos = System.nanoTime() - LOG_PAUSE_MAX.toNanos();
 
   /// @param settings the configuration with placeholders for the identity
-  /// @param seeds sorted
   /// @param isNewCluster whether the operator has stated that the cluster is new
   /// @param wasRemoved whether the data directory has belonged to a node that was removed
   public Discovery(
-      NodeConfig settings, List<String> seeds, boolean isNewCluster, boolean wasRemoved)
+      NodeConfig settings, NodeOptions options, boolean isNewCluster, boolean wasRemoved)
       throws IOException {
     this.settings = settings;
-    this.seeds = List.copyOf(seeds);
+    this.options = options;
+    seeds = List.copyOf(options.seeds());
     self = settings.self().frameAddress();
     TlsConfig files = settings.tls();
     tls =
@@ -119,7 +121,7 @@ public final class Discovery {
       logWaiting(describe(probes), founding.help());
       return null;
     }
-    try (Joining joining = new Joining(settings.self(), members, tls, claims)) {
+    try (Joining joining = new Joining(settings.self(), options, members, tls, claims)) {
       return joining.attempt();
     } catch (Joining.NotYetException e) {
       logWaiting(String.valueOf(e.getMessage()), e.help().orElseGet(founding::help));

@@ -14,6 +14,7 @@ import dev.gamut.real.network.SiteLinks;
 import dev.gamut.real.tls.TlsEndpoint;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.MemberAddress;
+import dev.gamut.server.config.NodeOptions;
 import dev.gamut.server.gateway.ApiError;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.ClientApi;
@@ -29,6 +30,7 @@ final class Joining implements AutoCloseable {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final MemberAddress self;
+  private final NodeOptions options;
   private final @Nullable TlsEndpoint tls;
   private final AddressClaims claims;
   private final Gamut client;
@@ -53,10 +55,16 @@ final class Joining implements AutoCloseable {
     }
   }
 
-  Joining(MemberAddress self, List<String> seeds, @Nullable TlsEndpoint tls, AddressClaims claims) {
-    this.claims = claims;
+  Joining(
+      MemberAddress self,
+      NodeOptions options,
+      List<String> seeds,
+      @Nullable TlsEndpoint tls,
+      AddressClaims claims) {
     this.self = self;
+    this.options = options;
     this.tls = tls;
+    this.claims = claims;
     client =
         Gamut.connect(
             ClientOptions.of(ClientConfig.of(seeds), ClientApi.NODE),
@@ -85,6 +93,7 @@ final class Joining implements AutoCloseable {
     if (known != null && (known.takesReplicas() || hasReplicas(catalog, known.id()))) {
       return recover(catalog, known);
     }
+    requireNoMove(catalog);
     requireFit(catalog);
     if (known != null) {
       change(new CatalogChange.RemoveMember(known.id()));
@@ -124,6 +133,21 @@ final class Joining implements AutoCloseable {
               known.id()));
     }
     return Identity.ofMember(Identity.Kind.RECOVERED, catalog, known.id());
+  }
+
+  /// A node that has moved without its data would join as a new one, and leave a dead member
+  /// behind. An option that has merely stayed in the settings matches no member.
+  private void requireNoMove(Catalog catalog) throws ConfigException {
+    for (Member member : catalog.members()) {
+      if (options.hasMovedFrom(member.address(), self.framePort())) {
+        throw new ConfigException(
+            Text.format(
+                "--moved-from specifies the address of %s, but the data directory is empty: move"
+                    + " that node's directory here. If it is lost, start without --moved-from to"
+                    + " join as a new node, and then run `gamut node replace %1$s`",
+                member.id()));
+      }
+    }
   }
 
   /// Runs before the cluster assigns replicas to a node that could not start.
