@@ -26,6 +26,7 @@ import dev.gamut.server.diagnosis.OpenCluster;
 import dev.gamut.server.diagnosis.PartitionView;
 import dev.gamut.server.diagnosis.ReplacedTableView;
 import dev.gamut.server.diagnosis.SiteLag;
+import dev.gamut.server.diagnosis.SiteSpread;
 import dev.gamut.server.diagnosis.TableText;
 import dev.gamut.wire.NodeStatus;
 import java.io.IOException;
@@ -243,7 +244,7 @@ public final class StatusCommand implements Callable<Integer> {
   /// @param name of the cluster, in digits
   /// @param folder of a local cluster; null for another
   /// @param cuts which sites of a local cluster `gamut cut` has cut off from each other
-  /// @param warnings about its security
+  /// @param warnings about its security and its tolerance of a site failure
   record ClusterView(
       String name,
       @Nullable Path folder,
@@ -291,14 +292,13 @@ public final class StatusCommand implements Callable<Integer> {
       Catalog catalog = facts.catalog();
       String name =
           catalog == null ? "" : Text.format("%016x", catalog.cluster().getLeastSignificantBits());
+      List<String> warnings = new ArrayList<>();
+      if (catalog != null) {
+        warnings.addAll(isEncrypted ? List.of() : OpenCluster.warnings(catalog.members()));
+        warnings.addAll(SiteSpread.warnings(catalog));
+      }
       return new ClusterView(
-          name,
-          null,
-          nodes,
-          List.of(),
-          facts,
-          ClusterHealth.of(facts, ""),
-          isEncrypted || catalog == null ? List.of() : OpenCluster.warnings(catalog.members()));
+          name, null, nodes, List.of(), facts, ClusterHealth.of(facts, ""), warnings);
     }
 
     boolean isServed() {
