@@ -51,6 +51,9 @@ public interface Codec<T> {
   /// lost when it is written back. Fields that are missing from the document become null, 0, false
   /// or an empty `Optional`.
   ///
+  /// A number with a fraction causes a [CodecException] for an integer type. `Object`, `Number` and
+  /// `JsonNode` receive a `BigDecimal` for a number that a `Double` would change.
+  ///
   /// @throws IllegalStateException if Jackson 3 is not on the class path. It is a dependency of
   ///   `gamut-client`; an application that excludes it must provide its own codecs
   static <T> Codec<T> json(Class<T> type) {

@@ -8,16 +8,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.type.TypeFactory;
 
-/// JSON documents as Jackson 3 writes and reads them when nobody tells it otherwise. The only class
-/// that needs Jackson: [Codec] says so when it is missing.
+/// JSON documents as Jackson 3 writes and reads them by default, except for [ExactNumbers]. Only
+/// these two classes need Jackson: [Codec] says so when it is missing.
 final class JacksonCodec<T> implements Codec<T> {
-  private static final JsonMapper MAPPER = JsonMapper.builder().build();
+  private static final JsonMapper MAPPER =
+      JsonMapper.builder().addModule(ExactNumbers.module()).build();
 
   private final JavaType type;
   private final ObjectWriter writer;
@@ -62,23 +64,24 @@ final class JacksonCodec<T> implements Codec<T> {
   public T decode(Value value) {
     Bytes json = requireGiven(value, "value").bytes();
     @Nullable T object;
-    try {
-      object = reader.readValue(json.array(), json.offset(), json.length());
+    try (JsonParser parser = reader.createParser(json.array(), json.offset(), json.length())) {
+      object = reader.readValue(ExactNumbers.parser(parser));
     } catch (JacksonException e) {
-      throw new CodecException(
-          "cannot decode the stored value as "
-              + name()
-              + ": "
-              + e.getOriginalMessage()
-              + "; the value is "
-              + value,
-          e);
+      throw undecodable(value, e.getOriginalMessage(), e);
+    } catch (NumberFormatException e) {
+      throw undecodable(value, "the exponent of a number is out of range", e);
     }
     if (object == null) {
       throw new CodecException(
           "cannot decode the stored value as " + name() + ": the value is " + value, null);
     }
     return object;
+  }
+
+  private CodecException undecodable(Value value, String reason, Exception cause) {
+    return new CodecException(
+        "cannot decode the stored value as " + name() + ": " + reason + "; the value is " + value,
+        cause);
   }
 
   private String name() {

@@ -10,9 +10,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /// JSON of objects, and a class path without Jackson.
 final class CodecTest {
@@ -40,6 +46,68 @@ final class CodecTest {
     assertEquals("null", "" + locals.decode(Value.document("{}")).note());
     Note note = Codec.json(Note.class).decode(Value.document("{\"title\":\"a\"}"));
     assertEquals("Note[title=a, stars=0, done=false, text=Optional.empty, tags=null]", "" + note);
+  }
+
+  @Test
+  void aFractionIsNotTruncatedToFitAnIntegerType() {
+    List<Class<?>> types =
+        List.of(
+            byte.class,
+            short.class,
+            int.class,
+            long.class,
+            Byte.class,
+            Short.class,
+            Integer.class,
+            Long.class,
+            BigInteger.class,
+            AtomicInteger.class,
+            AtomicLong.class,
+            OptionalInt.class,
+            OptionalLong.class);
+    for (Class<?> type : types) {
+      assertEquals("100", rewritten(Codec.json(type), "100.0"), type.getName());
+      assertThrows(CodecException.class, () -> rewritten(Codec.json(type), "-0.75"), "" + type);
+      Codec<?> array = Codec.json(type.arrayType());
+      assertEquals(rewritten(array, "[1,20]"), rewritten(array, "[1,2e1]"), type.getName());
+      assertThrows(CodecException.class, () -> rewritten(array, "[1,2.5]"), type.getName());
+    }
+    Exception thrown =
+        assertThrows(
+            CodecException.class, () -> rewritten(Codec.json(Point.class), "{\"x\":999.99}"));
+    assertTrue(thrown.toString().contains("999.99 is not an integer"), thrown.toString());
+    assertEquals("9007199254740993", rewritten(Codec.json(long.class), "9007199254740993.0"));
+    assertThrows(CodecException.class, () -> rewritten(Codec.json(int.class), "3e9"));
+  }
+
+  @Test
+  void missingAndNullIntegersAreEmpty() {
+    record Counts(OptionalInt optional, Integer boxed, List<Long> list) {}
+
+    for (String json : List.of("{}", "{\"optional\":null,\"boxed\":null,\"list\":null}")) {
+      assertEquals(
+          "Counts[optional=OptionalInt.empty, boxed=null, list=null]",
+          "" + Codec.json(Counts.class).decode(Value.document(json)));
+    }
+  }
+
+  @Test
+  void anUntypedNumberIsADoubleUnlessThatWouldChangeIt() {
+    String exact = "{\"a\":12345678901234567.89,\"b\":1E+400,\"c\":1E-400,\"d\":0.1,\"e\":-0.0}";
+    assertEquals(exact, rewritten(Codec.jsonMap(Object.class), exact));
+    assertEquals(exact, rewritten(Codec.jsonMap(Number.class), exact));
+    assertEquals(exact, rewritten(Codec.json(JsonNode.class), exact));
+    Value plain = Value.document("[9.90,1e2,7,3000000000]");
+    assertEquals(List.of(9.9, 100.0, 7, 3000000000L), Codec.jsonList(Object.class).decode(plain));
+    assertEquals(List.of(9.9, 100.0, 7, 3000000000L), Codec.jsonList(Number.class).decode(plain));
+    assertTrue(Codec.json(JsonNode.class).decode(plain).get(0).isDouble());
+    for (String wrong : List.of("1e99999999999", "1e-99999999999", "1.5 2", "")) {
+      assertThrows(CodecException.class, () -> Codec.json(Object.class).decode(Value.text(wrong)));
+    }
+  }
+
+  private static <T> String rewritten(Codec<T> codec, String json) {
+    return codec.encode(codec.decode(Value.document(json))).asText();
   }
 
   @Test
