@@ -70,6 +70,27 @@ public record ChangeRecord(
     return has(format, OF_REPLICA) ? Frontier.read(in) : null;
   }
 
+  /// Returns an encoded record within `sizeMax` bytes, if omitting old values achieves that: first
+  /// all but the latest old sibling of each key, and then that one too.
+  public static Bytes shortened(Bytes record, int sizeMax) throws MalformedException {
+    if (record.length() <= sizeMax) {
+      return record;
+    }
+    ChangeRecord whole = decode(record);
+    Bytes shorter = whole.withOldValues(true).encode();
+    return shorter.length() <= sizeMax ? shorter : whole.withOldValues(false).encode();
+  }
+
+  private ChangeRecord withOldValues(boolean keepsLatest) {
+    List<ItemChange> shorter = new ArrayList<>();
+    for (ItemChange change : changes) {
+      Item before = change.before();
+      Item kept = keepsLatest && before != null ? before.latest() : null;
+      shorter.add(new ItemChange(change.encodedKey(), kept, change.after()));
+    }
+    return new ChangeRecord(time, shorter, hasMore, seen);
+  }
+
   public Bytes encode() {
     int flags = (hasMore ? MORE : 0) | (seen == null ? 0 : OF_REPLICA);
     long size = 0;

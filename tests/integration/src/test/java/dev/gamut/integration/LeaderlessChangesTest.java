@@ -15,6 +15,7 @@ import dev.gamut.model.ChangePosition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
+import dev.gamut.model.Limits;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
@@ -95,6 +96,27 @@ final class LeaderlessChangesTest {
       assertTrue(change.toString().contains("milk"));
       assertEquals(1, change.siblingsBefore().size());
       assertThrows(IllegalStateException.class, change::value);
+    }
+  }
+
+  @Test
+  void aChangeWhoseOldAndNewSiblingsExceedAFrameArrivesWithTheLatestOldOne(Gamut gamut) {
+    Table table = gamut.openTable(TableSpec.leaderless("large").withPartitions(1).withChanges(DAY));
+    int size = Limits.VALUE_SIZE_MAX - 40;
+    try (Changes changes = table.changes(ChangePosition.START)) {
+      table.put("k", "x".repeat(size));
+      WriteOptions replacing = seen(table, "k");
+      table.put("k", "y".repeat(size));
+      ChangeEvent change = changes.next();
+      while (change.siblings().size() < 2) {
+        change = changes.next();
+      }
+      table.put("k", "z".repeat(size), replacing);
+      while (!values(change).endsWith("z")) {
+        change = changes.next();
+      }
+      assertEquals(2, change.siblings().size());
+      assertEquals(1, change.siblingsBefore().size());
     }
   }
 

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeFeedReader {
   private static final long MILLI = 1_000_000L;
 
+  /// A frame, and by default a gRPC message, holds 4 MiB, which includes positions and versions.
+  /// Only the old and new siblings of a key can exceed this together.
+  private static final int RECORD_SIZE_MAX = (4 << 20) - (32 << 10);
+
   private static final Result NOT_YET =
       Result.Refused.forNow(Result.Reason.RECOVERING, "the partition's change feed is starting");
 
@@ -210,11 +214,19 @@ public final class ChangeFeedReader {
       Frontier before = PositionSearch.seen(entry);
       boolean isWithin = ChangeRecord.hasMore(entry.value());
       PartitionPosition behind = behind(entry, seen == null || isWithin ? before : seen);
-      records.addFirst(new Result.EncodedChange(behind.encode(), entry.value()));
+      records.addFirst(new Result.EncodedChange(behind.encode(), sendable(entry)));
       seen = before;
     }
     Bytes next = records.isEmpty() ? after.encode() : records.getLast().position();
     return new Result.ChangesResult(List.copyOf(records), isAll ? reached.encode() : next, false);
+  }
+
+  private static Bytes sendable(Store.Entry entry) {
+    try {
+      return ChangeRecord.shortened(entry.value(), RECORD_SIZE_MAX);
+    } catch (MalformedException e) {
+      throw new IllegalStateException("a change in the store cannot be read", e);
+    }
   }
 
   private PartitionPosition behind(Store.Entry entry, Frontier seen) {
