@@ -156,6 +156,8 @@ final class LockCalls {
     /// What was said last of who holds the lock instead.
     private @Nullable LockView others;
 
+    private boolean hasAskedAfterLateAnswer;
+
     Acquisition(Asked asked, TableView table, LockCall.Acquire acquire) {
       this.asked = asked;
       this.table = table;
@@ -194,6 +196,12 @@ final class LockCalls {
           long left = waits ? (untilNanos - dispatcher.now()) / MILLI : 0;
           if (left > 0) {
             renew(Math.min(Math.min(POLL_MILLIS_MAX, claim.leaseMillis() / 3), left));
+          } else if (!hasAskedAfterLateAnswer
+              && dispatcher.now() - questionNanos > 2 * POLL_MILLIS_MAX * MILLI) {
+            // A gateway may have been paused, while its caller got the lock through another node
+            // with the same claim. A release would take the lock from it.
+            hasAskedAfterLateAnswer = true;
+            renew(0);
           } else {
             giveUp();
           }

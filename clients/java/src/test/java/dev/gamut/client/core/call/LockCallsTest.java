@@ -17,6 +17,7 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -126,6 +127,26 @@ final class LockCallsTest {
     answer(LockAnswer.of(LockAnswer.State.RELEASED));
     Reply.LockIs reply = assertInstanceOf(Reply.LockIs.class, cluster.onlyReply());
     assertEquals(LockAnswer.State.BUSY, reply.answer().state());
+  }
+
+  /// The caller may have been granted the lock through another node since.
+  @Test
+  void aClaimIsNotReleasedBecauseOfALateAnswer() {
+    answer(LockAnswer.held(7));
+    cluster.replies.clear();
+    cluster.submit(new LockCall.Acquire(another(), 1, 10 * ToyCluster.SECOND));
+    cluster.world.runMillis(1100);
+    answer(LockAnswer.of(LockAnswer.State.WAITING));
+    List<LockRequest> next =
+        IntStream.rangeClosed(1, 3)
+            .boxed()
+            .flatMap(node -> cluster.node(node).unanswered.stream())
+            .map(ToyNode.Received::operation)
+            .filter(Operation.OfLocks.class::isInstance)
+            .map(each -> ((Operation.OfLocks) each).request())
+            .filter(each -> !(each instanceof LockRequest.Acquire))
+            .toList();
+    assertEquals(List.of(new LockRequest.Renew(another().id(), 0)), next);
   }
 
   /// It is made by a write, whose name does not last so long.
