@@ -88,11 +88,15 @@ func (e *Error) isClientIDExpired() bool {
 // final returns the outcome of a request whose last attempt failed with e. isLost says whether an
 // attempt of a write may have been applied.
 func (e *Error) final(isLost bool) *Error {
+	const mayBeApplied = "the write may have been applied; the last attempt failed with: "
 	// Replicated state decides these, after checking whether an earlier attempt was applied.
 	isConclusive := e.Code == "condition_not_met" || e.Code == "fenced" || e.Code == "transaction_conflict"
 	switch {
+	case isLost && e.Code == "operation_id_reused":
+		// The node's reason advises a new number, which would repeat the write.
+		return unknown(mayBeApplied+"a table has changed since the first attempt", e.cause)
 	case isLost && !isConclusive:
-		return unknown("the write may have been applied; the last attempt failed with: "+e.Reason, e.cause)
+		return unknown(mayBeApplied+e.Reason, e.cause)
 	case e.isUnknown():
 		return unavailable(e.Reason, e.cause)
 	}

@@ -94,6 +94,11 @@ export function isClientIdExpired(error: unknown): boolean {
 /** Returns the outcome of a write of which an earlier attempt may have been applied. */
 export function afterLostAttempt(error: GamutError): GamutError {
   if (CONCLUSIVE.has(error.code)) return error;
-  const message = `the write may have been applied; the last attempt failed with: ${error.message}`;
+  // A node's advice, such as to retry or to use a new number, would repeat the write.
+  const reason =
+    error.code === "operation_id_reused"
+      ? "a table has changed since the first attempt"
+      : (error.details.reason ?? error.message);
+  const message = `the write may have been applied; the last attempt failed with: ${reason}`;
   return new UnknownOutcomeError(message, "unknown_outcome");
 }

@@ -96,5 +96,9 @@ def after_lost_attempt(error: GamutError) -> GamutError:
     """Returns the outcome of a write of which an earlier attempt may have been applied."""
     if error.code in _CONCLUSIVE:
         return error
-    message = f"the write may have been applied; the last attempt failed with: {error}"
+    # A node's advice, such as to retry or to use a new number, would repeat the write.
+    reason = error.details.get("reason", error)
+    if error.code == "operation_id_reused":
+        reason = "a table has changed since the first attempt"
+    message = f"the write may have been applied; the last attempt failed with: {reason}"
     return UnknownOutcomeError(message, "unknown_outcome")
