@@ -40,7 +40,17 @@ func (t *Table) ReadChanges(ctx context.Context, from string, wait time.Duration
 		// A retry would skip the changes that were made during the lost attempt.
 		wait = 0
 	}
-	wait = min(wait, time.Minute)
+	for wait = min(wait, time.Minute); wait > silence; wait -= silence {
+		page, err := t.pollChanges(ctx, from, silence)
+		if err != nil || len(page.Changes) > 0 {
+			return page, err
+		}
+		from = page.Position
+	}
+	return t.pollChanges(ctx, from, wait)
+}
+
+func (t *Table) pollChanges(ctx context.Context, from string, wait time.Duration) (ChangePage, error) {
 	target := withQuery(t.path+"/changes", "from", from, "waitMillis", millis(wait))
 	var found struct {
 		Changes []struct {

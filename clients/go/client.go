@@ -116,13 +116,11 @@ type credentials struct {
 }
 
 // refreshCredentials reads the credentials again, and closes the idle connections because each of
-// them is bound to a client certificate. It reports whether it has read them.
-func (c *cluster) refreshCredentials() bool {
-	if c.config.Credentials == "" || c.load() != nil {
-		return false
+// them is bound to a client certificate. If a file is being replaced, the old ones remain.
+func (c *cluster) refreshCredentials() {
+	if c.load() == nil {
+		c.transport.CloseIdleConnections()
 	}
-	c.transport.CloseIdleConnections()
-	return true
 }
 
 func (c *cluster) load() error {

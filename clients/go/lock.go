@@ -143,6 +143,7 @@ func (l *Lock) request(ctx context.Context, owner string, waitUntil time.Time) (
 			"claim": claim, "owner": owner, "leaseMillis": l.lease.Milliseconds(), "waitMillis": r.wait().Milliseconds(),
 		})
 	}
+	r.probe = func() { _, _ = l.extend(ctx, l.cluster.timeout) } // Any response will do.
 	var held struct{ FencingToken, ValidMillis int64 }
 	if err := l.cluster.call(ctx, r, &held); err != nil {
 		return time.Time{}, err

@@ -26,6 +26,16 @@ const (
 	attemptMax = 5 * time.Minute
 	// slow is the time without a response after which a canceled call suspects a frozen node.
 	slow = 50 * time.Millisecond
+	// silence is about the longest wait of an attempt, because a node that delays its response on
+	// purpose cannot be told from a frozen one.
+	silence = 5 * time.Second
+	// lastWait is not interrupted: a node releases a claim at the end of its wait, which must not
+	// coincide with the next attempt.
+	lastWait = silence + 2*time.Second
+	// A replaced token is invalid a moment before its file is written, so the credentials are read
+	// again up to reloadsMax times, after pauses that grow by reloadPause.
+	reloadsMax  = 4
+	reloadPause = 250 * time.Millisecond
 	// callsMax limits the calls in progress, each of which occupies a connection. Further calls wait.
 	callsMax = 128
 )
@@ -60,6 +70,8 @@ type request struct {
 	timeout, attemptTimeout time.Duration
 	// waitUntil is the time until which the node may deliberately delay its response.
 	waitUntil time.Time
+	// probe finds a responsive node, after a wait was interrupted because its node may be frozen.
+	probe func()
 	// prepare updates the request before each attempt.
 	prepare func()
 	// check finds failures in a successful response, given whether an earlier response was lost.
@@ -131,24 +143,46 @@ func (r *request) wait() time.Duration {
 
 // retry sends a request to one node after another until it has a conclusive response.
 func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*response, error) {
-	start := time.Now()
 	limit := cmp.Or(r.attemptTimeout, c.attemptTimeout)
-	node, isLost, isRefreshed := int(c.node.Load()), false, false
+	node, isLost, failures, reloads := int(c.node.Load()), false, 0, 0
+	// effectiveAt is when the first attempt was sent that may have been applied, also in part.
+	var effectiveAt time.Time
 	untrusted := map[int]bool{}
-	for failures, now := 1, start; ; failures, now = failures+1, time.Now() {
+	for {
+		now := time.Now()
 		if c.isClosed.Load() && !r.isRelease {
 			return nil, invalid("the client is closed", nil).final(isLost)
 		}
 		budget, wait := min(limit, deadline.Sub(now), attemptMax), r.wait()
-		c.prepare(r, budget, now.Sub(start))
-		received, failure := c.attempt(ctx, c.bases[node], r, wait+budget+grace)
+		var age time.Duration
+		if !effectiveAt.IsZero() {
+			age = max(1, now.Sub(effectiveAt))
+		}
+		c.prepare(r, budget, age)
+		timeout, isProbed := wait+budget+grace, r.probe != nil && wait > lastWait
+		if isProbed {
+			timeout = silence
+		}
+		received, failure := c.attempt(ctx, c.bases[node], r, timeout)
 		if failure == nil && r.check != nil {
 			failure = r.check(received, isLost)
 		}
 		if failure == nil {
 			return received, nil
 		}
+		// The transport may still be reading the header of this attempt.
+		r.header = r.header.Clone()
+		if isProbed && received == nil && time.Since(now) >= silence && ctx.Err() == nil {
+			if r.probe(); time.Now().Before(deadline) {
+				node = int(c.node.Load())
+				continue
+			}
+		}
+		failures++
 		isLost = isLost || (r.writeCount > 0 && failure.isUnknown())
+		if isLost || (received != nil && received.status == http.StatusOK) {
+			effectiveAt = cmp.Or(effectiveAt, now)
+		}
 		var verification *tls.CertificateVerificationError
 		if errors.As(failure.cause, &verification) {
 			untrusted[node] = true
@@ -156,10 +190,8 @@ func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*r
 		if len(untrusted) == len(c.bases) {
 			failure.Code, failure.Advice = "untrusted_certificate", "check ca.crt"
 		}
-		isRetried := failure.isRetryable()
-		if failure.Code == "unauthenticated" && !isRefreshed {
-			isRetried, isRefreshed = c.refreshCredentials(), true
-		}
+		isReloaded := failure.Code == "unauthenticated" && c.config.Credentials != "" && reloads < reloadsMax
+		isRetried := failure.isRetryable() || isReloaded
 		if r.id != nil && failure.isClientIDExpired() {
 			c.id.CompareAndSwap(r.id, nil) // A clock has jumped.
 			isRetried = false
@@ -177,21 +209,23 @@ func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*r
 			limit = min(2*limit, attemptMax)
 		}
 		pause := retryAfter(received)
-		if failures >= len(c.bases) {
+		if isReloaded {
+			pause = time.Duration(reloads) * reloadPause
+			reloads++
+		} else if failures >= len(c.bases) {
 			pause += backoff(failures)
 		}
 		if time.Until(deadline) <= pause || !sleep(ctx, pause) {
 			failure.cause = errors.Join(failure.cause, cmp.Or(ctx.Err(), context.DeadlineExceeded))
 			return nil, failure.final(isLost)
 		}
+		if isReloaded {
+			c.refreshCredentials()
+		}
 	}
 }
 
 func (c *cluster) prepare(r *request, budget, age time.Duration) {
-	if age > 0 {
-		// The transport may still be reading the header of the previous attempt.
-		r.header = r.header.Clone()
-	}
 	if r.prepare != nil {
 		r.prepare()
 	}

@@ -46,14 +46,14 @@ func (c *Client) Transact(ctx context.Context, body func(*Tx) error) error {
 	}
 	for failures := 0; ; failures++ {
 		tx := &Tx{client: c, byKey: map[slotKey]*slot{}}
-		if err := body(tx); err != nil {
-			return err
-		}
-		err := tx.commit(ctx)
-		if hasCode(err, "condition_not_met") {
-			err = tx.confirm(ctx, err)
-		}
-		if !hasCode(err, "transaction_conflict") {
+		if err := body(tx); err == nil {
+			if err = tx.commit(ctx); hasCode(err, "condition_not_met") {
+				err = tx.confirm(ctx, err)
+			}
+			if !hasCode(err, "transaction_conflict") {
+				return err
+			}
+		} else if !tx.runsAgain(ctx, err) {
 			return err
 		}
 		if pause := backoff(failures); time.Until(deadline) < pause || !sleep(ctx, pause) {
@@ -194,6 +194,27 @@ func (tx *Tx) post(ctx context.Context, items []*slot, r *request) (err error) {
 	return err
 }
 
+// runsAgain reports whether the function may have failed because its reads do not fit together.
+func (tx *Tx) runsAgain(ctx context.Context, err error) bool {
+	var ofCall *Error
+	checks := tx.checks()
+	if len(checks) < 2 || (errors.As(err, &ofCall) && ofCall.Code != "not_found") {
+		return false
+	}
+	err = tx.post(ctx, checks, &request{})
+	return hasCode(err, "condition_not_met") || hasCode(err, "transaction_conflict")
+}
+
+// checks returns the items that require each key that was read to be unchanged.
+func (tx *Tx) checks() (checks []*slot) {
+	for _, s := range tx.slots {
+		if s.isRead {
+			checks = append(checks, &slot{Table: s.Table, keyJSON: s.keyJSON, writeOptions: writeOptions{condition: s.unchanged()}})
+		}
+	}
+	return checks
+}
+
 // confirm returns the error of a failed condition if all reads are still current, and a conflict
 // if an item changed after it was read.
 func (tx *Tx) confirm(ctx context.Context, unmet error) error {
@@ -205,12 +226,7 @@ func (tx *Tx) confirm(ctx context.Context, unmet error) error {
 		}
 	}
 	// The error reports only one item, whose write may have been computed from any of the reads.
-	var checks []*slot
-	for _, s := range tx.slots {
-		if s.isRead {
-			checks = append(checks, &slot{Table: s.Table, keyJSON: s.keyJSON, writeOptions: writeOptions{condition: s.unchanged()}})
-		}
-	}
+	checks := tx.checks()
 	if len(checks) == 0 {
 		return unmet
 	}

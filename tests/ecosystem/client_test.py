@@ -1,11 +1,13 @@
 """Tests of the Python, TypeScript and Go clients against scripted nodes. They need no cluster."""
 
 import asyncio
+import json
 import multiprocessing
 import threading
 import time
 import unittest
 from functools import wraps
+from urllib.parse import parse_qs, urlsplit
 
 import gamutdb
 
@@ -101,7 +103,83 @@ class SharedTest(unittest.TestCase):
         old.update(call.connection for call in self.cluster.calls)
         self.cluster.calls.clear()
         d.rejected("unauthenticated", "put", **ITEM, value=3)
-        self.assertEqual(len(self.cluster.calls), 2)
+        self.assertEqual(len(self.cluster.calls), 5)
+
+    @each_client()
+    def test_a_token_that_is_saved_a_moment_after_its_rotation_is_used(self):
+        def authenticate(call):
+            if len(self.cluster.calls) == 3:
+                (self.cluster.credentials / "token").write_text("second")
+            if call.headers["Authorization"] != "Bearer second":
+                return error(401, "unauthenticated", "the token is unknown")
+
+        self.cluster.script = authenticate
+        self.driver().ok("put", **ITEM, value=1)
+
+    def respond(self, part, *responses):
+        """Answers the next calls whose paths contain `part` with the responses."""
+        left = list(responses)
+        self.cluster.script = lambda call: left.pop(0) if left and part in call.path else None
+
+    @each_client()
+    def test_a_retry_has_an_age_only_if_an_earlier_attempt_may_have_been_applied(self):
+        def have_age(part):
+            return [call.headers["Gamut-Attempt-Age-Millis"] != "0" for call in self.calls(part)]
+
+        d, busy = self.driver(), error(503, "unavailable", "the partition has no leader")
+        self.respond("/items/", busy, busy, error(504, "unknown_outcome", "timed out"), busy)
+        d.ok("put", **ITEM, value=1)
+        self.assertEqual(have_age("/items/"), [False, False, False, True, True])
+        self.respond("/batch/", (200, {"results": [{"outcome": "done", "version": "v"}, busy[1]]}))
+        d.ok("putMany", table="t", keys=[key("a"), key("b")], value=1)
+        self.assertEqual(have_age("/batch/"), [False, True])
+
+    @each_client()
+    def test_an_unknown_outcome_does_not_advise_repeating_the_write(self):
+        reused = error(409, "operation_id_reused", "not applied; use a new number")
+        self.respond("/items/", error(504, "unknown_outcome", "timed out"), reused)
+        response = self.driver().call("put", **ITEM, value=1)
+        self.assertEqual(response["outcome"], "unknown")
+        self.assertNotIn("new number", response["message"])
+
+    @each_client()
+    def test_a_function_that_fails_runs_again_only_if_its_reads_have_changed(self):
+        def audit(values, *validations):
+            reads = ((300, {"siblings": [{"document": n, "version": "v"}]}) for n in values)
+            self.respond("/transactions", *validations)
+            others = self.cluster.script
+            self.cluster.script = lambda c: next(reads) if "/items/" in c.path else others(c)
+            return d.ok("audit", table="t", keys=[key("a"), key("b")])
+
+        d = self.driver()
+        self.assertTrue(audit([0, 0, 100, 0], error(412, "condition_not_met", "it has changed")))
+        self.assertFalse(audit([0, 0, 100, 0]))
+        self.assertFalse(audit([0, 0, 100, 0], error(403, "forbidden", "no privilege")))
+
+    @each_client()
+    def test_a_wait_for_a_lock_leaves_a_frozen_node_with_the_same_claim(self):
+        d, gate = self.driver(self.cluster.node(), self.cluster.node()), self.cluster.gate()
+
+        def freeze(call):
+            if call.port == self.cluster.calls[0].port:
+                gate.wait()
+
+        self.cluster.script = freeze
+        locked = d.submit("lock", name="free", leaseMs=10_000, waitMs=200_000)
+        self.assertEqual(locked.result(60)["outcome"], "ok")
+        first, second = [json.loads(c.body) for c in self.cluster.calls if c.method == "POST"]
+        self.assertEqual(first["claim"], second["claim"])
+        # A node releases the claim when the wait of a request ends.
+        self.assertGreater(second["waitMillis"], 130_000)
+
+    @each_client()
+    def test_a_long_wait_for_changes_is_split_so_that_a_frozen_node_is_noticed(self):
+        self.assertEqual(self.driver().ok("awaitChanges", table="t", waitMs=12_000), "p")
+        queries = [parse_qs(urlsplit(call.path).query) for call in self.cluster.calls]
+        self.assertEqual(
+            [(*each["from"], *each["waitMillis"]) for each in queries],
+            [("start", "5000"), ("p", "5000"), ("p", "2000")],
+        )
 
     @each_client()
     def test_certificates_end_a_call_only_if_no_node_has_a_trusted_one(self):
@@ -238,6 +316,14 @@ class PythonTest(unittest.TestCase):
         for each in iterators:
             self.assertRaises(ValueError, next, each)
         self.assertRaises(gamutdb.RejectedError, next, table.query("by-n", equal=0))
+
+    def test_a_bound_of_none_is_rejected(self):
+        self.assertRaises(ValueError, gamutdb.Change().add, "count", -1, at_least=None)
+        self.assertRaises(ValueError, self.db.table("t").increment, "k", at_most=None)
+
+    def test_an_attempt_to_renew_a_lock_does_not_outlast_its_lease(self):
+        renewal = self.db.lock("report", lease=1)._extend(0.05)
+        self.assertLessEqual(next(renewal).timeout, 0.051)
 
     def test_a_forked_child_can_use_a_busy_session_and_leaves_locks_to_its_parent(self):
         gate, table = self.cluster.gate(), self.db.session().table("t")

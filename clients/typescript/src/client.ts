@@ -94,8 +94,13 @@ export class Client {
     const deadline = performance.now() + this.cluster.timeoutMs;
     for (let failures = 0; ; failures++) {
       const transaction = new Transaction(this.cluster, this.currentSession);
-      const result = await body(transaction);
-      if (await transaction.commit()) return result;
+      let finished: { result: R } | undefined;
+      try {
+        finished = { result: await body(transaction) };
+      } catch (error) {
+        if (!(await transaction.runsAgain(error))) throw error;
+      }
+      if (finished && (await transaction.commit())) return finished.result;
       const pause = backoff(failures);
       if (performance.now() + pause > deadline) {
         const message =

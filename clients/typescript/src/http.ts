@@ -115,13 +115,16 @@ export class Pool {
 
   /**
    * Reads the credentials again, and closes the idle connections because each of them is bound to
-   * a client certificate. Returns false if there is no directory to read.
+   * a client certificate.
    */
-  refreshCredentials(): boolean {
-    if (this.reload === undefined) return false;
-    this.reload();
+  refreshCredentials(): void {
+    this.reload?.();
     for (const socket of Object.values(this.agent.freeSockets).flat()) socket?.destroy();
-    return true;
+  }
+
+  /** Whether the credentials come from a directory, in which they can be replaced. */
+  get hasCredentials(): boolean {
+    return this.reload !== undefined;
   }
 
   send(address: Address, attempt: Attempt, timeoutMs: number): Promise<Response | NoResponse> {

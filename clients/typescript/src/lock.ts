@@ -115,6 +115,7 @@ export class Lock {
       path: this.path,
       headers: {},
       waitUntil,
+      probe: () => this.extend(this.cluster.timeoutMs),
       prepare: (request) => {
         sentAt = performance.now();
         const waitMillis = Math.max(0, Math.floor(waitUntil - sentAt));
@@ -141,6 +142,7 @@ export class Lock {
       path: `${this.path}/${this.claim}`,
       headers: {},
       timeoutMs,
+      isStrict: true,
       attemptTimeoutMs: Math.min(this.leaseMs / 8, this.cluster.attemptTimeoutMs),
       signal,
       prepare: () => (sentAt = performance.now()),

@@ -28,6 +28,13 @@ const NO_CLIENT_ID =
 const GRACE_MS = 250;
 // A node that has not responded for this long when its caller gives up may be frozen.
 const SLOW_MS = 50;
+// A node that delays its response on purpose cannot be told from a frozen one, so no attempt waits
+// much longer than this.
+export const SILENCE_MS = 5_000;
+// A node releases a claim at the end of its wait, which must not coincide with the next attempt.
+const LAST_WAIT_MS = SILENCE_MS + 2_000;
+// A replaced token is invalid a moment before its file is written.
+const RELOAD_PAUSES_MS = [0, 250, 500, 750];
 // Each call in progress occupies a connection. Further calls wait.
 const CALLS_MAX = 128;
 
@@ -47,6 +54,10 @@ export interface Request extends Attempt {
   attemptTimeoutMs?: number;
   /** The time until which the node may deliberately delay its response. */
   waitUntil?: number;
+  /** Finds a responsive node, after a wait was interrupted because its node may be frozen. */
+  probe?: () => Promise<unknown>;
+  /** Whether the call ends at its timeout, without waiting for a node's own timeout response. */
+  isStrict?: boolean;
   /** Updates the request before each attempt. */
   prepare?: (request: Request) => void;
   /** Finds failures in a successful response, given whether an earlier response was lost. */
@@ -187,16 +198,22 @@ export class Cluster {
     const deadline =
       Math.max(start, request.waitUntil ?? 0) + (request.timeoutMs ?? this.timeoutMs);
     let limit = request.attemptTimeoutMs ?? this.attemptTimeoutMs;
-    let [now, node, isLost, isRefreshed] = [start, this.node, false, false];
+    let [now, node, isLost, failures] = [start, this.node, false, 0];
+    // When the first attempt was sent that may have been applied, also in part.
+    let effectiveAt: number | undefined;
+    const reloadPauses = this.pool.hasCredentials ? [...RELOAD_PAUSES_MS] : [];
     const untrusted = new Set<number>();
-    for (let failures = 1; ; failures++) {
+    for (;;) {
       if (this.isClosed && !request.isRelease)
         throw final(new RejectedError("the client is closed", "unavailable"), isLost);
       const address = addresses[node] as Address;
       const budget = Math.min(limit, deadline - now);
       const wait = Math.max(0, (request.waitUntil ?? 0) - now);
-      prepare(request, budget, now - start);
-      const result = await this.pool.send(address, request, wait + budget + GRACE_MS);
+      prepare(request, budget, now - (effectiveAt ?? now));
+      const probe = wait > LAST_WAIT_MS ? request.probe : undefined;
+      let timeout = probe ? SILENCE_MS : wait + budget + GRACE_MS;
+      if (request.isStrict) timeout = Math.min(timeout, deadline - now);
+      const result = await this.pool.send(address, request, timeout);
       if (request.signal?.aborted) {
         const isSlow = performance.now() - now >= wait + SLOW_MS;
         if (isSlow && this.node === node) this.node = (node + 1) % addresses.length;
@@ -204,7 +221,15 @@ export class Cluster {
       }
       const error = failure(request, address, result, isLost);
       if (error === undefined) return result as Response;
+      if (probe && "cause" in result && performance.now() - now >= timeout * 0.9) {
+        await probe().catch(() => undefined);
+        [node, now] = [this.node, performance.now()];
+        if (now >= deadline) throw final(error, isLost);
+        continue;
+      }
       isLost ||= request.isWrite === true && error instanceof UnknownOutcomeError;
+      if (isLost || ("status" in result && result.status === 200)) effectiveAt ??= now;
+      failures++;
       let pause = failures < addresses.length ? 0 : backoff(failures);
       if ("status" in result && result.status === 429) pause += retryAfterMs(result);
       if ("cause" in result && result.isUntrusted) untrusted.add(node);
@@ -214,15 +239,15 @@ export class Cluster {
           isLost,
         );
       }
-      if (error.code === "unauthenticated" && !isRefreshed) {
-        isRefreshed = this.pool.refreshCredentials();
-        if (!isRefreshed) throw final(error, isLost);
-      } else if (!isRetryable(error) || (request.isWrite && isClientIdExpired(error)))
+      const reloadPause = error.code === "unauthenticated" ? reloadPauses.shift() : undefined;
+      if (reloadPause !== undefined) pause = reloadPause;
+      else if (!isRetryable(error) || (request.isWrite && isClientIdExpired(error)))
         throw final(error, isLost);
       this.node = node = (node + 1) % addresses.length;
       if (performance.now() + pause >= deadline) throw final(error, isLost);
       if (performance.now() - now >= wait + budget * 0.9) limit *= 2;
       await sleep(pause, undefined, { signal: request.signal });
+      if (reloadPause !== undefined) this.pool.refreshCredentials();
       now = performance.now();
       if (now >= deadline) throw final(error, isLost);
     }

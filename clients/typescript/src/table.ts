@@ -11,7 +11,7 @@ import {
 } from "./errors.js";
 import type { Response } from "./http.js";
 import { stringify } from "./json.js";
-import { type Cluster, json, type Request, type Session } from "./retry.js";
+import { type Cluster, json, type Request, type Session, SILENCE_MS } from "./retry.js";
 import {
   type Bounds,
   BOUNDS,
@@ -259,10 +259,23 @@ export class Table<T = unknown> {
     options: FeedOptions & { waitMs?: number } = {},
   ): Promise<ChangePage<T>> {
     checkOptions(options, ["waitMs", "partition", "signal"]);
-    const { waitMs = 0, partition, signal } = options;
+    const { waitMs = 0 } = options;
     if (!start) throw new TypeError('specify "start", "now" or a position');
     // A retry from "now" would skip the changes that were made during the lost attempt.
-    const waitMillis = start === "now" ? 0 : Math.ceil(Math.min(waitMs, 60_000));
+    let left = start === "now" ? 0 : Math.ceil(Math.min(waitMs, 60_000));
+    for (; left > SILENCE_MS; left -= SILENCE_MS) {
+      const page = await this.pollChanges(start, SILENCE_MS, options);
+      if (page.changes.length > 0) return page;
+      start = page.position;
+    }
+    return await this.pollChanges(start, left, options);
+  }
+
+  private async pollChanges(
+    start: string,
+    waitMillis: number,
+    { partition, signal }: FeedOptions,
+  ): Promise<ChangePage<T>> {
     const path = target(`${this.path}/changes`, { from: start, waitMillis, partition });
     const waitUntil = performance.now() + waitMillis;
     const response = await this.cluster.send({

@@ -1,4 +1,4 @@
-import { ConditionError, hasCode } from "./errors.js";
+import { ConditionError, GamutError, hasCode } from "./errors.js";
 import { parse, stringify } from "./json.js";
 import type { Cluster, Session } from "./retry.js";
 import { Table } from "./table.js";
@@ -91,6 +91,22 @@ export class Transaction {
     const slot = slots[error.details.item ?? -1];
     if (slot?.version !== undefined && !slot.action?.change) return true;
     // The error reports only one item, whose write may have been computed from any of the reads.
+    return await this.hasChanged(reads);
+  }
+
+  /**
+   * Returns whether the function may have failed because its reads do not fit together.
+   * @internal
+   */
+  async runsAgain(error: unknown): Promise<boolean> {
+    this.isFinished = true;
+    const reads = [...this.slots.values()].filter((slot) => slot.version !== undefined);
+    if (error instanceof GamutError || reads.length < 2) return false;
+    return await this.hasChanged(reads).catch(() => false);
+  }
+
+  /** Returns whether an item may have changed after it was read. */
+  private async hasChanged(reads: Slot[]): Promise<boolean> {
     const body = stringify({ items: reads.map(checkJson) });
     try {
       await this.cluster.send({ method: "POST", path: PATH, headers: {}, body });

@@ -158,6 +158,9 @@ export function checkOptions(options: object, allowed: readonly string[]): void 
     if (!value && (name === "ifVersion" || name === "fencedBy" || name === "within")) {
       throw new TypeError(`${name} must not be empty or undefined`);
     }
+    if (BOUNDS.includes(name) && (value === undefined || value === null)) {
+      throw new TypeError(`${name} must not be ${value}; omit it to add without it`);
+    }
     if (
       FILTERS.includes(name) &&
       (value === undefined || (Array.isArray(value) && !value.length))
@@ -180,7 +183,11 @@ export function toBuffer(part: KeyPart): Buffer {
 }
 
 export function splitKey(key: Key): [Buffer, Buffer] {
-  const [partition, sort] = (Array.isArray(key) ? key : [key, ""]) as [KeyPart, KeyPart];
+  const parts: unknown[] = Array.isArray(key) ? key : [key, ""];
+  if (parts.length !== 2) {
+    throw new TypeError(`a key has a partition key and a sort key, not ${parts.length} parts`);
+  }
+  const [partition, sort] = parts as [KeyPart, KeyPart];
   return [toBuffer(partition), toBuffer(sort)];
 }
 

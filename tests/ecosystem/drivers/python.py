@@ -169,6 +169,18 @@ class Operations:
 
         await transact(self.db, body)
 
+    async def audit(self):
+        """Reads the keys, and fails the function unless their values total 100."""
+
+        async def body(tx):
+            if sum([(await done(tx.get(self.table, key))).value for key in self.keys]) != 100:
+                raise ArithmeticError
+
+        with suppress(ArithmeticError):
+            await transact(self.db, body)
+            return True
+        return False
+
     async def setAndModify(self):
         async def body(tx):
             value = [1]
@@ -194,6 +206,10 @@ class Operations:
             await asyncio.wait_for(self.table.read_changes("start"), self.r["waitMs"] / 1000)
             return True
         return False
+
+    async def awaitChanges(self):
+        page = await done(self.table.read_changes("start", wait=self.r["waitMs"] / 1000))
+        return page.position
 
     async def lock(self):
         r = self.r

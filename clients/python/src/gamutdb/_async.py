@@ -5,6 +5,7 @@ import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
 from contextlib import AbstractAsyncContextManager, closing, nullcontext
 from itertools import count
+from math import inf
 from typing import Any, Self, TypeVar, Unpack
 
 from ._config import Config, ConnectOptions
@@ -81,7 +82,12 @@ class AsyncClient:
         deadline = time.monotonic() + self._cluster.config.timeout
         for failures in count():
             transaction = AsyncTransaction(self)
-            result = await body(transaction)
+            try:
+                result = await body(transaction)
+            except Exception as error:
+                if await self._run(transaction._runs_again(error, deadline, failures)):
+                    continue
+                raise
             if await self._run(transaction._commit(deadline, failures)):
                 break
         return result
@@ -167,8 +173,8 @@ class AsyncTable:
         key: Key,
         amount: Number = 1,
         *,
-        at_least: Number | None = None,
-        at_most: Number | None = None,
+        at_least: Number = -inf,
+        at_most: Number = inf,
     ) -> Number | None:
         """Adds to a number or counter. Returns the result if the table's strategy knows it."""
         return await self._client._run(self._operations.increment(key, amount, at_least, at_most))

@@ -117,7 +117,6 @@ class Pool:
             else:
                 connection.close()
             if response is not None and response.status == UNAUTHENTICATED:
-                self._config.reload()
                 self._close_idle()
 
     def _reuse(self, address: Address) -> tuple[socket.socket, _Reader] | None:
@@ -234,7 +233,6 @@ class AsyncPool:
             else:
                 connection.transport.abort()
         if isinstance(result, Response) and result.status == UNAUTHENTICATED:
-            self._config.reload()
             self._close_idle()
         return result
 

@@ -87,6 +87,7 @@ class Lease:
             request.body = _json.dumps({**claim, "waitMillis": wait})
 
         request = Request("POST", self._path, wait_until=wait_until, prepare=prepare)
+        request.probe = lambda: self._extend(self._cluster.config.timeout)
         held = self._cluster.loads((yield from self._cluster.send(request)).body)
         self._token = held["fencingToken"]
         # The response may have been delayed, so its validity counts from the request.
@@ -96,7 +97,7 @@ class Lease:
         return self.is_held
 
     def _extend(self, timeout: float) -> Operation[float]:
-        request = Request("PUT", f"{self._path}/{self._claim}", timeout=timeout)
+        request = Request("PUT", f"{self._path}/{self._claim}", timeout=timeout, is_strict=True)
         request.attempt_timeout = min(self._lease / 8, self._cluster.config.attempt_timeout)
         sent_at = 0.0
 

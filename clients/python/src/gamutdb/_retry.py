@@ -51,6 +51,13 @@ _NO_CLIENT_ID = (
 _GRACE_SECONDS = 0.25
 # A node that has not responded for this long when its caller gives up may be frozen.
 _SLOW_SECONDS = 0.05
+# A node that delays its response on purpose cannot be told from a frozen one, so no attempt waits
+# much longer than this.
+SILENCE_SECONDS = 5
+# A node releases a claim at the end of its wait, which must not coincide with the next attempt.
+_LAST_WAIT_SECONDS = SILENCE_SECONDS + 2
+# A replaced token is invalid a moment before its file is written.
+_RELOAD_PAUSES = (0, 0.25, 0.5, 0.75)
 
 
 @dataclass(slots=True)
@@ -72,6 +79,10 @@ class Request:
     attempt_timeout: float | None = None
     wait_until: float = 0
     """The time until which the node may deliberately delay its response."""
+    probe: Callable[[], Operation[object]] | None = None
+    """Finds a responsive node, after a wait was interrupted because its node may be frozen."""
+    is_strict: bool = False
+    """Whether the call ends at its timeout, without waiting for a node's own timeout response."""
     prepare: Callable[["Request"], None] | None = None
     """Updates the request before each attempt."""
     check: Callable[[Response, bool], GamutError | None] | None = None
@@ -204,16 +215,22 @@ class Cluster:
         limit = request.attempt_timeout or self.config.attempt_timeout
         node, failures, is_lost = self._node, 0, False
         untrusted: set[int] = set()
-        may_reload = self.config.credentials is not None
+        reload_pauses = list(_RELOAD_PAUSES) if self.config.credentials is not None else []
+        # When the first attempt was sent that may have been applied, also in part.
+        effective_at: float | None = None
         while True:
             if self.is_closed and not request.is_release:
                 raise _final(RejectedError("the client is closed", "unavailable"), is_lost)
             budget = min(limit, deadline - now)
-            age = now - start if failures else 0
+            age = 0 if effective_at is None else max(1e-6, now - effective_at)
             data = self._encode(request, addresses[node], budget, age)
             wait = max(0, request.wait_until - now)
+            probe = request.probe if wait > _LAST_WAIT_SECONDS else None
+            timeout = SILENCE_SECONDS if probe else wait + budget + _GRACE_SECONDS
+            if request.is_strict:
+                timeout = min(timeout, max(0.001, deadline - now))
             try:
-                result = yield Attempt(addresses[node], data, wait + budget + _GRACE_SECONDS)
+                result = yield Attempt(addresses[node], data, timeout)
             except GeneratorExit:  # The call was cancelled or interrupted.
                 if monotonic() - now >= wait + _SLOW_SECONDS and self._node == node:
                     self._node = (node + 1) % len(addresses)
@@ -223,7 +240,17 @@ class Cluster:
             if error is None:
                 assert isinstance(result, Response)
                 return result
+            if probe and isinstance(result, NoResponse) and monotonic() - now >= timeout * 0.9:
+                with suppress(GamutError):
+                    yield from probe()
+                node, now = self._node, monotonic()
+                if now >= deadline:
+                    raise _final(error, is_lost)
+                continue
             is_lost |= request.is_write and isinstance(error, UnknownOutcomeError)
+            is_partial = isinstance(result, Response) and result.status == 200
+            if effective_at is None and (is_lost or is_partial):
+                effective_at = now
             failures += 1
             pause = 0.0 if failures < len(addresses) else backoff(failures)
             if isinstance(result, NoResponse):
@@ -235,8 +262,8 @@ class Cluster:
                 error = RejectedError(f"{error}; check ca.crt", "untrusted_certificate")
             is_expired = request.is_write and is_client_id_expired(error)
             is_retried = is_retryable(error) and not is_expired
-            if error.code == "unauthenticated" and may_reload:
-                is_retried, may_reload = True, False
+            if error.code == "unauthenticated" and reload_pauses:
+                is_retried, pause = True, reload_pauses.pop(0)
             if is_retried:
                 self._node = node = (node + 1) % len(addresses)
             if not is_retried or monotonic() + pause >= deadline:
@@ -244,6 +271,8 @@ class Cluster:
             if monotonic() - now >= wait + budget * 0.9:
                 limit *= 2
             yield pause
+            if error.code == "unauthenticated":
+                self.config.reload()
             now = monotonic()
             if now >= deadline:
                 raise _final(error, is_lost)

@@ -7,6 +7,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, closing, nullcontext
 from itertools import count
+from math import inf
 from typing import Any, Self, TypeVar, Unpack
 
 from ._config import Config, ConnectOptions
@@ -80,7 +81,12 @@ class Client:
         deadline = time.monotonic() + self._cluster.config.timeout
         for failures in count():
             transaction = Transaction(self)
-            result = body(transaction)
+            try:
+                result = body(transaction)
+            except Exception as error:
+                if self._run(transaction._runs_again(error, deadline, failures)):
+                    continue
+                raise
             if inspect.isawaitable(result):
                 raise TypeError("an asynchronous transaction requires connect_async")
             if self._run(transaction._commit(deadline, failures)):
@@ -166,8 +172,8 @@ class Table:
         key: Key,
         amount: Number = 1,
         *,
-        at_least: Number | None = None,
-        at_most: Number | None = None,
+        at_least: Number = -inf,
+        at_most: Number = inf,
     ) -> Number | None:
         """Adds to a number or counter. Returns the result if the table's strategy knows it."""
         return self._client._run(self._operations.increment(key, amount, at_least, at_most))

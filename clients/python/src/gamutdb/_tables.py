@@ -17,7 +17,7 @@ from ._errors import (
     is_retryable,
 )
 from ._http import Response
-from ._retry import Cluster, Operation, Request, Session
+from ._retry import SILENCE_SECONDS, Cluster, Operation, Request, Session
 from ._values import (
     Change,
     Changed,
@@ -155,7 +155,7 @@ class TableOperations:
         return Changed(result["version"], result.get("numbers", {}))
 
     def increment(
-        self, key: Key, amount: Number, at_least: Number | None, at_most: Number | None
+        self, key: Key, amount: Number, at_least: Number, at_most: Number
     ) -> Operation[Number | None]:
         body = _json.dumps({"add": amount, **bounds(at_least, at_most)})
         number: Number | None = (yield from self._write("PATCH", key, {}, body)).get("number")
@@ -251,6 +251,16 @@ class TableOperations:
             raise ValueError(f'cannot start at {start!r}; specify "start", "now" or a position')
         # A retry from "now" would skip the changes that were made during the lost attempt.
         wait = 0 if start == "now" else min(wait, 60)
+        while wait > SILENCE_SECONDS:
+            page = yield from self._poll_changes(start, SILENCE_SECONDS, partition)
+            if page.changes:
+                return page
+            start, wait = page.position, wait - SILENCE_SECONDS
+        return (yield from self._poll_changes(start, wait, partition))
+
+    def _poll_changes(
+        self, start: str, wait: float, partition: int | None
+    ) -> Operation[ChangePage]:
         query = present(**{"from": start}, waitMillis=int(wait * 1000), partition=partition)
         request = Request("GET", _target(f"{self._path}/changes", query))
         request.wait_until = monotonic() + wait

@@ -6,7 +6,7 @@ from time import monotonic
 from typing import Any, Protocol, Unpack
 
 from . import _json
-from ._errors import ConditionError, RejectedError, UnavailableError
+from ._errors import ConditionError, GamutError, RejectedError, UnavailableError
 from ._retry import Cluster, Operation, Request, Session, backoff
 from ._tables import TableOperations
 from ._values import (
@@ -37,6 +37,15 @@ class NamedTable(Protocol):
 
 def _slot(table: NamedTable | str, key: Key) -> _Slot:
     return table if isinstance(table, str) else table.name, split_key(key)
+
+
+def _pause(deadline: float, failures: int) -> float:
+    """Returns the pause before the next run, or fails if no time is left for one."""
+    pause = backoff(failures)
+    if monotonic() + pause > deadline:
+        message = "every attempt was aborted by concurrent writes or an unavailable partition"
+        raise UnavailableError(message, "transaction_conflict")
+    return pause
 
 
 class TransactionBuffer:
@@ -139,12 +148,21 @@ class TransactionBuffer:
                 yield from self._is_stale(error, slots)
             ):
                 raise
-        pause = backoff(failures)
-        if monotonic() + pause > deadline:
-            message = "every attempt was aborted by concurrent writes or an unavailable partition"
-            raise UnavailableError(message, "transaction_conflict")
-        yield pause
+        yield _pause(deadline, failures)
         return False
+
+    def _runs_again(self, error: Exception, deadline: float, failures: int) -> Operation[bool]:
+        """Returns whether the function may have failed because its reads do not fit together."""
+        self._is_finished = True
+        try:
+            if isinstance(error, GamutError) or len(self._reads) < 2:
+                return False
+            if not (yield from self._has_changed()):
+                return False
+        except GamutError:
+            return False
+        yield _pause(deadline, failures)
+        return True
 
     def _is_stale(self, error: RejectedError, slots: list[_Slot]) -> Operation[bool]:
         """Returns whether a failed condition may be due to an item that changed after its read."""
@@ -154,6 +172,10 @@ class TransactionBuffer:
         if slot and slot in self._reads and "change" not in self._actions.get(slot, {}):
             return True
         # The error reports only one item, whose write may have been computed from any of the reads.
+        return (yield from self._has_changed())
+
+    def _has_changed(self) -> Operation[bool]:
+        """Returns whether an item may have changed after it was read."""
         body = _json.dumps({"items": [self._check(each) for each in self._reads]})
         try:
             yield from self._cluster.send(Request("POST", _PATH, body=body))

@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from decimal import Decimal
-from math import ceil
+from math import ceil, inf
 from typing import Any, Literal, Protocol, TypedDict
 
 from ._errors import SiblingsError
@@ -147,8 +147,8 @@ class Change:
         field: str,
         amount: Number,
         *,
-        at_least: Number | None = None,
-        at_most: Number | None = None,
+        at_least: Number = -inf,
+        at_most: Number = inf,
     ) -> "Change":
         """Adds to a number. The write is rejected if the result would be out of bounds."""
         return self._then({"add": field, "amount": amount, **bounds(at_least, at_most)})
@@ -171,8 +171,12 @@ def present(**fields: Any) -> dict[str, Any]:
     return {name: value for name, value in fields.items() if value is not None}
 
 
-def bounds(at_least: Number | None, at_most: Number | None) -> dict[str, Any]:
-    return present(atLeast=at_least, atMost=at_most)
+def bounds(at_least: Number, at_most: Number) -> dict[str, Any]:
+    if at_least is None or at_most is None:
+        raise ValueError("a bound must not be None; omit it to add without it")
+    return present(
+        atLeast=None if at_least == -inf else at_least, atMost=None if at_most == inf else at_most
+    )
 
 
 def check_options(options: Mapping[str, Any], allowed: frozenset[str]) -> None:

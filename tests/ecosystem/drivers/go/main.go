@@ -130,7 +130,7 @@ func lock(token int64) *gamutdb.Lock {
 var operations = map[string]func(*request) (any, error){
 	"get": get, "put": put, "rewrite": rewrite, "merge": merge, "putMany": putMany, "getMany": getMany,
 	"txn": txn, "buy": buy, "changes": changes, "poll": poll, "lock": acquire, "bench": bench,
-	"number": number, "setAndModify": setAndModify,
+	"number": number, "setAndModify": setAndModify, "audit": audit, "awaitChanges": awaitChanges,
 	"delete":    func(r *request) (any, error) { return r.table.Delete(ctx, r.key) },
 	"increment": func(r *request) (any, error) { _, err := r.table.Increment(ctx, r.key, 1); return nil, err },
 	"take": func(r *request) (any, error) {
@@ -288,6 +288,25 @@ func number(r *request) (any, error) {
 	})
 }
 
+func audit(r *request) (any, error) {
+	wrongTotal := errors.New("wrong total")
+	err := r.db.Transact(ctx, func(tx *gamutdb.Tx) error {
+		var total, value int
+		for _, key := range r.Keys {
+			must(0, must(tx.Get(ctx, r.table, toKey(key))).Decode(&value))
+			total += value
+		}
+		if total != 100 {
+			return wrongTotal
+		}
+		return nil
+	})
+	if errors.Is(err, wrongTotal) {
+		return false, nil
+	}
+	return true, err
+}
+
 func setAndModify(r *request) (any, error) {
 	return nil, r.db.Transact(ctx, func(tx *gamutdb.Tx) error {
 		value := []int{1}
@@ -325,6 +344,11 @@ func poll(r *request) (any, error) {
 		return false, nil
 	}
 	return true, err
+}
+
+func awaitChanges(r *request) (any, error) {
+	page, err := r.table.ReadChanges(ctx, gamutdb.Start, millis(r.WaitMs))
+	return page.Position, err
 }
 
 func acquire(r *request) (any, error) {

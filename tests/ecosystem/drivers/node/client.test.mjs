@@ -31,6 +31,15 @@ test("a filter that nodes would ignore is rejected", async () => {
   await assert.rejects(table.query("by-n", { equal: 0 }).next(), { code: "unavailable" });
 });
 
+test("an undefined bound, or a key that does not have two parts, is rejected", async () => {
+  for (const bounds of [{ atLeast: undefined }, { atMost: null }]) {
+    assert.throws(() => new Change().add("count", -1, bounds), TypeError);
+    await assert.rejects(table.increment("k", -1, bounds), TypeError);
+  }
+  await assert.rejects(table.put(["acme", "orders", "1"], 1), TypeError);
+  await assert.rejects(table.getMany([["acme", "orders", "1"]]), TypeError);
+});
+
 test("an unknown option is rejected", async () => {
   await assert.rejects(table.get("k", { levle: "linearizable" }), TypeError);
   await assert.rejects(table.getMany(["k"], { levle: "linearizable" }), TypeError);

@@ -91,6 +91,15 @@ const operations = {
       tx.put(table, `o${number}`, 1, { ifAbsent: true });
       tx.put(table, key, number + 1);
     }),
+  audit: ({ db, table, keys }) =>
+    db
+      .transaction(async (tx) => {
+        let total = 0;
+        for (const key of keys) total += (await tx.get(table, toKey(key))).value;
+        if (total !== 100) throw new RangeError("wrong total");
+        return true;
+      })
+      .catch((error) => (error instanceof RangeError ? false : Promise.reject(error))),
   setAndModify: ({ db, table, key }) =>
     db.transaction((tx) => {
       const value = [1];
@@ -113,6 +122,7 @@ const operations = {
       return false;
     }
   },
+  awaitChanges: async ({ table, waitMs }) => (await table.readChanges("start", { waitMs })).position,
   async lock({ db, name, leaseMs, waitMs }) {
     const lock = await db.lock(name, { leaseMs, waitMs });
     locks.set(lock.token, lock);
