@@ -40,6 +40,8 @@ class Kafka:
         self.port = free_ports(3)
         self.servers = f"127.0.0.1:{self.port}"
         self.restarted_tasks = 0
+        self.credentials = testbed.directory / "etl"
+        testbed.gamut("user", "create", "etl", "--write", "*", "--save", self.credentials)
         (testbed.directory / "plugins").mkdir()
         shutil.copy(connector, testbed.directory / "plugins")
         self.configure()
@@ -129,7 +131,7 @@ class Kafka:
     def deploy(self, name, **changes):
         config = json.loads((HOME / "examples" / "kafka" / f"{name}.json").read_text())
         config["gamut.addresses"] = ",".join(self.testbed.native)
-        config["gamut.credentials"] = str(self.testbed.credentials)
+        config["gamut.credentials"] = str(self.credentials)
         return self.rest("PUT", f"/connectors/{name}/config", config | changes)
 
     def running(self, name):
@@ -221,6 +223,12 @@ def inject_faults(testbed, kafka, catch_up):
         testbed.gamut("kill", node)
         catch_up()
         testbed.gamut("start", node)
+    step("rotate the token")
+    rotated = testbed.directory / "rotated"
+    testbed.gamut("user", "alter", "etl", "--new-token", "--save", rotated)
+    time.sleep(5)
+    (rotated / "token").replace(kafka.credentials / "token")
+    catch_up()
     step("migrate the table")
     testbed.gamut("table", "alter", "orders", "--partitions", 3, "--partition-by", "range")
     catch_up()

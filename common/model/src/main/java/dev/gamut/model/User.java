@@ -28,6 +28,10 @@ public record User(String name, Bytes digest, SortedMap<String, Right> rights, l
   /// In place of a table's name: the backup role, which reads all tables and the users.
   public static final String BACKUP_ROLE = "gamut.backup";
 
+  /// The error for a token that belongs to no user. Connectors recognize it by this text.
+  public static final String INVALID_TOKEN =
+      "invalid token: it was deleted or replaced, or belongs to another cluster";
+
   public static final int DIGEST_SIZE = 32;
   private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_.@-]{0,63}");
 

@@ -11,6 +11,7 @@ import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Key;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.User;
 import dev.gamut.model.Value;
 import java.io.IOException;
 import java.time.Duration;
@@ -181,6 +182,10 @@ public final class Upserts {
 
   /// Returns whether the same call may succeed later.
   public static boolean isTransient(GamutException failure) {
+    if (failure instanceof GamutException.ForbiddenException) {
+      // A rotation invalidates the token before its successor is in the credentials directory.
+      return String.valueOf(failure.getMessage()).contains(User.INVALID_TOKEN);
+    }
     return failure.refusal().retry() == Refusal.Retry.LATER
         && !(failure instanceof GamutException.ClosedException)
         && !(failure instanceof GamutException.ClusterReplacedException);

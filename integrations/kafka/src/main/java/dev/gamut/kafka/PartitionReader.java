@@ -86,8 +86,8 @@ final class PartitionReader {
     } finally {
       snapshots.release();
     }
-    if (offset.position() != null) {
-      publishChanges(Long.MAX_VALUE);
+    while (offset.position() != null && !tryRemainingChanges()) {
+      Thread.sleep(TableFollower.PAUSE);
     }
     advanceTo(
         offset.phase() == Offset.Phase.SNAPSHOT ? Offset.Phase.ABANDONED : Offset.Phase.ENDED);
@@ -123,6 +123,17 @@ final class PartitionReader {
       return true;
     } catch (GamutException e) {
       snapshots.discard(snapshot);
+      TableFollower.awaitRecovery(partition.name(), e);
+      return false;
+    }
+  }
+
+  /// Returns true if the table was replaced and this partition has ended.
+  private boolean tryRemainingChanges() throws InterruptedException {
+    try {
+      publishChanges(Long.MAX_VALUE);
+      return true;
+    } catch (GamutException e) {
       TableFollower.awaitRecovery(partition.name(), e);
       return false;
     }

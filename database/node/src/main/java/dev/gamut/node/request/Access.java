@@ -67,9 +67,7 @@ public final class Access {
 
   /// Said for now only: a node that was away may hear of a new user a moment later.
   private static final Result.Refused NO_USER =
-      Result.Refused.forNow(
-          Result.Reason.FORBIDDEN,
-          "invalid token: it was deleted or replaced, or belongs to another cluster");
+      Result.Refused.forNow(Result.Reason.FORBIDDEN, User.INVALID_TOKEN);
 
   private static final Result.Refused NODES_ONLY =
       forbidden("only cluster nodes may send this request");

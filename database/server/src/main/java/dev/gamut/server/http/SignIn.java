@@ -43,8 +43,6 @@ final class SignIn implements DecoratingHttpServiceFunction {
       "this cluster requires authentication: send the header 'Authorization: Bearer TOKEN'";
   private static final String IN_THE_OPEN =
       "the token was sent unencrypted: use https:// only, and issue a new token for this user";
-  private static final String NO_USER =
-      "invalid token: it was deleted or replaced, or belongs to another cluster";
 
   private static final ApiError RECOVERING =
       ApiError.of(
@@ -116,7 +114,7 @@ final class SignIn implements DecoratingHttpServiceFunction {
       User user = session == null ? null : access.get().user(User.digest(token));
       return user == null
           ? null
-          : new Identity(user.name(), () -> hasSameToken(user) ? null : NO_USER);
+          : new Identity(user.name(), () -> hasSameToken(user) ? null : User.INVALID_TOKEN);
     }
     if (tls.isAdministrator(session)) {
       return new Identity(Access.ADMINISTRATOR, () -> tls.objection(session));
@@ -169,7 +167,7 @@ final class SignIn implements DecoratingHttpServiceFunction {
     if (identity == null) {
       return isRecovering
           ? JsonResponses.refusal(request, RECOVERING)
-          : refuse(context, request, NO_USER);
+          : refuse(context, request, User.INVALID_TOKEN);
     }
     try {
       return serve(identity, service, context, request);
