@@ -14,7 +14,7 @@ import java.time.Duration;
 /// @param credentials a directory with `ca.crt` and, unless `token` is set, the file `token`
 public record ConnectionSettings(String addresses, String credentials, String token, String site)
     implements Serializable {
-  private static final Duration DEADLINE = Duration.ofSeconds(15);
+  static final Duration DEADLINE = Duration.ofSeconds(15);
 
   public ConnectionSettings {
     Invariant.require(

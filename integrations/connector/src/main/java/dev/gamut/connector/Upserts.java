@@ -1,8 +1,10 @@
 package dev.gamut.connector;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import dev.gamut.base.Invariant;
+import dev.gamut.client.AsyncTable;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.Table;
 import dev.gamut.client.WriteOptions;
@@ -17,15 +19,18 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Applies upserts and deletes so that repeating them gives the same result, under every strategy.
@@ -37,9 +42,10 @@ public final class Upserts {
   private static final int ROUND_COUNT_MAX = 1_000;
   private static final long ROUND_BYTES_MAX = 8 << 20;
   private static final Duration PAUSE = Duration.ofMillis(250);
+  private static final String LATE = "the time limit of the batch has passed";
 
   private final Table table;
-  private final Duration timeout;
+  private final LongSupplier remainingNanos;
 
   /// @param value [Value#TOMBSTONE] for a delete
   public record Write(Key key, Value value) {}
@@ -53,59 +59,71 @@ public final class Upserts {
     }
   }
 
-  /// @param timeout how long to retry without any progress
-  public Upserts(Table table, Duration timeout) {
+  /// @param remainingNanos the time left for all writes. None is sent or retried after it, because
+  ///   the caller's work may have passed to another process, whose newer values it would overwrite.
+  public Upserts(Table table, LongSupplier remainingNanos) {
     this.table = table;
-    this.timeout = timeout;
+    this.remainingNanos = remainingNanos;
   }
 
   /// Applies all valid writes.
   ///
-  /// @return the reasons why the other writes are invalid, by their index
+  /// @param ended receives the index of each write that is applied or invalid, and in the latter
+  ///   case the reason
   /// @throws GamutException if the table accepts no such writes from this client
-  public SortedMap<Integer, String> apply(List<Write> writes)
+  public void apply(List<Write> writes, BiConsumer<Integer, Optional<String>> ended)
       throws TimeoutException, InterruptedException {
     Map<Key, ArrayDeque<Integer>> pending = new LinkedHashMap<>();
     for (int i = 0; i < writes.size(); i++) {
       pending.computeIfAbsent(writes.get(i).key(), unused -> new ArrayDeque<>()).add(i);
     }
-    SortedMap<Integer, String> invalid = new TreeMap<>();
-    long progressNanos = System.nanoTime();
+    String trouble = null;
     while (!pending.isEmpty()) {
-      String trouble = null;
-      Map<Integer, CompletableFuture<WriteResult>> round = Map.of();
-      try {
-        ConflictPolicy policy = policy();
-        round = send(writes, pending.values(), policy);
-        // A write that waited for the cutover of a migration may have needed a context.
-        if (policy == ConflictPolicy.LAST_WRITER_WINS && policy() != policy) {
-          continue;
-        }
-      } catch (GamutException e) {
-        round = Map.of();
-        trouble = transientOrThrow(e);
+      if (remainingNanos.getAsLong() <= 0) {
+        throw new TimeoutException(
+            "cannot write to table " + table.name() + ": " + requireNonNullElse(trouble, LATE));
       }
-      for (Map.Entry<Integer, CompletableFuture<WriteResult>> each : round.entrySet()) {
-        String failure = await(each.getValue(), reason -> invalid.put(each.getKey(), reason));
-        if (failure == null) {
-          progressNanos = System.nanoTime();
-          Key key = writes.get(each.getKey()).key();
-          ArrayDeque<Integer> queue = requireNonNull(pending.get(key));
-          queue.remove();
-          if (queue.isEmpty()) {
-            pending.remove(key);
-          }
-        } else {
-          trouble = failure;
-        }
-      }
-      if (trouble != null && System.nanoTime() - progressNanos > timeout.toNanos()) {
-        throw new TimeoutException("cannot write to table " + table.name() + ": " + trouble);
-      } else if (trouble != null) {
+      if (trouble != null) {
         Thread.sleep(PAUSE);
       }
+      try {
+        trouble = applyRound(writes, pending, ended);
+      } catch (GamutException e) {
+        trouble = transientOrThrow(e);
+      }
     }
-    return invalid;
+  }
+
+  /// Removes the writes that end from `pending`, and returns why others must be retried, or null.
+  private @Nullable String applyRound(
+      List<Write> writes,
+      Map<Key, ArrayDeque<Integer>> pending,
+      BiConsumer<Integer, Optional<String>> ended)
+      throws InterruptedException {
+    ConflictPolicy policy = policy();
+    Map<Integer, CompletableFuture<WriteResult>> round = send(writes, pending.values(), policy);
+    // A write that waited for the cutover of a migration may have needed a context.
+    if (policy == ConflictPolicy.LAST_WRITER_WINS && policy() != policy) {
+      return null;
+    }
+    String trouble = null;
+    Map<Integer, String> invalid = new HashMap<>();
+    for (Map.Entry<Integer, CompletableFuture<WriteResult>> each : round.entrySet()) {
+      int index = each.getKey();
+      String failure = await(each.getValue(), reason -> invalid.put(index, reason));
+      if (failure == null) {
+        ended.accept(index, Optional.ofNullable(invalid.get(index)));
+        Key key = writes.get(index).key();
+        ArrayDeque<Integer> queue = requireNonNull(pending.get(key));
+        queue.remove();
+        if (queue.isEmpty()) {
+          pending.remove(key);
+        }
+      } else if (trouble == null) {
+        trouble = failure;
+      }
+    }
+    return trouble;
   }
 
   private ConflictPolicy policy() {
@@ -133,9 +151,7 @@ public final class Upserts {
       CompletableFuture<WriteResult> sent =
           policy == ConflictPolicy.LAST_WRITER_WINS
               ? send(write, WriteOptions.DEFAULT)
-              : table
-                  .async()
-                  .get(write.key())
+              : inTime(async -> async.get(write.key()))
                   .thenCompose(old -> send(write, WriteOptions.seen(old.context())));
       round.put(queue.element(), sent.whenComplete((result, failure) -> window.release()));
       bytes += write.value().bytes().length();
@@ -148,9 +164,18 @@ public final class Upserts {
   }
 
   private CompletableFuture<WriteResult> send(Write write, WriteOptions options) {
-    return write.value().isTombstone()
-        ? table.async().delete(write.key(), options)
-        : table.async().put(write.key(), write.value(), options);
+    return inTime(
+        async ->
+            write.value().isTombstone()
+                ? async.delete(write.key(), options)
+                : async.put(write.key(), write.value(), options));
+  }
+
+  private <T> CompletableFuture<T> inTime(Function<AsyncTable, CompletableFuture<T>> call) {
+    long nanos = Math.min(remainingNanos.getAsLong(), ConnectionSettings.DEADLINE.toNanos());
+    return nanos > 0
+        ? call.apply(table.within(Duration.ofNanos(nanos)).async())
+        : CompletableFuture.failedFuture(new TimeoutException(LATE));
   }
 
   /// Returns why a write must be retried, or null if it was applied or is invalid.
@@ -165,6 +190,9 @@ public final class Upserts {
           || cause instanceof GamutException.BadRequestException) {
         invalid.accept(String.valueOf(cause.getMessage()));
         return null;
+      }
+      if (cause instanceof TimeoutException) {
+        return LATE;
       }
       if (cause instanceof GamutException failure) {
         return transientOrThrow(failure);

@@ -10,12 +10,14 @@ import dev.gamut.connector.Upserts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.LongSupplier;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -27,20 +29,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Writes each batch of records before it returns, so that every committed offset has been applied.
+///
+/// Kafka reassigns the partitions of a task that stalls, and the task learns of it only when Kafka
+/// Connect polls the broker. Its older records would overwrite those of the new owner. A call of
+/// [#put] therefore stops writing at a time limit. If a call or the interval between two calls
+/// takes twice that long, the task defers all records until the consumer has had time to notice.
 public final class GamutSinkTask extends SinkTask {
   private static final Logger LOG = LoggerFactory.getLogger(GamutSinkTask.class);
 
-  /// After this time without progress, Kafka Connect polls the broker and redelivers the batch.
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration DEFERRAL = Duration.ofSeconds(3);
 
   private static final int REPORT_ATTEMPTS = 3;
 
+  private final LongSupplier clockNanos;
+
+  /// The written records of a batch that is to be redelivered, with the reason if they are invalid.
+  /// Without them, a batch that needs longer than the time limit would never end.
+  private final IdentityHashMap<SinkRecord, Optional<String>> ended = new IdentityHashMap<>();
+
   private @Nullable SinkConfig config;
   private @Nullable Gamut gamut;
+  private Duration timeLimit = Duration.ZERO;
+  private long activeNanos;
+  private long resumeNanos;
 
   private record Batch(List<SinkRecord> records, List<Upserts.Write> writes) {}
 
   private record BadRecord(SinkRecord record, DataException error) {}
+
+  public GamutSinkTask() {
+    this(System::nanoTime);
+  }
+
+  GamutSinkTask(LongSupplier clockNanos) {
+    this.clockNanos = clockNanos;
+  }
 
   @Override
   public String version() {
@@ -50,16 +73,56 @@ public final class GamutSinkTask extends SinkTask {
   @Override
   public void start(Map<String, String> properties) {
     config = new SinkConfig(properties);
+    timeLimit = config.timeLimit();
     gamut = config.connect();
+    activeNanos = clockNanos.getAsLong();
+    resumeNanos = activeNanos;
+    limitNextPoll();
   }
 
   @Override
   public void put(Collection<SinkRecord> records) {
+    long startNanos = deferIfStalled();
+    try {
+      if (!records.isEmpty() && startNanos - resumeNanos < 0) {
+        throw new RetriableException(
+            "the task was delayed, so Kafka may have reassigned its partitions; retrying shortly");
+      }
+      write(records, startNanos + timeLimit.toNanos());
+      ended.clear();
+    } finally {
+      deferIfStalled();
+      limitNextPoll();
+    }
+  }
+
+  /// Returns the current time.
+  private long deferIfStalled() {
+    long nowNanos = clockNanos.getAsLong();
+    if (nowNanos - activeNanos >= 2 * timeLimit.toNanos()) {
+      resumeNanos = nowNanos + DEFERRAL.toNanos();
+    }
+    activeNanos = nowNanos;
+    return nowNanos;
+  }
+
+  /// Otherwise, a poll of an idle or paused consumer lasts until the next offset commit, and looks
+  /// like a stall.
+  private void limitNextPoll() {
+    long limitMillis = timeLimit.toMillis();
+    long deferralMillis = Duration.ofNanos(resumeNanos - activeNanos).toMillis();
+    context.timeout(1 + Math.clamp(deferralMillis, limitMillis / 10, limitMillis));
+  }
+
+  private void write(Collection<SinkRecord> records, long endNanos) {
     SinkConfig settings = requireNonNull(config);
     RecordWrites.Format format = settings.format();
     Map<String, Batch> batches = new LinkedHashMap<>();
     List<BadRecord> bad = new ArrayList<>();
     for (SinkRecord record : records) {
+      if (ended.containsKey(record)) {
+        continue;
+      }
       try {
         Upserts.Write write = RecordWrites.of(record, format);
         String fault = write.value().fault();
@@ -80,20 +143,21 @@ public final class GamutSinkTask extends SinkTask {
     if (!settings.toleratesErrors()) {
       report(bad);
     }
-    batches.forEach(
-        (table, batch) ->
-            apply(table, batch.writes())
-                .forEach((index, reason) -> bad.add(bad(batch.records().get(index), reason))));
+    batches.forEach((table, batch) -> apply(table, batch, endNanos));
+    for (SinkRecord record : records) {
+      ended
+          .getOrDefault(record, Optional.empty())
+          .ifPresent(reason -> bad.add(bad(record, reason)));
+    }
     // Reporting comes last, because a batch that times out is delivered again.
     report(bad);
   }
 
-  private SortedMap<Integer, String> apply(String table, List<Upserts.Write> writes) {
+  private void apply(String table, Batch batch, long endNanos) {
     try {
-      return new Upserts(requireNonNull(gamut).table(table), TIMEOUT).apply(writes);
+      new Upserts(requireNonNull(gamut).table(table), () -> endNanos - clockNanos.getAsLong())
+          .apply(batch.writes(), (index, fault) -> ended.put(batch.records().get(index), fault));
     } catch (Upserts.TimeoutException e) {
-      // Otherwise Kafka Connect waits until its next offset commit.
-      context.timeout(1_000);
       throw new RetriableException(e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

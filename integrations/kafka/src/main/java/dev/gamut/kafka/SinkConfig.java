@@ -1,5 +1,6 @@
 package dev.gamut.kafka;
 
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
@@ -9,6 +10,8 @@ import org.apache.kafka.common.config.ConfigDef.Importance;
 final class SinkConfig extends ConnectionConfig {
   private static final String TABLE = "table";
   private static final String FORMAT = "value.format";
+  private static final String SESSION_TIMEOUT = "consumer.override.session.timeout.ms";
+  private static final long DEFAULT_SESSION_TIMEOUT_MILLIS = 45_000;
 
   SinkConfig(Map<String, String> properties) {
     super(definition(), properties);
@@ -40,6 +43,13 @@ final class SinkConfig extends ConnectionConfig {
 
   RecordWrites.Format format() {
     return RecordWrites.Format.valueOf(getString(FORMAT).toUpperCase(Locale.ROOT));
+  }
+
+  /// Returns a time well below that after which Kafka reassigns the partitions of a silent task.
+  Duration timeLimit() {
+    String given = originalsStrings().get(SESSION_TIMEOUT);
+    long millis = given == null ? DEFAULT_SESSION_TIMEOUT_MILLIS : Long.parseLong(given.strip());
+    return Duration.ofMillis(Math.min(millis, DEFAULT_SESSION_TIMEOUT_MILLIS)).dividedBy(4);
   }
 
   boolean toleratesErrors() {

@@ -19,7 +19,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -30,6 +32,7 @@ import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
+import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.ErrantRecordReporter;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTaskContext;
@@ -46,6 +49,7 @@ final class SinkTest {
 
   private final List<Long> deadLetters = new ArrayList<>();
   private final List<SinkRecord> records = new ArrayList<>();
+  private final AtomicLong clockNanos = new AtomicLong();
 
   @AfterAll
   static void stop() {
@@ -68,7 +72,22 @@ final class SinkTest {
 
   private void put(
       String table, String format, String tolerance, String queue, ErrantRecordReporter reporter) {
-    GamutSinkTask task = new GamutSinkTask();
+    GamutSinkTask task = new GamutSinkTask(clockNanos::get);
+    start(task, table, format, tolerance, queue, reporter);
+    try {
+      task.put(records);
+    } finally {
+      task.stop();
+    }
+  }
+
+  private static void start(
+      GamutSinkTask task,
+      String table,
+      String format,
+      String tolerance,
+      String queue,
+      ErrantRecordReporter reporter) {
     task.initialize(SourceWorker.context(SinkTaskContext.class, "errantRecordReporter", reporter));
     task.start(
         Map.of(
@@ -82,11 +101,79 @@ final class SinkTest {
             tolerance,
             "errors.deadletterqueue.topic.name",
             queue));
+  }
+
+  private void start(GamutSinkTask task, String table) {
+    start(
+        task,
+        table,
+        "json",
+        "all",
+        "",
+        (record, error) ->
+            CompletableFuture.runAsync(() -> deadLetters.add(record.kafkaOffset()), Runnable::run));
+  }
+
+  private void pass(int seconds) {
+    clockNanos.addAndGet(Duration.ofSeconds(seconds).toNanos());
+  }
+
+  @ParameterizedTest
+  @MethodSource("tables")
+  void aTaskThatStallsInABatchWritesNoMoreUntilItIsRedelivered(TableSpec spec) {
+    String name = "stalled-" + spec.name();
+    Table table = GAMUT.createTable(spec.named(name).withPartitions(1));
+    add("large", '"' + "x".repeat(2 << 20) + '"');
+    IntStream.rangeClosed(1, 4).forEach(i -> add("a", String.valueOf(i)));
+    Thread worker = Thread.currentThread();
+    GamutSinkTask task =
+        new GamutSinkTask(
+            () -> {
+              // The task stalls whenever it has written 2, so it must not start the batch again.
+              if (Thread.currentThread().equals(worker)
+                  && table.get("a").text().equals(Optional.of("2"))) {
+                pass(50);
+                assertTrue(
+                    table
+                        .put("a", "newer", WriteOptions.seen(table.get("a").context()))
+                        .isApplied());
+              }
+              return clockNanos.get();
+            });
+    start(task, name);
     try {
+      assertThrows(RetriableException.class, () -> task.put(records));
+      assertThrows(RetriableException.class, () -> task.put(records));
+      assertEquals("newer", table.get("a").text().orElseThrow());
+      pass(5);
       task.put(records);
     } finally {
       task.stop();
     }
+    assertEquals("4", table.get("a").text().orElseThrow());
+    assertEquals(List.of(0L), deadLetters);
+  }
+
+  @Test
+  void aTaskThatStallsBetweenBatchesDefersTheNextOne() {
+    Table table = GAMUT.createTable(TableSpec.consensus("deferred").withPartitions(1));
+    add("a", "1");
+    GamutSinkTask task = new GamutSinkTask(clockNanos::get);
+    start(task, "deferred");
+    try {
+      pass(15);
+      task.put(records);
+      add("a", "2");
+      pass(50);
+      task.put(List.of());
+      assertThrows(RetriableException.class, () -> task.put(records));
+      assertEquals("1", table.get("a").text().orElseThrow());
+      pass(5);
+      task.put(records);
+    } finally {
+      task.stop();
+    }
+    assertEquals("2", table.get("a").text().orElseThrow());
   }
 
   static Stream<TableSpec> tables() {

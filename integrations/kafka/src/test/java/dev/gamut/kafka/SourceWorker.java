@@ -34,13 +34,16 @@ final class SourceWorker implements AutoCloseable, OffsetStorageReader {
     this.properties = properties;
   }
 
-  /// Returns a context that supports one method.
+  /// Returns a context that supports one method, and ignores poll timeouts.
   static <T> T context(Class<T> type, String method, @Nullable Object result) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
             (proxy, called, arguments) -> {
+              if (called.getName().equals("timeout")) {
+                return null;
+              }
               assertEquals(method, called.getName());
               return result;
             }));

@@ -1,12 +1,16 @@
 package dev.gamut.spark;
 
+import dev.gamut.client.Table;
 import dev.gamut.connector.Upserts;
+import dev.gamut.model.Key;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.write.BatchWrite;
 import org.apache.spark.sql.connector.write.DataWriter;
@@ -27,9 +31,7 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
   private record Writers(SourceOptions options, StructType schema) implements DataWriterFactory {
     @Override
     public DataWriter<InternalRow> createWriter(int partition, long task) {
-      return new Writer(
-          new RowEncoder(options, schema),
-          new Upserts(options.client().table(options.table()), TIMEOUT));
+      return new Writer(new RowEncoder(options, schema), options.client().table(options.table()));
     }
   }
 
@@ -59,19 +61,22 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
 
   private static final class Writer implements DataWriter<InternalRow> {
     private final RowEncoder encoder;
-    private final Upserts upserts;
-    private final List<Upserts.Write> batch = new ArrayList<>();
+    private final Table table;
+
+    /// Has only the last row of each key, so that a batch needs no consecutive round trips.
+    private final Map<Key, Upserts.Write> batch = new LinkedHashMap<>();
+
     private long bytes;
 
-    Writer(RowEncoder encoder, Upserts upserts) {
+    Writer(RowEncoder encoder, Table table) {
       this.encoder = encoder;
-      this.upserts = upserts;
+      this.table = table;
     }
 
     @Override
     public void write(InternalRow row) throws IOException {
       Upserts.Write write = encoder.encode(row);
-      batch.add(write);
+      batch.put(write.key(), write);
       bytes += write.value().bytes().length();
       if (batch.size() >= BATCH_COUNT || bytes >= BATCH_BYTES) {
         flush();
@@ -79,15 +84,20 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
     }
 
     private void flush() throws IOException {
+      List<Upserts.Write> writes = List.copyOf(batch.values());
+      SortedMap<Integer, String> invalid = new TreeMap<>();
+      long endNanos = System.nanoTime() + TIMEOUT.toNanos();
       try {
-        Map.Entry<Integer, String> invalid = upserts.apply(batch).firstEntry();
-        if (invalid != null) {
-          throw new IOException(
-              "cannot write item " + batch.get(invalid.getKey()).key() + ": " + invalid.getValue());
-        }
+        new Upserts(table, () -> endNanos - System.nanoTime())
+            .apply(writes, (index, fault) -> fault.ifPresent(why -> invalid.put(index, why)));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new InterruptedIOException("interrupted while writing");
+      }
+      Map.Entry<Integer, String> first = invalid.firstEntry();
+      if (first != null) {
+        throw new IOException(
+            "cannot write item " + writes.get(first.getKey()).key() + ": " + first.getValue());
       }
       batch.clear();
       bytes = 0;
