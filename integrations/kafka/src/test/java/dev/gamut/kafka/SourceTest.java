@@ -9,6 +9,7 @@ import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.Table;
+import dev.gamut.client.WriteResult;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.TableId;
@@ -23,6 +24,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.connect.data.Struct;
@@ -61,25 +64,26 @@ final class SourceTest {
 
   private static Table filled(TableSpec spec, int count) {
     Table table = GAMUT.createTable(spec.withPartitions(3).withChanges(HOUR));
-    var writes =
-        IntStream.range(0, count).mapToObj(i -> table.async().put("k" + i, PADDING)).toList();
-    writes.forEach(write -> assertTrue(write.join().isApplied()));
+    write(count, i -> table.async().put("k" + i, PADDING));
     return table;
   }
 
   /// Updates, deletes and creates keys throughout the table.
   private static void modify(Table table, int round) {
-    var writes =
-        IntStream.range(0, 300)
-            .mapToObj(
-                i -> {
-                  String key = "k" + (i * 13 + round);
-                  return i % 4 == 0
-                      ? table.async().delete(key)
-                      : table.async().put(key, "round " + round);
-                })
-            .toList();
-    writes.forEach(write -> assertTrue(write.join().isApplied()));
+    write(
+        300,
+        i -> {
+          String key = "k" + (i * 13 + round);
+          return i % 4 == 0 ? table.async().delete(key) : table.async().put(key, "round " + round);
+        });
+  }
+
+  /// Limits the writes in flight, because a write's deadline includes its wait for the others.
+  private static void write(int count, IntFunction<CompletableFuture<WriteResult>> send) {
+    for (int first = 0; first < count; first += 50) {
+      var writes = IntStream.range(first, Math.min(count, first + 50)).mapToObj(send).toList();
+      writes.forEach(write -> assertTrue(write.join().isApplied()));
+    }
   }
 
   private static Map<String, String> contents(Table table) {
