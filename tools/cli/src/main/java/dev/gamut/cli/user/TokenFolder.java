@@ -42,8 +42,11 @@ final class TokenFolder implements AutoCloseable {
   /// The user has the token now.
   void keep() throws IOException {
     Path copy = folder.resolve(Credentials.AUTHORITIES);
-    if (!Files.exists(copy) || !Files.isSameFile(authorities, copy)) {
-      Files.copy(authorities, copy, StandardCopyOption.REPLACE_EXISTING);
+    if (!Files.exists(copy) || Files.mismatch(authorities, copy) >= 0) {
+      // Running clients read the directory at any time.
+      Path next = folder.resolve("." + Credentials.AUTHORITIES + ".new");
+      Files.copy(authorities, next, StandardCopyOption.REPLACE_EXISTING);
+      Files.move(next, copy, StandardCopyOption.ATOMIC_MOVE);
     }
     Files.move(draft, folder.resolve(Credentials.TOKEN), StandardCopyOption.ATOMIC_MOVE);
   }
