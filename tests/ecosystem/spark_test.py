@@ -203,6 +203,7 @@ class Checks:
         frame = named.load("typed")
         time.sleep(3)
         expect_failure("call load() again", frame.count)
+        expect_failure("use a new name", lambda: named.load("typed"))
 
     @contextmanager
     def transfers(self):

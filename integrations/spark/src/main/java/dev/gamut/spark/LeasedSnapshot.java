@@ -5,6 +5,7 @@ import dev.gamut.base.Text;
 import dev.gamut.client.Snapshot;
 import java.util.Comparator;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -20,6 +21,10 @@ final class LeasedSnapshot {
   private static final int OPEN_MAX = 32;
 
   private static final Set<LeasedSnapshot> OPEN = ConcurrentHashMap.newKeySet();
+
+  /// Spark Connect repeats the `load` of a DataFrame, which must not get another snapshot.
+  private static final Set<Name> RELEASED = ConcurrentHashMap.newKeySet();
+
   private static final ScheduledExecutorService TIMER =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("gamut-snapshots").factory());
@@ -35,6 +40,12 @@ final class LeasedSnapshot {
   private final SparkContext spark = SparkContext.getOrCreate();
   private final Snapshot snapshot;
   private volatile long usedNanos = System.nanoTime();
+
+  private record Name(String application, UUID cluster, String text) {
+    Name(SparkContext spark, SourceOptions options) {
+      this(spark.applicationId(), options.cluster(), options.snapshotName());
+    }
+  }
 
   private LeasedSnapshot(SourceOptions options) {
     this.options = options;
@@ -62,6 +73,12 @@ final class LeasedSnapshot {
         return open;
       }
     }
+    Invariant.require(
+        !RELEASED.contains(new Name(SparkContext.getOrCreate(), options)),
+        "snapshot %s was released, because it was idle or %d others were used since; use a new"
+            + " name, or raise snapshotIdleSeconds",
+        options.snapshotName(),
+        OPEN_MAX);
     if (OPEN.size() >= OPEN_MAX) {
       OPEN.stream()
           .min(Comparator.comparingLong(each -> each.usedNanos))
@@ -93,6 +110,9 @@ final class LeasedSnapshot {
   }
 
   private void close() {
+    if (!options.snapshotName().isEmpty()) {
+      RELEASED.add(new Name(spark, options));
+    }
     OPEN.remove(this);
     snapshot.close();
   }
