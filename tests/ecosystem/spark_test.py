@@ -11,6 +11,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from decimal import Decimal
+from functools import partial
 from pathlib import Path
 
 import gamutdb
@@ -126,6 +127,11 @@ class Checks:
         expect_failure("columns mixed,huge;", lambda: self.write(ordered, "copy"))
         expect_failure("columns huge;", lambda: self.write(frame, "copy", jsonColumns="mixed"))
         expect_failure("not a string", lambda: self.write(frame, "copy", jsonColumns="mixd"))
+        unique = frame.dropDuplicates(["_key", "_sort"])
+        expect_failure("columns mixed,huge;", lambda: self.write(unique, "copy"))
+        nested = unique.select("_key", F.array(F.struct("mixed")).alias("all"))
+        expect_failure("columns all.mixed;", lambda: self.write(nested, "copy"))
+        self.write(unique, "copy", jsonColumns="mixed,huge")
         expect({i.key: i.value for i in copy.scan()}, DOCUMENTS, "documents written twice")
         expect(self.reader().load("copy").count(), 3, "rows of a leaderless table")
         expect_failure(
@@ -144,6 +150,12 @@ class Checks:
         self.write(self.spark.sql(row), "binary")
         frame = self.reader().load("binary")
         self.write(frame, "binary")
+        for flag in ("_key_is_base64", "_sort_is_base64"):
+            without = frame.drop(flag)
+            expect_failure(f"select {flag} too", partial(self.write, without, "binary"))
+        self.db.create_table("blobs", partitions=1).put("a", b"\xff")
+        blobs = self.reader().load("blobs").select("_key", "value")
+        expect_failure("select _value_is_base64 too", lambda: self.write(blobs, "blobs"))
         expect(self.reader().load("binary").count(), 1, "rows with a rewritten binary key")
         by_customer = self.db.create_table("by-customer", partitions=1)
         self.write(frame, "by-customer", keyColumn="customer", sortColumn="region")

@@ -96,6 +96,9 @@ final class RowEncoder {
         orphanedFlags.put(part, names.indexOf(part + "_is_base64"));
       }
     }
+    for (String column : List.of(options.keyColumn(), sort, "value")) {
+      requireFlag(column, names);
+    }
     document = struct(schema, "");
     for (String path : jsonColumns == null ? List.<String>of() : jsonColumns) {
       Invariant.require(
@@ -109,6 +112,17 @@ final class RowEncoder {
         "JSON text is in the columns %s; add them to the option jsonColumns to store their values,"
             + " or set that option to an empty string to store the text of all such columns",
         String.join(",", unlistedJsonPaths));
+  }
+
+  private void requireFlag(String column, List<String> addedNames) {
+    int index = List.of(schema.fieldNames()).indexOf(column);
+    String flag = FieldOrigin.flagOf(column);
+    Invariant.require(
+        index < 0 || !FieldOrigin.isFlagged(schema.fields()[index]) || addedNames.contains(flag),
+        "the column %1$s can contain binary data in Base64, but the DataFrame has no column %2$s;"
+            + " select %2$s too, or rename %1$s to write its text",
+        column,
+        flag);
   }
 
   private int keyColumn(String name, String option) {

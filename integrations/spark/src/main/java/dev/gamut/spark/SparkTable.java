@@ -27,7 +27,7 @@ final class SparkTable implements SupportsRead, SupportsWrite {
       boolean isInferred,
       @Nullable LeasedSnapshot snapshot) {
     this.options = options;
-    this.schema = schema;
+    this.schema = FieldOrigin.markFlagged(schema);
     this.isInferred = isInferred;
     this.snapshot = snapshot;
   }
@@ -64,7 +64,8 @@ final class SparkTable implements SupportsRead, SupportsWrite {
     return new WriteBuilder() {
       @Override
       public Write build() {
-        return new UpsertWrite(options, info.schema());
+        // The optimizer drops the metadata of the columns that it replaces, as in dropDuplicates.
+        return new UpsertWrite(options, (StructType) FieldOrigin.merge(info.schema(), schema));
       }
     };
   }
