@@ -44,7 +44,8 @@ final class StringParts {
     long last = in.nextInteger();
     Bytes held = orEmpty(keys, key);
     Span span = Span.of(first, last, held.length());
-    return Resp.of(held.slice(span.from(), span.to()));
+    // A slice would retain the whole string, and count only with its own length.
+    return Resp.of(held.slice(span.from(), span.to()).copy());
   }
 
   private static Resp append(Keyspace keys, Arguments in) {

@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.redis.protocol.AttemptAborted;
 import dev.gamut.redis.protocol.Numbers;
 import dev.gamut.redis.protocol.Resp;
+import dev.gamut.redis.protocol.RespCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -31,6 +32,7 @@ final class LuaRedis {
   private int parts;
 
   private long lineSize;
+  private long bulkSize;
 
   LuaRedis(Function<List<Bytes>, Resp> commands) {
     this.commands = commands;
@@ -100,6 +102,11 @@ final class LuaRedis {
     return Bytes.wrap(text.m_bytes, text.m_offset, text.m_length);
   }
 
+  /// Outside the script, a string counts with its length, so it must not retain a larger array.
+  private static Bytes detached(LuaString text) {
+    return text.m_length == text.m_bytes.length ? bytes(text) : bytes(text).copy();
+  }
+
   static LuaString string(Bytes bytes) {
     return LuaString.valueUsing(bytes.array(), bytes.offset(), bytes.length());
   }
@@ -117,14 +124,16 @@ final class LuaRedis {
     for (int i = 1; i <= in.narg(); i++) {
       words.add(
           switch (in.arg(i)) {
-            case LuaString text -> bytes(text);
+            case LuaString text -> detached(text);
             case LuaNumber number -> Bytes.utf8(Numbers.text(number.todouble()));
             default ->
                 throw new LuaError("Lua redis lib command arguments must be strings or integers");
           });
       size += words.getLast().length();
+      if (size > LuaBudget.STRING_SIZE_MAX) {
+        throw new AttemptAborted("passed more than 4 MiB of arguments to one command");
+      }
     }
-    LuaBudget.requireSize(size);
     return words;
   }
 
@@ -177,7 +186,7 @@ final class LuaRedis {
       throw new AttemptAborted("returned too large a result");
     }
     return switch (value) {
-      case LuaString text -> Resp.of(bytes(text));
+      case LuaString text -> bulk(text);
       case LuaNumber number -> Resp.of(number.tolong());
       case LuaTable table -> toReply(table, depth);
       case LuaBoolean flag when isResp3 -> new Resp.Bool(flag.toboolean());
@@ -185,7 +194,13 @@ final class LuaRedis {
     };
   }
 
-  /// Unlike other strings, these are copied.
+  /// A result can repeat a string any number of times. Copying ends once it is too large to send.
+  private Resp bulk(LuaString text) {
+    bulkSize += text.length();
+    return Resp.of(bulkSize > RespCodec.REPLY_SIZE_MAX ? bytes(text) : detached(text));
+  }
+
+  /// Unlike other strings, these are always copied.
   private String line(LuaString text) {
     lineSize += text.length();
     LuaBudget.requireSize(lineSize);
@@ -200,11 +215,11 @@ final class LuaRedis {
       return new Resp.Status(line(text));
     }
     if (table.rawget("big_number") instanceof LuaString text) {
-      return Resp.of(bytes(text));
+      return bulk(text);
     }
     if (table.rawget("verbatim_string") instanceof LuaTable verbatim
         && verbatim.rawget("string") instanceof LuaString text) {
-      return Resp.of(bytes(text));
+      return bulk(text);
     }
     if (table.rawget("double") instanceof LuaNumber number) {
       return new Resp.Real(number.todouble());
