@@ -392,6 +392,9 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
           isAlone &= !runsAlone;
           node.shared.counters.replied(reply);
           session.audit(name, reply);
+          if (runsAlone && !isClosed && isFailure(reply)) {
+            endPipeline();
+          }
           boolean isOff =
               (name.equals("client") || name.equals("reset")) ? session.isReplyOff : wasOff;
           boolean isSilent = (isOff || isSkipped) && !name.endsWith("subscribe");
@@ -401,6 +404,16 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
               name.equals("hello") ? session.isResp3 : wasResp3,
               mayBlock);
         });
+  }
+
+  private static boolean isFailure(Resp reply) {
+    return reply instanceof Resp.Fault(String text)
+        && (text.startsWith("TRYAGAIN") || text.startsWith("UNKNOWN"));
+  }
+
+  /// The rest of a pipeline must not run without a command that has failed.
+  private void endPipeline() {
+    isEnding |= running > 0 || next != null || input.isReadable() || reader.size() > 0;
   }
 
   private void finish(ReplyQueue.Slot slot, Resp reply, boolean isResp3, boolean mayHaveBlocked) {
@@ -425,8 +438,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     if (hold != null && hold.hold() == Ticket.Hold.FAILURE) {
-      // The rest of a pipeline must not run without this command.
-      isEnding |= running > 0 || next != null || input.isReadable() || reader.size() > 0;
+      endPipeline();
       hold.release().accept(true);
       hold = null;
     }
