@@ -17,7 +17,17 @@ public final class RedisItems {
 
   /// Returns whether an encoded key, of either partitioning scheme, belongs to stored replies.
   public static boolean holdsReplies(Bytes encodedKey) {
-    Key prefix = Key.of("@redis", REPLIES);
+    return startsWith(encodedKey, Key.of("@redis", REPLIES));
+  }
+
+  /// Returns whether a scan reads only internal items.
+  public static boolean isInternal(Operation.Scan scan) {
+    Key prefix = Key.of("@redis");
+    Bytes to = scan.to();
+    return to != null && startsWith(scan.from(), prefix) && startsWith(to, prefix);
+  }
+
+  private static boolean startsWith(Bytes encodedKey, Key prefix) {
     return encodedKey.startsWith(prefix.place(PartitionBy.HASH))
         || encodedKey.startsWith(prefix.place(PartitionBy.RANGE));
   }

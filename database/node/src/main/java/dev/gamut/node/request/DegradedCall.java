@@ -9,6 +9,7 @@ import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
+import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.Result;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,11 @@ public final class DegradedCall {
     boolean isOfArchive =
         operation instanceof ReadChangedKeys
             || (operation instanceof Operation.ScanReplica scan && !scan.keys().isEmpty());
-    return given.scansAreOff() && operation instanceof Operation.PagedRead && !isOfArchive
+    return given.scansAreOff()
+            && operation instanceof Operation.PagedRead
+            && !isOfArchive
+            // Without these scans, a Redis database executes no command at all.
+            && !(operation instanceof Operation.Scan range && RedisItems.isInternal(range))
         ? Result.Refused.lasting(
             Result.Reason.OVERLOADED,
             "the table rejects scans and queries while its nodes are overloaded or its flag"

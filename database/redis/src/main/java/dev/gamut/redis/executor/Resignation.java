@@ -20,7 +20,9 @@ final class Resignation extends Error {
     return switch (reply) {
       case Reply.Failed(Failure failure) when failure.reason() == Failure.Reason.NO_SUCH_TABLE ->
           new Resignation("the table was dropped or replaced", false);
-      case Reply.Failed(Failure failure) -> new Resignation(failure.message(), false);
+      case Reply.Failed(Failure failure) ->
+          // The gateway decides whether its commands were executed.
+          new Resignation(failure.message().replaceFirst("^not executed: ", ""), false);
       case Reply.Written(Outcome.Unknown(Outcome.Cause cause), _) ->
           new Resignation(
               "a write to the table was not confirmed (" + Text.label(cause) + ")", true);

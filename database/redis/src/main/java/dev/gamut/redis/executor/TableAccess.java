@@ -27,6 +27,7 @@ import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.ItemWrite;
 import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.protocol.AttemptAborted;
 import dev.gamut.wire.Intent;
 import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.TransactionRequest;
@@ -242,6 +243,8 @@ final class TableAccess {
   }
 
   /// Reads keys by a linearizable scan, and skips the internal items.
+  ///
+  /// @throws AttemptAborted if the table is overloaded
   ItemSource.Page scanKeys(Bytes from, int count) {
     Reply.Page page = scan(new ScanRange.All(), new SliceScan.Slice(from, null), count, true);
     if (page.resume() == null) {
@@ -262,6 +265,11 @@ final class TableAccess {
       Reply reply =
           await(
               new SliceScan(new Call.Scan(table.name(), range, request, terms), slice, isKeysOnly));
+      if (range instanceof ScanRange.All
+          && reply instanceof Reply.Failed(Failure failure)
+          && failure.reason() == Failure.Reason.OVERLOADED) {
+        throw new AttemptAborted("cannot list keys: " + Resignation.of(reply).getMessage());
+      }
       if (!(reply instanceof Reply.Page page)) {
         throw unreadable(reply);
       }

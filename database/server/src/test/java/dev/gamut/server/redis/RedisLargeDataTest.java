@@ -2,6 +2,7 @@ package dev.gamut.server.redis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -14,18 +15,22 @@ import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Condition;
+import dev.gamut.model.Flag;
 import dev.gamut.model.Key;
+import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.server.diagnosis.TableDifference;
 import dev.gamut.wire.CatalogChange;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -106,6 +111,42 @@ final class RedisLargeDataTest {
 
   private static void assertHas(String part, String reply) {
     assertTrue(reply.contains(part), reply);
+  }
+
+  /// Makes the table reject scans, as it would under overload.
+  private void turnScansOff() throws IOException {
+    TableAlteration change = TableAlteration.parse(Map.of("whenOverloaded", "scans=off,flag=calm"));
+    assertInstanceOf(
+        Reply.Changed.class,
+        node.gamut()
+            .call(new Call.Change(new CatalogChange.AlterTable("redis", change), 10_000_000_000L)));
+    node.gamut().flags().set(Flag.on("calm"));
+    while (!client.ask("dbsize").startsWith("-TRYAGAIN")) {
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  @Test
+  void aTableWithoutScansRejectsOnlyTheCommandsThatListKeys() throws IOException {
+    fill("large", 200);
+    turnScansOff();
+    assertEquals(":400", client.ask("eval \"return #redis.call('hgetall', 'large:h')\" 0"));
+    assertHas(
+        "-ERR the command was aborted without changes: it cannot list keys: the table rejects",
+        client.ask("eval \"return redis.call('keys', '*')\" 0"));
+    assertEquals("+OK", client.ask("set plain 1"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"flushdb", "dbsize", "scan 0"})
+  void aPipelineEndsWhenACommandForTheWholeDatabaseMustBeRetried(String line) throws IOException {
+    assertEquals("+OK", client.ask("set key old"));
+    turnScansOff();
+    try (RespClient other = node.connect()) {
+      assertHas("-TRYAGAIN", other.ask(line + "\r\nset key new"));
+      assertThrows(EOFException.class, other::next);
+    }
+    assertEquals("\"old\"", client.ask("get key"));
   }
 
   @Test
