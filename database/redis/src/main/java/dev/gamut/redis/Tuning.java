@@ -18,4 +18,9 @@ public record Tuning(Database.Layout layout, long cacheBytes, int entryBytes, lo
         Limits.TRANSACTION_SIZE_MAX,
         Math.min(Database.COMMAND_BYTES_MAX, heapBytes / 4));
   }
+
+  /// Returns the weight from which a stored reply has items of its own: 4 KiB on a server.
+  public int largeReplyBytes() {
+    return entryBytes / 512;
+  }
 }

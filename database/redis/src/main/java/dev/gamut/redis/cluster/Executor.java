@@ -156,7 +156,7 @@ final class Executor {
   }
 
   private void skip(Attachment from, Task task) {
-    send(from, new Output.Replied(task, task.isResent ? SKIPPED_IN_DOUBT : SKIPPED, true));
+    reply(from, task, task.isResent ? SKIPPED_IN_DOUBT : SKIPPED, true);
   }
 
   /// Stops after the current group.
@@ -243,13 +243,16 @@ final class Executor {
             2L * (result.count() < taken.size() ? result.count() : groupCount), 1, GROUP_COUNT_MAX);
     result.published().forEach(owner.broker::publish);
     boolean hasFailures = false;
+    List<Queued> woken = new ArrayList<>();
     for (Output output : result.outputs()) {
       Attachment to = recipients.get(output.task().session.node());
       if (to != null && isAttached(to)) {
-        send(to, output);
+        send(to, output, woken);
         hasFailures |= output instanceof Output.Replied replied && replied.isFailure();
       }
     }
+    // They have waited longer than any queued task, which must not take their elements.
+    woken.reversed().forEach(queue::addFirst);
     if (result.resignation() != null) {
       end(result.resignation(), result.isInDoubt());
       return;
@@ -271,19 +274,22 @@ final class Executor {
     return attachment.equals(attachments.get(attachment.session.node()));
   }
 
-  private void send(Attachment to, Output output) {
+  private void send(Attachment to, Output output, List<Queued> woken) {
     switch (output) {
-      case Output.Replied(Task task, Resp reply, boolean isFailure) -> {
-        to.replied(task, reply, isFailure);
-        send(to, new Message.Replied(to.number, task.number, reply, isFailure));
-      }
+      case Output.Replied(Task task, Resp reply, boolean isFailure) ->
+          reply(to, task, reply, isFailure);
       case Output.Blocked(Task task, WouldBlock.Wait details) ->
           send(
               to,
               new Message.Blocked(
                   to.number, task.number, details.timeoutMillis(), details.words()));
-      case Output.Woken(Task task, Job job) -> queue.add(new Queued(to, task.resume(job)));
+      case Output.Woken(Task task, Job job) -> woken.add(new Queued(to, task.resume(job)));
     }
+  }
+
+  private void reply(Attachment to, Task task, Resp reply, boolean isFailure) {
+    to.replied(task, reply, isFailure);
+    send(to, new Message.Replied(to.number, task.number, reply, isFailure));
   }
 
   private void send(Attachment to, Message message) {

@@ -49,6 +49,13 @@ public record WriteSet(List<ItemWrite> writes, Map<Key, Condition> conditions, L
     return set;
   }
 
+  /// Returns a copy with further writes.
+  public WriteSet with(List<ItemWrite> more) {
+    List<ItemWrite> all = new ArrayList<>(writes);
+    all.addAll(more);
+    return new WriteSet(all, conditions, dropped);
+  }
+
   /// Returns an upper bound for the bytes of a log entry with all writes and conditions.
   public long size() {
     long size = 0;

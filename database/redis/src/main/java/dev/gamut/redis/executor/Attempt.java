@@ -201,14 +201,17 @@ final class Attempt {
     for (List<KeySlot> changed = keys.takeChanged();
         !changed.isEmpty() && !state.waiters.isEmpty();
         changed = keys.takeChanged()) {
-      changed.forEach(this::wake);
+      for (KeySlot slot : changed) {
+        wake(new Waiters.Line(slot.key(), false), slot);
+        wake(new Waiters.Line(slot.key(), true), slot);
+      }
     }
   }
 
-  private void wake(KeySlot slot) {
+  private void wake(Waiters.Line line, KeySlot slot) {
     Waiters.Waiter waiter =
-        Defect.SKIP_REDIS_WAKE_UP.isPlanted() ? null : state.waiters.next(slot.key(), 0);
-    for (; waiter != null; waiter = state.waiters.next(slot.key(), waiter.order())) {
+        Defect.SKIP_REDIS_WAKE_UP.isPlanted() ? null : state.waiters.next(line, 0);
+    for (; waiter != null; waiter = state.waiters.next(line, waiter.order())) {
       RedisValue value = slot.value();
       String wanted = waiter.details().type();
       // A reader of a consumer group gets an error when its stream is gone.
@@ -217,8 +220,8 @@ final class Attempt {
       if (isOfGroup && !isReady) {
         finish(waiter.task(), STREAM_GONE, false);
         state.waiters.remove(waiter.task());
-      } else if (isReady && wanted.equals("stream") && replyBytes > REPLY_BYTES_MAX) {
-        // Every reader gets the same entries, so the remaining replies need flow control.
+      } else if (isReady && replyBytes > REPLY_BYTES_MAX) {
+        // One write can serve any number of waiters, so the remaining replies need flow control.
         outputs.add(new Output.Woken(waiter.task(), waiter.job()));
         state.waiters.remove(waiter.task());
       } else if (isReady) {
@@ -228,7 +231,7 @@ final class Attempt {
         } catch (WouldBlock _) {
           // It keeps its place.
         }
-      } else if (value == null && !wanted.equals("stream")) {
+      } else if (value == null && !line.isOfStream()) {
         return;
       }
     }

@@ -175,8 +175,8 @@ final class GroupRun {
       return reject(attempt, notExecuted(TableAccess.DISK_FULL));
     }
     List<Session.Update> updates = updates(attempt, !isDiskFull);
-    updates.forEach(update -> set.writes().addAll(update.writes()));
-    return switch (commit(attempt, set)) {
+    List<ItemWrite> replies = updates.stream().flatMap(each -> each.writes().stream()).toList();
+    return switch (commit(attempt, set, replies)) {
       case TableAccess.Commit.Applied _ -> {
         updates.forEach(Session.Update::committed);
         state.sweeper.add(set.dropped());
@@ -208,26 +208,28 @@ final class GroupRun {
       if ((cleans && session.isStale())
           || !undone.isEmpty()
           || added.stream().anyMatch(StoredReply::wrote)) {
-        updates.add(session.update(added, undone, chunkBytes));
+        updates.add(session.update(added, undone, chunkBytes, state.tuning.largeReplyBytes()));
       }
     }
     return updates;
   }
 
   /// Only a single task is staged, so that small commands stay isolated from other interfaces.
-  private TableAccess.Commit commit(Attempt attempt, WriteSet set) {
+  private TableAccess.Commit commit(Attempt attempt, WriteSet set, List<ItemWrite> replies) {
+    WriteSet all = set.with(replies);
     state.access.intent = attempt.keys.needsExecutor() ? Intent.ONE_PARTITION : Intent.BATCH;
     committing = attempt;
     TableAccess.Commit outcome =
-        set.size() + ItemWrite.OVERHEAD * 2 > state.tuning.entryBytes()
+        all.size() + ItemWrite.OVERHEAD * 2 > state.tuning.entryBytes()
             ? new TableAccess.Commit.Rejected("the commit is too large", true)
-            : state.access.commit(set.writes(), set.conditions());
+            : state.access.commit(all.writes(), all.conditions());
     if (attempt.count <= 1
         && outcome instanceof TableAccess.Commit.Rejected(_, boolean isForSize)
         && isForSize) {
       state.access.intent = Intent.ONE_PARTITION;
       outcome =
-          state.staged.commit(set, attempt.keys.clock().stampMillis(), database.valueSizeMax());
+          state.staged.commit(
+              set, replies, attempt.keys.clock().stampMillis(), database.valueSizeMax());
     }
     committing = null;
     return outcome;

@@ -17,16 +17,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
 /// The replies that one gateway has not acknowledged. Those that a resent job needs are committed
 /// with the writes of their group, which is how a job runs once across a failover.
 ///
 /// A gateway on the executor's own node ends with it, so only its pops are stored.
+///
+/// Small replies share a record, which each group rewrites. A large reply has a record of its own,
+/// which is written once. Records have numbers that are reused, so they leave few tombstones.
 final class Session {
   private static final int FORMAT = 1;
 
-  /// Beyond these sizes of the record, replies of reads, and then of writes, are stored as errors.
+  /// The number of the record that small replies share.
+  private static final int SHARED = 0;
+
+  /// Stands for the job of a record that is not one reply's own.
+  private static final long NO_JOB = -1;
+
+  /// Smaller replies are never replaced by errors, or stored in a record of their own.
+  private static final long SMALL_BYTES = 128;
+
+  /// Beyond these totals, replies of reads, and then of writes, are stored as errors.
   private static final long READ_BYTES_MAX = 256 << 10;
 
   private static final long WRITE_BYTES_MAX = 4 << 20;
@@ -40,10 +53,19 @@ final class Session {
   boolean isAttached;
   long detachedNanos;
 
-  /// The items of the stored record, and whether it has replies that are no longer needed.
-  private int chunks;
+  /// The stored records by number, and whether they have replies that are no longer needed.
+  private Map<Integer, Stored> records = new TreeMap<>();
 
   private boolean isStale;
+
+  /// A stored record.
+  ///
+  /// @param job the number of the reply whose own record it is, or [#NO_JOB]
+  /// @param chunks how many items it has
+  record Stored(long job, int chunks) {}
+
+  /// Identifies a stored record.
+  record RecordId(SessionId session, int number) {}
 
   Session(SessionId id, long nowNanos) {
     this.id = id;
@@ -55,52 +77,84 @@ final class Session {
   }
 
   boolean isStored() {
-    return chunks > 0;
+    return !records.isEmpty();
   }
 
   /// Forgets the replies that pass a test.
   void forget(LongPredicate isObsolete) {
-    isStale |= replies.keySet().removeIf(isObsolete::test) && chunks > 0;
+    isStale |= replies.keySet().removeIf(isObsolete::test) && isStored();
   }
 
   void forget(List<Long> numbers) {
     for (Long number : numbers) {
-      isStale |= replies.remove(number) != null && chunks > 0;
+      isStale |= replies.remove(number) != null && isStored();
     }
   }
 
-  /// The record of a session after a group.
-  record Update(Session session, List<ItemWrite> writes, int chunks) {
+  /// The records of a session after a group.
+  record Update(Session session, List<ItemWrite> writes, Map<Integer, Stored> records) {
     void committed() {
-      session.chunks = chunks;
+      session.records = records;
       session.isStale = false;
     }
+
+    private void put(int number, long job, Bytes record, int chunkBytes) {
+      int chunks = 0;
+      for (int from = 0; from < record.length(); from += chunkBytes) {
+        Bytes chunk = record.slice(from, Math.min(record.length(), from + chunkBytes));
+        writes.add(ItemWrite.put(session.chunk(number, chunks++), chunk));
+      }
+      records.put(number, new Stored(job, chunks));
+    }
+
+    private void deleteUnusedChunks(int number, Stored before) {
+      Stored after = records.get(number);
+      for (int chunk = after == null ? 0 : after.chunks(); chunk < before.chunks(); chunk++) {
+        writes.add(ItemWrite.delete(session.chunk(number, chunk)));
+      }
+    }
   }
 
-  /// Returns the writes that store the record with a group's changes.
+  /// Returns the writes that store the records with a group's changes.
   ///
   /// @param undone the numbers of the pops whose elements the group restores
-  Update update(List<StoredReply> added, Set<Long> undone, int chunkBytes) {
+  /// @param largeBytes the weight from which a reply has a record of its own
+  Update update(List<StoredReply> added, Set<Long> undone, int chunkBytes, long largeBytes) {
     List<StoredReply> all = new ArrayList<>(replies.values());
     all.addAll(added);
     all.removeIf(each -> undone.contains(each.number()));
-    Bytes record = encode(all);
-    List<ItemWrite> writes = new ArrayList<>();
-    for (int from = 0; from < record.length(); from += chunkBytes) {
-      writes.add(
-          ItemWrite.put(
-              chunk(writes.size()),
-              record.slice(from, Math.min(record.length(), from + chunkBytes))));
+    List<StoredReply> small = new ArrayList<>();
+    Map<Long, StoredReply> large = new LinkedHashMap<>();
+    for (StoredReply each : needed(all)) {
+      if (each.reply().weight() < Math.max(SMALL_BYTES, largeBytes)) {
+        small.add(each);
+      } else {
+        large.put(each.number(), each);
+      }
     }
-    int count = writes.size();
-    while (writes.size() < chunks) {
-      writes.add(ItemWrite.delete(chunk(writes.size())));
+    Update update = new Update(this, new ArrayList<>(), new TreeMap<>());
+    if (!small.isEmpty()) {
+      update.put(SHARED, NO_JOB, encode(small), chunkBytes);
     }
-    return new Update(this, writes, count);
+    records.forEach(
+        (number, stored) -> {
+          if (large.remove(stored.job()) != null) {
+            update.records.put(number, stored);
+          }
+        });
+    int number = SHARED;
+    for (StoredReply each : large.values()) {
+      do {
+        number++;
+      } while (update.records.containsKey(number));
+      update.put(number, each.number(), encode(List.of(each)), chunkBytes);
+    }
+    records.forEach(update::deleteUnusedChunks);
+    return update;
   }
 
   /// A job that changed nothing can run again, unless a later one of its connection has written.
-  private static Bytes encode(List<StoredReply> all) {
+  private static List<StoredReply> needed(List<StoredReply> all) {
     Set<Long> writers = new HashSet<>();
     List<StoredReply> needed = new ArrayList<>();
     long weight = 0;
@@ -112,50 +166,67 @@ final class Session {
         long own = each.reply().weight();
         boolean fits =
             each.isPop()
-                || own < 128
+                || own < SMALL_BYTES
                 || weight + own <= (each.wrote() ? WRITE_BYTES_MAX : READ_BYTES_MAX);
         weight += fits ? own : 0;
         needed.add(fits ? each : each.withoutReply());
       }
     }
-    ByteWriter out = new ByteWriter();
-    return needed.isEmpty()
-        ? Bytes.EMPTY
-        : out.u8(FORMAT).list(needed.reversed(), each -> each.write(out)).take();
+    return needed.reversed();
   }
 
-  private Key chunk(int number) {
+  private static Bytes encode(List<StoredReply> all) {
+    // A buffer that grows would need three times the memory.
+    long weight = all.stream().mapToLong(each -> each.reply().weight()).sum();
+    ByteWriter out = new ByteWriter(Math.toIntExact(weight));
+    return out.u8(FORMAT).list(all, each -> each.write(out)).take();
+  }
+
+  private Key chunk(int record, int number) {
     return InternalKeys.of(
         InternalKeys.RECEIPTS
             + id.node().value()
             + "/"
             + InternalKeys.hex(id.incarnation())
             + "/"
+            + (record == SHARED ? "" : HexFormat.of().toHexDigits(record) + "/")
             + HexFormat.of().toHexDigits(number));
   }
 
-  /// Returns the session that a stored chunk belongs to.
-  static SessionId idOf(Key chunk) throws MalformedException {
+  /// Returns the record that a stored chunk belongs to.
+  static RecordId idOf(Key chunk) throws MalformedException {
     List<String> parts = List.of(chunk.sortKey().toUtf8().split("/", -1));
     try {
-      return new SessionId(
-          new NodeId(Integer.parseInt(parts.get(1))), Long.parseUnsignedLong(parts.get(2), 16));
+      return new RecordId(
+          new SessionId(
+              new NodeId(Integer.parseInt(parts.get(1))), Long.parseUnsignedLong(parts.get(2), 16)),
+          parts.size() > 4 ? Integer.parseInt(parts.get(3), 16) : SHARED);
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new MalformedException("invalid key " + chunk, e);
     }
   }
 
-  /// Reads the stored record. If it is malformed, it is deleted later.
-  void load(List<Bytes> stored) throws MalformedException {
-    chunks = stored.size();
+  /// Reads a stored record. If it is malformed, it is deleted later.
+  void load(int number, List<Bytes> chunks) throws MalformedException {
+    records.put(number, new Stored(NO_JOB, chunks.size()));
+    boolean wasStale = isStale;
     isStale = true;
-    ByteWriter all = new ByteWriter();
-    stored.forEach(all::raw);
+    ByteWriter all = new ByteWriter(chunks.stream().mapToInt(Bytes::length).sum());
+    chunks.forEach(all::raw);
     ByteReader in = new ByteReader(all.take());
     if (in.u8() != FORMAT) {
       throw new MalformedException("unsupported format of stored replies");
     }
-    in.list(4, StoredReply::read).forEach(each -> replies.put(each.number(), each));
-    isStale = false;
+    List<StoredReply> read = in.list(4, StoredReply::read);
+    read.forEach(each -> replies.put(each.number(), each));
+    if (number != SHARED && read.size() == 1) {
+      records.put(number, new Stored(read.getFirst().number(), chunks.size()));
+    }
+    isStale = wasStale;
+  }
+
+  /// Puts the replies of all loaded records into the order of their jobs.
+  void sortReplies() {
+    new TreeMap<>(replies).forEach(replies::putLast);
   }
 }

@@ -38,7 +38,7 @@ final class Sessions {
 
   /// Reads the records of earlier executors.
   void load(TableAccess access, long nowNanos, Consumer<MalformedException> damaged) {
-    Map<SessionId, List<Bytes>> stored = new LinkedHashMap<>();
+    Map<Session.RecordId, List<Bytes>> stored = new LinkedHashMap<>();
     for (Bytes from = Bytes.EMPTY; from != null; ) {
       ItemSource.Page page = access.scanInternal(InternalKeys.RECEIPTS, from, 100, false);
       for (Reply.Row row : page.rows()) {
@@ -55,11 +55,14 @@ final class Sessions {
     stored.forEach(
         (id, chunks) -> {
           try {
-            sessions.computeIfAbsent(id, _ -> new Session(id, nowNanos)).load(chunks);
+            sessions
+                .computeIfAbsent(id.session(), session -> new Session(session, nowNanos))
+                .load(id.number(), chunks);
           } catch (MalformedException e) {
             damaged.accept(e);
           }
         });
+    sessions.values().forEach(Session::sortReplies);
   }
 
   /// @param outstanding the jobs that the gateway has not finished

@@ -19,6 +19,8 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Commits writes that exceed one log entry, by a redo log in the table itself:
 ///
@@ -29,6 +31,9 @@ import java.util.Map;
 ///
 /// The executor runs nothing else meanwhile, and its successor first finishes a pending commit. So
 /// the commit is atomic and isolated for Redis clients. Other interfaces can see it half applied.
+///
+/// If only its replies or conditions make a commit large, the deciding entry writes its keys, so
+/// that they remain isolated from other interfaces.
 final class StagedCommit {
 
   private final TableAccess access;
@@ -39,11 +44,30 @@ final class StagedCommit {
     this.entryBytes = entryBytes;
   }
 
+  /// @param replies the writes that store the replies
   /// @param stampMillis from when relative TTLs count
   /// @param valueSizeMax the table's limit
-  TableAccess.Commit commit(WriteSet set, long stampMillis, int valueSizeMax) {
+  TableAccess.Commit commit(
+      WriteSet set, List<ItemWrite> replies, long stampMillis, int valueSizeMax) {
+    if (spareBytes(set.writes()) >= 0) {
+      TableAccess.Commit outcome = commit(set, set.writes(), replies, stampMillis, valueSizeMax);
+      if (!(outcome instanceof TableAccess.Commit.Rejected(_, boolean isForSize) && isForSize)) {
+        return outcome;
+      }
+    }
+    return commit(set, List.of(), set.with(replies).writes(), stampMillis, valueSizeMax);
+  }
+
+  /// @param deciding the writes of the deciding entry
+  /// @param staged the writes that follow it
+  private TableAccess.Commit commit(
+      WriteSet set,
+      List<ItemWrite> deciding,
+      List<ItemWrite> staged,
+      long stampMillis,
+      int valueSizeMax) {
     // The slice with the last write removes the marker, so there must be one.
-    List<ItemWrite> given = set.writes().isEmpty() ? List.of(TableAccess.NO_CHANGE) : set.writes();
+    List<ItemWrite> given = staged.isEmpty() ? List.of(TableAccess.NO_CHANGE) : staged;
     int chunks = 0;
     TableAccess.Commit outcome = new TableAccess.Commit.Applied();
     List<ItemWrite> writes = given.stream().map(write -> absolute(write, stampMillis)).toList();
@@ -60,7 +84,7 @@ final class StagedCommit {
               List.of(ItemWrite.put(StagedWrites.chunk(chunks++), buffered.slice(0, size))));
       out = new ByteWriter().raw(buffered.slice(size, buffered.length()));
     }
-    outcome = isApplied(outcome) ? decide(set.conditions(), chunks) : outcome;
+    outcome = isApplied(outcome) ? decide(deciding, set.conditions(), chunks) : outcome;
     try {
       if (isApplied(outcome)) {
         apply(writes, chunks, 0, writes.size());
@@ -93,11 +117,30 @@ final class StagedCommit {
     return access.commit(writes, Map.of());
   }
 
-  /// Conditions that do not fit beside the marker are checked just before it.
-  private TableAccess.Commit decide(Map<Key, Condition> conditions, int chunks) {
+  /// Returns what the deciding entry has left beside the marker, and these writes with their
+  /// conditions.
+  private long spareBytes(List<ItemWrite> writes) {
+    return entryBytes
+        - ItemWrite.OVERHEAD * 2L
+        - marker(Integer.MAX_VALUE, 0).size()
+        - writes.stream().mapToLong(write -> write.size() + ItemWrite.OVERHEAD).sum();
+  }
+
+  /// Conditions that do not fit beside the marker and the writes are checked just before them.
+  private TableAccess.Commit decide(
+      List<ItemWrite> writes, Map<Key, Condition> conditions, int chunks) {
+    Set<Key> written = writes.stream().map(ItemWrite::key).collect(Collectors.toSet());
+    Map<Key, Condition> last = new LinkedHashMap<>();
     Map<Key, Condition> slice = new LinkedHashMap<>();
+    long spare = spareBytes(writes);
     long size = 0;
     for (Map.Entry<Key, Condition> each : conditions.entrySet()) {
+      int own = written.contains(each.getKey()) ? 0 : ItemWrite.sizeOf(each.getKey());
+      if (own <= spare) {
+        last.put(each.getKey(), each.getValue());
+        spare -= own;
+        continue;
+      }
       if (size > entryBytes / 2) {
         TableAccess.Commit outcome = access.commit(List.of(), slice);
         if (!isApplied(outcome)) {
@@ -107,9 +150,13 @@ final class StagedCommit {
         size = 0;
       }
       slice.put(each.getKey(), each.getValue());
-      size += ItemWrite.sizeOf(each.getKey());
+      size += own;
     }
-    return access.commit(List.of(marker(chunks, 0)), slice);
+    TableAccess.Commit outcome =
+        slice.isEmpty() ? new TableAccess.Commit.Applied() : access.commit(List.of(), slice);
+    List<ItemWrite> all = new ArrayList<>(writes);
+    all.add(marker(chunks, 0));
+    return isApplied(outcome) ? access.commit(all, last) : outcome;
   }
 
   /// Applies consecutive writes of a commit.
@@ -139,7 +186,11 @@ final class StagedCommit {
         from = end;
       } else if (outcome instanceof TableAccess.Commit.Rejected(String reason, boolean isForSize)
           && (!isForSize || end == from + 1)) {
-        throw new Resignation("a large commit cannot be applied: " + reason, true);
+        throw new Resignation(
+            "a large commit cannot be applied: "
+                + reason
+                + ". If the table's --max-value-size was lowered, raise it again",
+            true);
       } else {
         bytesMax /= 2;
       }

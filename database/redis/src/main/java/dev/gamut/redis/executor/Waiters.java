@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -15,13 +16,21 @@ import org.jspecify.annotations.Nullable;
 /// The blocked commands of a database. Those for one key are served in the order of their arrival.
 /// The changes of an attempt can be rolled back.
 final class Waiters {
-  private final Map<Bytes, NavigableMap<Long, Waiter>> byKey = new HashMap<>();
+  private final Map<Line, NavigableMap<Long, Waiter>> byLine = new HashMap<>();
   private final Map<Task, Waiter> byTask = new LinkedHashMap<>();
   private final Deque<Runnable> rollback = new ArrayDeque<>();
   private long lastOrder;
 
   /// @param job what runs when one of the keys has changed
-  record Waiter(long order, Task task, WouldBlock.Wait details, Job job) {}
+  record Waiter(long order, Task task, WouldBlock.Wait details, Job job) {
+    private List<Line> lines() {
+      boolean isOfStream = details.type().equals("stream");
+      return details.keys().stream().map(key -> new Line(key, isOfStream)).toList();
+    }
+  }
+
+  /// The waiters for one key. Those for a stream are apart, because its deletion concerns them.
+  record Line(Bytes key, boolean isOfStream) {}
 
   boolean isEmpty() {
     return byTask.isEmpty();
@@ -50,9 +59,9 @@ final class Waiters {
         .forEach(this::remove);
   }
 
-  /// Returns the first waiter for a key that arrived after the given order, or null.
-  @Nullable Waiter next(Bytes key, long afterOrder) {
-    NavigableMap<Long, Waiter> queue = byKey.get(key);
+  /// Returns the first waiter of a line that arrived after the given order, or null.
+  @Nullable Waiter next(Line line, long afterOrder) {
+    NavigableMap<Long, Waiter> queue = byLine.get(line);
     Map.Entry<Long, Waiter> next = queue == null ? null : queue.higherEntry(afterOrder);
     return next == null ? null : next.getValue();
   }
@@ -69,18 +78,16 @@ final class Waiters {
 
   private void link(Waiter waiter) {
     byTask.put(waiter.task(), waiter);
-    waiter
-        .details()
-        .keys()
-        .forEach(
-            key -> byKey.computeIfAbsent(key, _ -> new TreeMap<>()).put(waiter.order(), waiter));
+    for (Line line : waiter.lines()) {
+      byLine.computeIfAbsent(line, _ -> new TreeMap<>()).put(waiter.order(), waiter);
+    }
   }
 
   private void unlink(Waiter waiter) {
     byTask.remove(waiter.task());
-    for (Bytes key : waiter.details().keys()) {
-      byKey.computeIfPresent(
-          key,
+    for (Line line : waiter.lines()) {
+      byLine.computeIfPresent(
+          line,
           (_, queue) -> {
             queue.remove(waiter.order());
             return queue.isEmpty() ? null : queue;

@@ -67,6 +67,19 @@ final class RedisQueuesTest {
   }
 
   @Test
+  void aBlockedPopDoesNotHideAGroupReaderWhoseStreamIsDeleted() throws IOException {
+    try (RespClient worker = block("blpop mixed 0", 1)) {
+      assertEquals("+OK", client.ask("xgroup create mixed g $ mkstream"));
+      try (RespClient reader = block("xreadgroup group g ann block 5000 streams mixed >", 2)) {
+        assertEquals(":1", client.ask("del mixed"));
+        assertEquals("-UNBLOCKED the stream key no longer exists", reader.next());
+      }
+      assertEquals(":1", client.ask("rpush mixed a"));
+      assertEquals("[\"mixed\" \"a\"]", worker.next());
+    }
+  }
+
+  @Test
   void aTransactionWakesAClientOnlyWithWhatItLeaves() throws IOException {
     try (RespClient waiter = block("bzpopmin due 0", 1)) {
       client.pipeline(

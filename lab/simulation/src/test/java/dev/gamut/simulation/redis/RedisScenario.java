@@ -18,6 +18,7 @@ import dev.gamut.jobs.turn.Surroundings;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.lock.LocksTable;
@@ -299,6 +300,15 @@ final class RedisScenario implements ServerCluster.Setup {
   TableSpec spec() {
     Reply reply = admin.await(new Call.GetTable(TABLE, 10 * SECOND));
     return assertInstanceOf(Reply.TableIs.class, reply).table().spec();
+  }
+
+  /// Changes the table's size limit for values.
+  void limitValues(int bytes) {
+    TableAlteration change = TableAlteration.parse(Map.of("maxValueSize", bytes));
+    assertInstanceOf(
+        Reply.Changed.class,
+        admin.await(new Call.Change(new CatalogChange.AlterTable(TABLE, change), 10 * SECOND)));
+    world.runFor(2 * SECOND);
   }
 
   /// Starts a conversion to a number of partitions, and gives it twenty seconds.

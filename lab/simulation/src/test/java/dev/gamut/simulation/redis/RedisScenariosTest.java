@@ -29,6 +29,7 @@ import dev.gamut.simulation.redis.RedisScenario.Gateway;
 import dev.gamut.simulation.redis.RedisScenario.Sent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -94,6 +95,19 @@ final class RedisScenariosTest {
           assertHas("free disk space", it.gateway(1).ask("get", "created"));
           it.freeDisks();
           it.world.runFor(5 * SECOND);
+          assertEquals("50020", it.gateway(1).ask("strlen", "b20"));
+        });
+  }
+
+  @Test
+  void aLargeCommitWaitsForALoweredValueLimitAndNamesTheRemedy() {
+    RedisScenario.run(
+        it -> {
+          interruptLargeCommit(it);
+          it.limitValues(4_096);
+          it.startRedis();
+          assertHas("raise it again", it.gateway(1).ask("get", "created"));
+          it.limitValues(65_536);
           assertEquals("50020", it.gateway(1).ask("strlen", "b20"));
         });
   }
@@ -248,13 +262,29 @@ final class RedisScenariosTest {
   }
 
   @Test
-  void aDeleteThatALargeUndeliveredJobPreventsOnAFullDiskNamesTheRemedy() {
+  void aLargeUndeliveredJobDoesNotPreventADeleteOnAFullDisk() {
     RedisScenario.run(
         it -> {
           Gateway node = it.after(it.leader());
           Sent pop = popUndelivered(node, "x".repeat(40_000));
           it.fillDisks();
           pop.release(false);
+          assertEquals("1", node.ask("del", "created"));
+        });
+  }
+
+  @Test
+  void aDeleteThatManyUndeliveredJobsPreventOnAFullDiskNamesTheRemedy() {
+    RedisScenario.run(
+        it -> {
+          Gateway node = it.after(it.leader());
+          String script = "for i = 1, 400 do redis.call('rpush', 'jobs', ('x'):rep(80)) end";
+          assertEquals("nil", node.ask("eval", script, "0"));
+          Stream.generate(() -> node.send("blpop", "jobs", "0"))
+              .limit(400)
+              .toList()
+              .forEach(pop -> assertInstanceOf(Resp.Aggregate.class, pop.reply()));
+          it.fillDisks();
           assertHas("through another node", node.ask("del", "created"));
           assertEquals("1", it.after(node).ask("del", "created"));
         });
@@ -265,14 +295,14 @@ final class RedisScenariosTest {
     RedisScenario.run(
         it -> {
           Gateway node = it.leader();
-          for (int i = 0; i < 170; i++) {
+          for (int i = 0; i < 168; i++) {
             assertEquals("1", node.ask("rpush", "jobs" + i, "x".repeat(100_000)));
           }
           List<Sent> pops = new ArrayList<>();
-          for (int i = 0; i < 170; i++) {
+          for (int i = 0; i < 168; i++) {
             pops.add(node.send("blpop", "wake" + i, "0"));
           }
-          String script = "for i = 0, 169 do redis.call('rename', 'jobs' .. i, 'wake' .. i) end";
+          String script = "for i = 0, 167 do redis.call('rename', 'jobs' .. i, 'wake' .. i) end";
           assertEquals("nil", node.ask("eval", script, "0"));
           pops.forEach(pop -> assertInstanceOf(Resp.Aggregate.class, pop.reply()));
           assertEquals("1", node.ask("get", "created"));
