@@ -86,9 +86,11 @@ public final class BackupSelector {
       return List.of();
     }
     List<Archive> archives = Archive.of(backups, inventory.readable());
-    PointSelector points = new PointSelector(archives, null, null, incomplete == Incomplete.ALLOW);
+    Lineage head = new Histories(inventory.readable(), archives).head(candidates, null);
+    PointSelector points = new PointSelector(archives, null, head, incomplete == Incomplete.ALLOW);
     List<Selection> all = new ArrayList<>();
-    for (List<Saved> history : Histories.of(candidates, archives)) {
+    for (List<Saved> history :
+        head == null ? Histories.byCluster(candidates) : List.of(candidates)) {
       all.add(choose(inventory, history, Manifest::missing, points));
     }
     return all;
@@ -96,7 +98,7 @@ public final class BackupSelector {
 
   /// Chooses a backup that contains all the named tables.
   ///
-  /// @param reader the cluster that the command is connected to, whose own history is preferred
+  /// @param reader the cluster that the command is connected to, see [Histories#head]
   public Selection forTables(Collection<String> tables, @Nullable Lineage reader)
       throws IOException {
     return select(tables, reader);
@@ -129,7 +131,6 @@ public final class BackupSelector {
 
   private Selection select(@Nullable Collection<String> tables, @Nullable Lineage reader)
       throws IOException {
-    boolean allowsIncomplete = incomplete == Incomplete.ALLOW;
     Archive named = id == null ? null : archiveWith(backups, id);
     if (id != null && named != null) {
       return new PointSelector(List.of(named), tables, reader, incomplete != Incomplete.REJECT)
@@ -137,47 +138,55 @@ public final class BackupSelector {
     }
     Backups.Inventory inventory = inventory();
     List<Archive> archives = id == null ? Archive.of(backups, inventory.readable()) : List.of();
-    PointSelector points = new PointSelector(archives, tables, reader, allowsIncomplete);
-    if (at != null) {
-      return points.at(at, backups);
-    }
-    boolean isInBackup =
-        tables == null
-            || inventory.readable().stream()
-                .anyMatch(each -> each.manifest().tableNames().containsAll(tables));
-    Selection renamed = isInBackup ? null : points.latest(null);
-    if (renamed != null) {
-      return renamed.skipping(points.skippedBy(renamed.manifest()));
-    }
     List<Saved> candidates =
         tables == null
             ? ofCluster(inventory)
             : inventory.readable().stream()
                 .filter(each -> each.manifest().tableNames().containsAll(tables))
                 .toList();
+    // A restore point can have tables under names that no backup has.
+    List<Saved> considered =
+        at != null || candidates.isEmpty() ? withTables(inventory.readable()) : candidates;
+    Lineage head =
+        new Histories(inventory.readable(), archives).head(considered, id == null ? reader : null);
+    PointSelector points =
+        new PointSelector(archives, tables, head, incomplete == Incomplete.ALLOW);
+    if (at != null) {
+      return points.at(at, backups);
+    }
     if (candidates.isEmpty()) {
+      Selection renamed = tables == null ? null : points.renamed();
+      if (renamed != null) {
+        return renamed.skipping(points.skippedBy(renamed.manifest()));
+      }
       requireReadable(inventory, "");
       throw notFound(tables, inventory);
     }
-    List<Saved> own =
+    List<Saved> history =
         candidates.stream()
-            .filter(each -> reader != null && reader.descendsFrom(each.id(), each.manifest()))
+            .filter(each -> head != null && head.descendsFrom(each.id(), each.manifest()))
             .toList();
-    List<List<Saved>> histories =
-        own.isEmpty() ? Histories.of(candidates, archives) : Histories.of(own, List.of());
     Function<Manifest, List<String>> missing =
         manifest -> tables == null ? manifest.missing() : manifest.missing(tables);
-    if (histories.size() > 1) {
-      throw ambiguous(histories, missing, points);
+    if (history.isEmpty()) {
+      throw ambiguous(
+          head,
+          Histories.byCluster(candidates),
+          missing,
+          new PointSelector(archives, tables, null, incomplete == Incomplete.ALLOW));
     }
-    return choose(inventory, histories.getFirst(), missing, points);
+    return choose(inventory, history, missing, points);
   }
 
   private List<Saved> ofCluster(Backups.Inventory inventory) {
-    List<Saved> candidates =
+    return withTables(
         inventory.readable().stream()
             .filter(each -> id != null || each.manifest().isOfCluster())
-            .toList();
+            .toList());
+  }
+
+  /// Omits the backups without tables, unless there are no others.
+  private static List<Saved> withTables(List<Saved> candidates) {
     List<Saved> withTables =
         candidates.stream().filter(each -> !each.manifest().tables().isEmpty()).toList();
     return withTables.isEmpty() ? candidates : withTables;
@@ -252,7 +261,7 @@ public final class BackupSelector {
         String why =
             history.contains(each)
                 ? "it is incomplete: " + String.join("; ", missing.apply(each.manifest()))
-                : Histories.isSameCluster(backup, each)
+                : Histories.writer(each).continues(Histories.writer(backup))
                     ? "it does not contain the requested tables"
                     : "it belongs to cluster " + each.manifest().lineage().label();
         skipped.add("skipped the newer backup " + each.id() + ": " + why);
@@ -269,29 +278,35 @@ public final class BackupSelector {
   }
 
   private BackupException ambiguous(
-      List<List<Saved>> histories, Function<Manifest, List<String>> missing, PointSelector points)
+      @Nullable Lineage head,
+      List<List<Saved>> clusters,
+      Function<Manifest, List<String>> missing,
+      PointSelector points)
       throws IOException {
     StringBuilder remedy =
         new StringBuilder("Specify a backup or restore point by its id. The newest of each:");
-    for (List<Saved> history : histories) {
-      Saved backup = newest(history, missing);
-      Lineage lineage = backup.manifest().lineage();
+    for (List<Saved> cluster : clusters) {
+      Saved backup = newest(cluster, missing);
+      Manifest manifest = backup.manifest();
       String latest = points.latestId(backup);
       remedy.append(
           Text.format(
-              "\n  %s  cluster %s%s, %s%s, %,d items",
+              "\n  %s  cluster %s, %s",
               latest,
-              lineage.label(),
-              lineage.ancestors().isEmpty()
-                  ? ""
-                  : ", restored from " + lineage.ancestors().getLast().backup(),
-              latest.equals(backup.id()) ? "" : "a restore point after a backup of ",
-              Text.count(backup.manifest().tables().size(), "table"),
-              backup.manifest().items()));
+              manifest.lineage().describe(),
+              latest.equals(backup.id())
+                  ? Text.count(manifest.tables().size(), "table")
+                      + ", "
+                      + BackupText.items(manifest)
+                  : "a restore point"));
     }
+    String location = backups.storage().location();
     return BackupException.refused(
-        Text.format(
-            "%s contains backups of %d clusters", backups.storage().location(), histories.size()),
+        head == null
+            ? Text.format("%s contains backups of %d clusters", location, clusters.size())
+            : Text.format(
+                "no backup of the requested tables in %s is in the history of cluster %s",
+                location, head.label()),
         remedy.toString());
   }
 

@@ -4,54 +4,66 @@ import dev.gamut.backup.repository.Backups.Saved;
 import dev.gamut.backup.storage.Layout;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// Tells a cluster and its successors, whose newest state is the one to restore, from clusters that
-/// are unrelated or ran side by side, such as production and a copy restored from it.
-final class Histories {
-  private Histories() {}
-
-  /// Returns the backups as one list if they form one history, and otherwise those of each cluster.
+/// Decides whose data a command reads from a repository that several clusters use. Without an id, a
+/// command reads only states in the history of one cluster, the *head*. If there is no head, or its
+/// history has no suitable state, the user has to choose.
+///
+/// @param all the readable backups, the oldest first
+record Histories(List<Saved> all, List<Archive> archives) {
+  /// Returns the connected cluster if it is related to a candidate. Otherwise returns the cluster
+  /// of the newest candidate, provided that it descends from every backup and restore point of the
+  /// others: a later state of an original may mean that it still ran beside its copy.
   ///
-  /// @param backups the oldest first
-  /// @param archives whose last restore points show, like backups, until when a cluster ran
-  static List<List<Saved>> of(List<Saved> backups, List<Archive> archives) throws IOException {
-    List<Saved> states = new ArrayList<>(backups);
-    Lineage newest = backups.getLast().manifest().lineage();
-    for (Archive archive : archives) {
-      Saved base = archive.bases().getLast();
-      if (backups.stream().anyMatch(each -> isSameCluster(each, base))) {
-        String end = archive.end();
-        if (!end.isEmpty() && !newest.includes(archive.lineage(), Layout.millis(end))) {
-          states.add(new Saved(end, base.manifest()));
-        }
+  /// @param candidates the backups that suit the request, the oldest first
+  /// @return null if the choice is ambiguous, or there are no candidates
+  @Nullable Lineage head(List<Saved> candidates, @Nullable Lineage reader) throws IOException {
+    if (reader != null
+        && candidates.stream().map(Histories::writer).anyMatch(reader::isRelatedTo)) {
+      return reader;
+    }
+    if (candidates.isEmpty()) {
+      return null;
+    }
+    Lineage newest = writer(candidates.getLast());
+    for (List<Saved> cluster : byCluster(candidates)) {
+      Lineage other = writer(cluster.getLast());
+      if (!newest.continues(other) && !supersedes(newest, other)) {
+        return null;
       }
     }
-    states.sort(Comparator.comparing(Saved::id));
-
-    List<Saved> clusters = new ArrayList<>();
-    Saved previous = states.getFirst();
-    boolean isAmbiguous = false;
-    for (Saved each : states) {
-      boolean isKnown = clusters.removeIf(other -> isSameCluster(each, other));
-      if (!isSameCluster(each, previous)) {
-        isAmbiguous |=
-            isKnown || !each.manifest().lineage().isRelatedTo(previous.manifest().lineage());
-      }
-      clusters.add(each);
-      previous = each;
-    }
-    return isAmbiguous
-        ? clusters.stream()
-            .map(one -> backups.stream().filter(each -> isSameCluster(one, each)).toList())
-            .toList()
-        : List.of(backups);
+    return newest;
   }
 
-  static boolean isSameCluster(Saved one, Saved other) {
-    Lineage first = one.manifest().lineage();
-    Lineage second = other.manifest().lineage();
-    return first.continues(second) || second.continues(first);
+  private boolean supersedes(Lineage successor, Lineage other) throws IOException {
+    for (Archive archive : archives) {
+      if (other.continues(archive.lineage())
+          && !successor.includes(archive.lineage(), Layout.millis(archive.end()))) {
+        return false;
+      }
+    }
+    return all.stream()
+        .filter(each -> other.continues(writer(each)))
+        .allMatch(each -> successor.descendsFrom(each.id(), each.manifest()));
+  }
+
+  /// Groups backups by the cluster that wrote them.
+  ///
+  /// @param backups the oldest first, as in each group
+  static List<List<Saved>> byCluster(List<Saved> backups) {
+    List<List<Saved>> clusters = new ArrayList<>();
+    List<Saved> rest = new ArrayList<>(backups);
+    while (!rest.isEmpty()) {
+      Lineage newest = writer(rest.getLast());
+      clusters.addFirst(rest.stream().filter(each -> newest.continues(writer(each))).toList());
+      rest.removeIf(each -> newest.continues(writer(each)));
+    }
+    return clusters;
+  }
+
+  static Lineage writer(Saved backup) {
+    return backup.manifest().lineage();
   }
 }

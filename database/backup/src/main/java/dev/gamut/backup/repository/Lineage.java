@@ -148,9 +148,21 @@ public record Lineage(String cluster, String instance, List<Ancestor> ancestors)
     return continues(other) || (fork != Long.MAX_VALUE && millis <= fork);
   }
 
+  /// Returns whether a name that a user has specified is the UUID or the instance of this cluster.
+  boolean isNamed(String name) {
+    return name.equals(cluster) || (!instance.isEmpty() && name.equals(instance));
+  }
+
   /// Returns the cluster for display.
   public String label() {
     return instance.isEmpty() ? cluster : cluster + " (instance " + instance + ")";
+  }
+
+  /// Returns the cluster, and the state that it was restored from, for display.
+  public String describe() {
+    return ancestors.isEmpty()
+        ? label()
+        : label() + ", restored from " + ancestors.getLast().backup();
   }
 
   /// Returns whether this is the cluster that wrote an earlier backup.

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -21,22 +22,22 @@ import org.jspecify.annotations.Nullable;
 final class PointSelector {
   private final List<Archive> archives;
   private final @Nullable Collection<String> tables;
-  private final @Nullable Lineage reader;
+  private final @Nullable Lineage head;
   private final boolean allowsIncomplete;
 
   /// @param skipped see [Selection#skipped]
   private record Found(Archive archive, RestorePoint point, List<String> skipped) {}
 
   /// @param tables null for the whole cluster
-  /// @param reader the cluster that the command is connected to, whose own history is preferred
+  /// @param head see [Histories#head]
   PointSelector(
       List<Archive> archives,
       @Nullable Collection<String> tables,
-      @Nullable Lineage reader,
+      @Nullable Lineage head,
       boolean allowsIncomplete) {
     this.archives = archives;
     this.tables = tables;
-    this.reader = reader;
+    this.head = head;
     this.allowsIncomplete = allowsIncomplete;
   }
 
@@ -58,11 +59,29 @@ final class PointSelector {
   }
 
   /// Returns the newest usable point that is later than a backup, or null if there is none.
-  ///
-  /// @param backup the backup that would be read otherwise; null if none has the tables
-  @Nullable Selection latest(@Nullable Manifest backup) throws IOException {
+  @Nullable Selection latest(Manifest backup) throws IOException {
     Found found = findLatest(backup);
     return found == null ? null : select(found);
+  }
+
+  /// Returns the newest usable point for tables that no backup has, or null if there is none.
+  ///
+  /// @throws BackupException if there are such points only outside the history of the head
+  @Nullable Selection renamed() throws IOException {
+    List<Found> others = new ArrayList<>();
+    for (Archive archive : archives.reversed()) {
+      Found found = findLatest(archive, 0);
+      if (found != null) {
+        if (isOwn(archive, found.point().millis())) {
+          return select(found);
+        }
+        others.add(found);
+      }
+    }
+    if (!others.isEmpty()) {
+      throw ambiguous("of the requested tables", others);
+    }
+    return null;
   }
 
   /// Returns the id of the newest usable point that is later than a backup, or else its own.
@@ -75,27 +94,29 @@ final class PointSelector {
     }
   }
 
-  private @Nullable Found findLatest(@Nullable Manifest backup) throws IOException {
-    for (Archive archive : archives.reversed()) {
-      if (backup != null
-          ? !archive.name().equals(backup.lineage().archive())
-          : archives.size() > 1 && !isOwn(archive, 0)) {
-        continue;
-      }
-      for (RestorePoint point = newest(archive);
-          point != null && (backup == null || point.millis() > backup.snapshotMillis());
-          point = archive.previousSpan(point)) {
-        if (isUsable(archive, point)) {
-          return new Found(archive, point, List.of());
-        }
+  private @Nullable Found findLatest(Manifest backup) throws IOException {
+    for (Archive archive : archives) {
+      if (archive.name().equals(backup.lineage().archive())) {
+        return findLatest(archive, backup.snapshotMillis());
       }
     }
     return null;
   }
 
-  /// Returns the last point that the reader did not leave behind when it was restored.
+  private @Nullable Found findLatest(Archive archive, long afterMillis) throws IOException {
+    for (RestorePoint point = newest(archive);
+        point != null && point.millis() > afterMillis;
+        point = archive.previousSpan(point)) {
+      if (isUsable(archive, point)) {
+        return new Found(archive, point, List.of());
+      }
+    }
+    return null;
+  }
+
+  /// Returns the last point that the head did not leave behind when it was restored.
   private @Nullable RestorePoint newest(Archive archive) throws IOException {
-    long fork = reader == null ? Long.MAX_VALUE : reader.forkMillis(archive.lineage());
+    long fork = head == null ? Long.MAX_VALUE : head.forkMillis(archive.lineage());
     String id = archive.lastBefore(fork == Long.MAX_VALUE ? fork : fork + 1);
     return id == null ? null : archive.read(id);
   }
@@ -112,7 +133,7 @@ final class PointSelector {
         skipped.add(whySkipped(archive, newest));
       }
       String end = archive.end();
-      Lineage successor = isChosen && reader != null ? reader : chosen.lineage();
+      Lineage successor = isChosen && head != null ? head : chosen.lineage();
       long fork = successor.forkMillis(archive.lineage());
       boolean isAncestor = fork != Long.MAX_VALUE;
       if (isAncestor ? Layout.millis(end) > fork : !isChosen && Layout.millis(end) > chosen.cut()) {
@@ -135,7 +156,7 @@ final class PointSelector {
 
   /// Returns the last usable point at or before a time.
   ///
-  /// @throws BackupException if the time is in a gap, or in the archives of several clusters
+  /// @throws BackupException if the history of the head has no such point, or there is no head
   Selection at(ZonedDateTime time, Backups backups) throws IOException {
     long millis = time.toInstant().toEpochMilli();
     List<Found> found = new ArrayList<>();
@@ -151,29 +172,43 @@ final class PointSelector {
           found.add(new Found(archive, point, skipped));
           break;
         }
-        obstacles = obstacles.isEmpty() ? obstacles(archive, point) : obstacles;
+        if (obstacles.isEmpty() && (head == null || isOwn(archive, point.millis()))) {
+          obstacles = obstacles(archive, point);
+        }
       }
-    }
-    List<Found> own =
-        found.stream().filter(each -> isOwn(each.archive(), each.point().millis())).toList();
-    if (own.size() == 1 || found.size() == 1) {
-      return select(own.size() == 1 ? own.getFirst() : found.getFirst());
     }
     if (found.isEmpty()) {
       throw notRecoverable(time, obstacles, backups);
     }
-    StringBuilder remedy = new StringBuilder("Specify one of these restore points by its id:");
-    found.forEach(
+    return select(
+        found.stream()
+            .filter(each -> isOwn(each.archive(), each.point().millis()))
+            .max(Comparator.comparingLong(each -> each.point().millis()))
+            .orElseThrow(() -> ambiguous("at " + RecoveryTime.text(time), found)));
+  }
+
+  /// @param wanted describes the requested point
+  /// @param others points outside the history of the head
+  private BackupException ambiguous(String wanted, List<Found> others) {
+    Backups backups = others.getFirst().archive().backups();
+    StringBuilder remedy =
+        new StringBuilder(backups.listHint() + "\nTo use one of these points, specify its id:");
+    others.forEach(
         each ->
             remedy.append(
-                "\n  " + each.point().id() + "  cluster " + each.archive().lineage().label()));
-    throw BackupException.refused(
-        Text.format("%d clusters have restore points at %s", found.size(), RecoveryTime.text(time)),
+                "\n  " + each.point().id() + "  cluster " + each.archive().lineage().describe()));
+    return BackupException.refused(
+        head == null
+            ? Text.format(
+                "%s contains backups of several clusters, so the restore point %s is ambiguous",
+                backups.storage().location(), wanted)
+            : Text.format(
+                "the history of cluster %s has no usable restore point %s", head.label(), wanted),
         remedy.toString());
   }
 
   private boolean isOwn(Archive archive, long millis) {
-    return reader != null && reader.includes(archive.lineage(), millis);
+    return head != null && head.includes(archive.lineage(), millis);
   }
 
   private Collection<String> names(RestorePoint point) {
@@ -240,6 +275,9 @@ final class PointSelector {
     long before = Long.MIN_VALUE;
     long after = Long.MAX_VALUE;
     for (Archive archive : archives) {
+      if (head != null && !isOwn(archive, 0)) {
+        continue;
+      }
       for (Window window : windows(RecoveryWindows.of(archive))) {
         before = window.toMillis() <= millis ? Math.max(before, window.toMillis()) : before;
         after = window.fromMillis() > millis ? Math.min(after, window.fromMillis()) : after;

@@ -1,5 +1,6 @@
 package dev.gamut.backup.repository;
 
+import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Backups.Saved;
 import dev.gamut.backup.repository.Manifest.Piece;
 import dev.gamut.backup.repository.Manifest.Status;
@@ -37,7 +38,8 @@ public final class Retention {
 
   /// @param keep how many newer backups must be able to replace a backup
   /// @param forgottenTables tables that a replacement need not contain
-  /// @param forgottenClusters clusters whose backups those of any other cluster can replace
+  /// @param forgottenClusters the UUIDs or instances of clusters whose backups the later backups of
+  ///   any other cluster can replace
   /// @param horizonMillis if not [Long#MAX_VALUE], the time back to which the cluster must stay
   ///   restorable. Only backups up to then replace others, also those with tables dropped since
   /// @param owner if not null, only the backups of this cluster are deleted, and those of its
@@ -77,6 +79,7 @@ public final class Retention {
   /// @param backups the oldest first
   /// @param committed the ids of those that their writers can no longer withdraw
   Decision decide(List<Saved> backups, Set<String> committed) throws IOException {
+    policy.forgottenClusters().forEach(name -> requireUnambiguous(name, backups));
     List<String> removed = new ArrayList<>();
     List<Saved> kept = new ArrayList<>();
     Map<String, String> reasons = new LinkedHashMap<>();
@@ -114,6 +117,22 @@ public final class Retention {
     return new Decision(removed.reversed(), kept.reversed(), reasons, List.copyOf(damaged));
   }
 
+  /// A copy that was started from the configuration of its original has the same UUID.
+  private static void requireUnambiguous(String name, List<Saved> backups) {
+    List<String> named =
+        Histories.byCluster(backups).stream()
+            .map(cluster -> Histories.writer(cluster.getLast()))
+            .filter(cluster -> cluster.isNamed(name))
+            .map(Lineage::describe)
+            .toList();
+    if (named.size() > 1) {
+      throw BackupException.refused(
+          Text.format("%d clusters with backups have the id %s", named.size(), name),
+          "Nothing was deleted. Specify the instance of one with --forget-cluster:\n  "
+              + String.join("\n  ", named));
+    }
+  }
+
   /// Returns the clusters, by the names of their archives, whose history the owner does not have.
   private Set<String> foreignArchives(List<Saved> backups) {
     Lineage owner = policy.owner();
@@ -137,13 +156,17 @@ public final class Retention {
   private String obstacle(Saved backup, Manifest newer) {
     Manifest older = backup.manifest();
     Lineage writer = older.lineage();
-    if (!policy.forgottenClusters().contains(older.cluster())) {
+    if (policy.forgottenClusters().stream().noneMatch(writer::isNamed)) {
       if (!newer.lineage().descendsFrom(backup.id(), older)) {
         return "do not descend from cluster " + writer.label();
       }
       if (older.link() != null && !newer.lineage().includes(writer, archiveEnd(writer))) {
         return "do not descend from the last restore point of cluster " + writer.label();
       }
+    } else if (older.link() != null
+        && !newer.lineage().includes(writer, archiveEnd(writer))
+        && archiveEnd(writer) > newer.cut()) {
+      return "precede the last restore point of cluster " + writer.label();
     }
     // A base backup is usable only from the next restore point on.
     long usableMillis =

@@ -195,11 +195,61 @@ final class ArchiveTest {
   }
 
   @Test
-  void thePointsThatARestoredClusterLeftBehindAreReportedAsSkipped() throws IOException {
+  void thePointsThatARestoredClusterLeftBehindAreReportedAsSkippedOrOfferedAsAChoice()
+      throws IOException {
     String copy = backUpCopy(archive.points.get(2), 35);
-    BackupSelector.Selection selection = selector().forCluster();
+    String last = archive.points.getLast().id();
+    BackupSelector.Selection selection =
+        selector().forTables(List.of("t"), archive.backups.read(copy).lineage());
     assertEquals(copy, selection.id());
-    assertTrue(selection.skipped().toString().contains(archive.points.getLast().id()));
+    assertTrue(selection.skipped().toString().contains(last));
+    String remedy = assertThrows(BackupException.class, selector()::forCluster).remedy();
+    assertTrue(remedy.contains(copy) && remedy.contains(last), remedy);
+  }
+
+  /// Restores a copy from a restore point, and lets it archive points at 70 and 80 seconds.
+  private TestArchive archiveCopy(RestorePoint fork) throws IOException {
+    TestArchive copy = archive.restored(fork);
+    copy.point(70);
+    copy.write("test", "1");
+    var _ = copy.base(75);
+    copy.point(80);
+    return copy;
+  }
+
+  private BackupSelector selectorAt(int seconds) {
+    return new BackupSelector(
+        archive.backups, null, TestArchive.time(seconds), BackupSelector.Incomplete.REJECT);
+  }
+
+  @Test
+  void aTimeInAGapOfTheOriginalDoesNotSelectThePointOfItsCopy() throws IOException {
+    TestArchive copy = archiveCopy(archive.points.getLast());
+    archive.point(200);
+    String point = copy.points.getLast().id();
+    String remedy =
+        assertThrows(
+                BackupException.class,
+                () -> selectorAt(85).forTables(List.of("t"), TestRepository.CLUSTER))
+            .remedy();
+    assertTrue(remedy.contains(point), remedy);
+    assertTrue(assertRejected(85, "several clusters").remedy().contains(point));
+    assertThrows(BackupException.class, selectorAt(85)::forCluster);
+    assertEquals(point, selectorAt(85).forTables(List.of("t"), copy.lineage).id());
+    assertThrows(
+        BackupException.class, () -> selectorAt(200).forTables(List.of("t"), copy.lineage));
+  }
+
+  @Test
+  void aTimeSelectsAmongThePointsOfAClusterAndOfTheOneThatItSucceeds() throws IOException {
+    TestArchive successor = archiveCopy(archive.points.getLast());
+    assertEquals("a=1 b=1", archive.read(10));
+    assertEquals("test=1", archive.read(85));
+    assertEquals(
+        archive.points.get(1).id(), selectorAt(10).forTables(List.of("t"), successor.lineage).id());
+    assertThrows(
+        BackupException.class,
+        () -> selectorAt(85).forTables(List.of("t"), TestRepository.CLUSTER));
   }
 
   @Test
@@ -218,11 +268,16 @@ final class ArchiveTest {
     archive.write("d", "4");
     archive.point(40);
     assertEquals(List.of(), archive.repository.prune(1).decision().removed());
-    assertEquals("a=2 c=3 d=4", archive.read(40));
+    assertEquals("a=2 c=3 d=4", archive.readOwn(40));
 
-    archive.repository.prune(
-        archive.backups.storage(), new Retention.Policy(1, Set.of(), Set.of("a")));
-    assertEquals(List.of(copy), archive.backups.ids());
+    Retention.Policy forget = new Retention.Policy(1, Set.of(), Set.of("a"));
+    archive.repository.prune(archive.backups.storage(), forget);
+    assertEquals("a=2 c=3 d=4", archive.readOwn(40), "the original may still be running");
+
+    archive.repository.advance(Duration.ofSeconds(10));
+    String later = archive.repository.backUp(archive.backups.read(copy).lineage(), "t=copy");
+    archive.repository.prune(archive.backups.storage(), forget);
+    assertEquals(List.of(later), archive.backups.ids());
     assertEquals(2, archive.repository.files.size(), "the manifest and the chunk of the copy");
   }
 

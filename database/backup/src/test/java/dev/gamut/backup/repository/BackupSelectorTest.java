@@ -95,6 +95,33 @@ final class BackupSelectorTest {
   }
 
   @Test
+  void aCopyOfAnEarlierStateDoesNotHideTheLaterBackupsOfTheOriginal() throws IOException {
+    Lineage copy = repository.restored(repository.backUp("stock=1"), "b");
+    String original = repository.backUp("stock=2");
+    String own = repository.backUp(copy, "stock=test");
+    String remedy = assertThrows(BackupException.class, selector::forCluster).remedy();
+    assertTrue(remedy.contains(original) && remedy.contains(own), remedy);
+    assertThrows(BackupException.class, () -> selector.forTables(List.of("stock"), null));
+    assertEquals(2, selector.forEachCluster().size());
+    assertEquals(own, selector.forTables(List.of("stock"), copy).id());
+    assertEquals(original, selector.forTables(List.of("stock"), TestRepository.CLUSTER).id());
+  }
+
+  @Test
+  void aTableThatOnlyACopyHasSavedIsRestoredToTheOriginalOnlyById() throws IOException {
+    Lineage copy = repository.restored(repository.backUp("stock=1"), "b");
+    String id = repository.backUp(copy, "stock=1", "orders=test");
+    List<String> orders = List.of("orders");
+    String remedy =
+        assertThrows(
+                BackupException.class, () -> selector.forTables(orders, TestRepository.CLUSTER))
+            .remedy();
+    assertTrue(remedy.contains(id), remedy);
+    assertEquals(
+        id, selector(id, Incomplete.REJECT).forTables(orders, TestRepository.CLUSTER).id());
+  }
+
+  @Test
   void anUnrelatedClusterCannotAddABackupWithoutConsent() throws IOException {
     repository.backUp("stock=1");
     assertThrows(

@@ -3,6 +3,7 @@ package dev.gamut.backup.repository;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.storage.BackupStorage;
@@ -78,6 +79,25 @@ final class PruneTest {
     assertKeeps(1, own, other);
     repository.prune(repository.backups.storage(), new Retention.Policy(1, Set.of(), Set.of("a")));
     assertEquals(List.of(other), repository.backups.ids());
+  }
+
+  @Test
+  void aCopyWithTheIdOfItsOriginalIsForgottenOnlyByItsInstance() throws IOException {
+    Lineage copy = repository.restored(repository.backUp("stock=1"), "a");
+    String original = repository.backUp("stock=2");
+    repository.backUp(copy, "stock=test");
+    BackupStorage storage = repository.backups.storage();
+    Retention.Policy byUuid = new Retention.Policy(1, Set.of(), Set.of("a"));
+    String remedy =
+        assertThrows(BackupException.class, () -> repository.prune(storage, byUuid)).remedy();
+    assertTrue(remedy.contains(copy.instance()), remedy);
+
+    Retention.Policy byInstance = new Retention.Policy(1, Set.of(), Set.of(copy.instance()));
+    repository.prune(storage, byInstance);
+    assertEquals(List.of("2"), repository.lines(original));
+    String later = repository.backUp("stock=3");
+    repository.prune(storage, byInstance);
+    assertEquals(List.of(later), repository.backups.ids());
   }
 
   @Test

@@ -30,15 +30,41 @@ import tools.jackson.databind.json.JsonMapper;
 /// seconds from an arbitrary start.
 public final class TestArchive {
   private static final long START_MILLIS = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
-  private static final TableSpec SPEC = TableSpec.consensus("t").forNodes(1);
   private static final int TABLE = 7;
 
-  public final TestRepository repository = new TestRepository();
-  final Backups backups = repository.backups;
+  public final TestRepository repository;
+  final Backups backups;
+  final Lineage lineage;
+  private final TableSpec spec;
   final List<RestorePoint> points = new ArrayList<>();
   private final TreeMap<Bytes, String> items = new TreeMap<>();
   private final List<String> changes = new ArrayList<>();
   private long since;
+
+  public TestArchive() {
+    this(TableSpec.consensus("t"));
+  }
+
+  TestArchive(TableSpec spec) {
+    this(new TestRepository(), TestRepository.CLUSTER, spec.forNodes(1));
+  }
+
+  private TestArchive(TestRepository repository, Lineage lineage, TableSpec spec) {
+    this.repository = repository;
+    this.backups = repository.backups;
+    this.lineage = lineage;
+    this.spec = spec;
+  }
+
+  /// Returns the still empty archive, in the same repository, of a cluster restored from a point.
+  TestArchive restored(RestorePoint fork) {
+    String ancestors = Lineage.flagAfterRestoring(fork.id(), fork.manifest()).value();
+    return new TestArchive(repository, Lineage.parse("copy", "2", ancestors), spec);
+  }
+
+  static ZonedDateTime time(int seconds) {
+    return Instant.ofEpochMilli(millis(seconds)).atZone(ZoneOffset.UTC);
+  }
 
   static long millis(int seconds) {
     return START_MILLIS + 1_000L * seconds;
@@ -46,7 +72,7 @@ public final class TestArchive {
 
   /// @param value null to delete the item
   public void write(String key, @Nullable String value) {
-    Bytes place = Key.of(key).place(SPEC.partitionBy());
+    Bytes place = Key.of(key).place(spec.partitionBy());
     String line =
         value == null
             ? null
@@ -69,7 +95,7 @@ public final class TestArchive {
     if (!changes.isEmpty()) {
       byte[] text = String.join("", changes).getBytes(StandardCharsets.UTF_8);
       byte[] chunk = Compression.fast(text);
-      String prefix = Layout.archived(TestRepository.CLUSTER.archive(), millis(seconds) - 1);
+      String prefix = Layout.archived(lineage.archive(), millis(seconds) - 1);
       Manifest.Piece piece = new Manifest.Piece(storage.digest(chunk), chunk.length, prefix);
       storage.write(piece.file(), chunk);
       chunks.add(new Tracking.Changes(piece, changes.size(), text.length));
@@ -99,7 +125,7 @@ public final class TestArchive {
       for (String name : dropped) {
         tables.add(
             new TableBackup(
-                SPEC.named(name), List.of(), List.of(), List.of(), null, SavedFences.NONE));
+                spec.named(name), List.of(), List.of(), List.of(), null, SavedFences.NONE));
       }
       return writer.commit(
           manifest
@@ -109,13 +135,13 @@ public final class TestArchive {
     }
   }
 
-  private static Manifest manifest(
+  private Manifest manifest(
       int seconds, List<Region> regions, List<String> reasons, List<Tracking.Changes> chunks) {
     TableBackup table =
-        new TableBackup(SPEC, List.of(), List.of(), reasons, null, SavedFences.NONE)
+        new TableBackup(spec, List.of(), List.of(), reasons, null, SavedFences.NONE)
             .with(regions, List.of(), new Tracking(TABLE, Map.of(), 0, chunks));
     return new Manifest(
-        TestRepository.CLUSTER,
+        lineage,
         "0.5.0",
         millis(seconds),
         true,
@@ -128,11 +154,19 @@ public final class TestArchive {
 
   /// Returns the table at a time as `key=value` pairs; the newest state for a negative time.
   String read(int seconds) throws IOException {
-    ZonedDateTime time =
-        seconds < 0 ? null : Instant.ofEpochMilli(millis(seconds)).atZone(ZoneOffset.UTC);
+    return read(seconds, null);
+  }
+
+  /// Like [#read(int)], for a command that is connected to the cluster.
+  String readOwn(int seconds) throws IOException {
+    return read(seconds, lineage);
+  }
+
+  private String read(int seconds, @Nullable Lineage reader) throws IOException {
+    ZonedDateTime time = seconds < 0 ? null : time(seconds);
     Manifest manifest =
         new BackupSelector(backups, null, time, BackupSelector.Incomplete.REJECT)
-            .forTables(List.of("t"), null)
+            .forTables(List.of("t"), reader)
             .manifest();
     Set<String> pairs = new TreeSet<>();
     try (SavedItems saved =

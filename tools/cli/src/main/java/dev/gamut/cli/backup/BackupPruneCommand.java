@@ -60,8 +60,10 @@ final class BackupPruneCommand extends RepositoryCommand {
 
   @Option(
       names = "--forget-cluster",
-      paramLabel = "UUID",
-      description = "Let backups of other clusters replace those of this cluster. Repeatable.")
+      paramLabel = "ID",
+      description =
+          "Let later backups of other clusters replace those of the cluster with this UUID or"
+              + " instance, as `gamut backup list` shows them. Repeatable.")
   private List<String> forgottenClusters = new ArrayList<>();
 
   @Override

@@ -287,6 +287,10 @@ public final class RestoreCommand extends DataCommand {
           "Add --at TIME with a time before the mistake, or --backup ID. The newest is "
               + selected.id());
     }
+    Lineage writer = selected.manifest().lineage();
+    if (!writer.ancestors().isEmpty() && !Lineage.of(catalog).continues(writer)) {
+      output.progress("the data is that of cluster " + writer.describe());
+    }
     return selected;
   }
 
