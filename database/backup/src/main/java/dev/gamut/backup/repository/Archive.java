@@ -176,6 +176,23 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
         && point.manifest().tables().stream().allMatch(table -> hasBase(point, table));
   }
 
+  /// Returns the time after which a point that is incomplete for a table may lack changes of it, or
+  /// 0 if that is unknown. An unavailable partition is not archived at all.
+  long completeUntil(RestorePoint point, TableBackup table) throws IOException {
+    List<Saved> usable = usableBases(point, table);
+    long base = usable.isEmpty() ? 0 : usable.getLast().manifest().snapshotMillis();
+    for (RestorePoint earlier = point;
+        earlier != null && earlier.millis() > base;
+        earlier = previousSpan(earlier)) {
+      TableBackup complete = in(earlier.manifest(), table);
+      if (!earlier.since().containsKey(table.tracking().table())
+          || (complete != null && hasBase(earlier, complete))) {
+        return earlier.millis();
+      }
+    }
+    return base;
+  }
+
   /// Returns the complete table in a backup that has the id of the given one, or null.
   private static @Nullable TableBackup in(Manifest backup, TableBackup table) {
     return backup.tables().stream()

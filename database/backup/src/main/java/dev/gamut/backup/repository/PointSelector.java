@@ -10,6 +10,7 @@ import dev.gamut.base.NameSuggestions;
 import dev.gamut.base.Text;
 import dev.gamut.model.BackupStatus;
 import java.io.IOException;
+import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -55,7 +56,7 @@ final class PointSelector {
             archive.backups().listHint());
       }
     }
-    return select(new Found(archive, point, List.of()));
+    return select(new Found(archive, point, List.of()), true);
   }
 
   /// Returns the newest usable point that is later than a backup, or null if there is none.
@@ -251,15 +252,68 @@ final class PointSelector {
   }
 
   private Selection select(Found found) throws IOException {
+    return select(found, false);
+  }
+
+  /// @param isNamed whether the user has specified the id of the point
+  private Selection select(Found found, boolean isNamed) throws IOException {
     RestorePoint point = found.point();
     Manifest manifest = found.archive().resolve(point, names(point));
-    List<String> missing = tables == null ? manifest.missing() : manifest.missing(tables);
+    List<String> missing =
+        new ArrayList<>(tables == null ? manifest.missing() : manifest.missing(tables));
     if (!missing.isEmpty() && !allowsIncomplete) {
       throw BackupException.refused(
           Text.format("restore point %s is incomplete: %s", point.id(), String.join("; ", missing)),
           "Choose another time. " + found.archive().backups().listHint());
     }
+    List<String> stale = new ArrayList<>();
+    boolean hasAlternative = false;
+    for (TableBackup table : point.manifest().tables()) {
+      boolean hasBase = found.archive().hasBase(point, table);
+      // A backup saves what the remaining replicas have, but a point skips their partition.
+      boolean isBehind = !table.isComplete() && !table.spec().strategy().ordersWrites();
+      if (names(point).contains(table.name()) && (isBehind || !hasBase)) {
+        long until = found.archive().completeUntil(point, table);
+        String backup = laterBackup(found, table.name(), until);
+        hasAlternative |= backup != null;
+        if (hasBase || backup != null) {
+          stale.add(describeStale(table.name(), until, backup));
+        }
+      }
+    }
+    if (hasAlternative && !isNamed) {
+      throw BackupException.refused(
+          Text.format("restore point %s is incomplete: %s", point.id(), String.join("; ", stale)),
+          "Specify the restore point or the backup by its id. To combine them, restore the point,"
+              + " and then those tables from the backup with --replace.");
+    }
+    missing.addAll(stale);
     return new Selection(point.id(), manifest, missing, found.skipped(), point.startedMillis());
+  }
+
+  /// Returns the id of the cluster's last backup between a time and a point with items of a table.
+  private static @Nullable String laterBackup(Found found, String name, long afterMillis)
+      throws IOException {
+    for (Saved each : found.archive().backups().outlines().readable().reversed()) {
+      Manifest backup = each.manifest();
+      TableBackup table = backup.table(name);
+      if (backup.lineage().archive().equals(found.archive().name())
+          && backup.snapshotMillis() > afterMillis
+          && backup.snapshotMillis() <= found.point().millis()
+          && table != null
+          && table.status() != Manifest.Status.MISSING) {
+        return each.id();
+      }
+    }
+    return null;
+  }
+
+  private static String describeStale(String table, long untilMillis, @Nullable String backup) {
+    return Text.format(
+        "table %s: may lack all changes%s, also those on reachable nodes%s",
+        table,
+        untilMillis == 0 ? "" : " after " + Instant.ofEpochMilli(untilMillis),
+        backup == null ? "" : "; backup " + backup + " may have more");
   }
 
   private BackupException notRecoverable(

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.BackupException;
+import dev.gamut.backup.repository.BackupSelector.Incomplete;
 import dev.gamut.backup.storage.Layout;
+import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,6 +94,46 @@ final class ArchiveTest {
   }
 
   @Test
+  void theUserChoosesBetweenAPointWithAFrozenTableAndALaterPartialBackup() throws IOException {
+    TestArchive carts = new TestArchive(TableSpec.leaderless("t").lastWriterWins());
+    carts.point(0);
+    var _ = carts.base(5);
+    carts.point(10);
+    carts.point(20, "n3 is down");
+    BackupSelector newest = new BackupSelector(carts.backups, null, Incomplete.ALLOW);
+    String missing = newest.forCluster().missing().toString();
+    assertTrue(missing.contains("may lack all changes after 2026-01-01T00:00:10Z"), missing);
+
+    carts.repository.advance(Duration.ofSeconds(24));
+    String partial = carts.repository.backUp("t~later");
+    carts.point(30, "n3 is down");
+    String point = carts.points.getLast().id();
+    BackupSelector at =
+        new BackupSelector(carts.backups, null, TestArchive.time(30), Incomplete.ALLOW);
+    for (BackupSelector each : List.of(newest, at)) {
+      String text = assertThrows(BackupException.class, each::forCluster).text();
+      assertTrue(text.contains(partial) && text.contains(point), text);
+    }
+    missing =
+        new BackupSelector(carts.backups, point, Incomplete.ALLOW)
+            .forCluster()
+            .missing()
+            .toString();
+    assertTrue(missing.contains(partial), missing);
+  }
+
+  @Test
+  void aPartialBackupDoesNotCompeteWithALaterPointOfAConsensusTable() throws IOException {
+    archive.point(40, "p1 has no majority");
+    archive.repository.advance(Duration.ofSeconds(44));
+    archive.repository.backUp("t~later");
+    archive.point(50, "p1 has no majority");
+    assertEquals(
+        archive.points.getLast().id(),
+        new BackupSelector(archive.backups, null, Incomplete.ALLOW).forCluster().id());
+  }
+
+  @Test
   void aPointThatItsSuccessorDoesNotBuildOnIsNotReplayed() throws IOException {
     archive.write("stale", "4");
     archive.point(35);
@@ -163,7 +205,7 @@ final class ArchiveTest {
   }
 
   private BackupSelector selector() {
-    return new BackupSelector(archive.backups, null, BackupSelector.Incomplete.REJECT);
+    return new BackupSelector(archive.backups, null, Incomplete.REJECT);
   }
 
   /// Restores a copy from a restore point, and backs it up.
@@ -218,8 +260,7 @@ final class ArchiveTest {
   }
 
   private BackupSelector selectorAt(int seconds) {
-    return new BackupSelector(
-        archive.backups, null, TestArchive.time(seconds), BackupSelector.Incomplete.REJECT);
+    return new BackupSelector(archive.backups, null, TestArchive.time(seconds), Incomplete.REJECT);
   }
 
   @Test
