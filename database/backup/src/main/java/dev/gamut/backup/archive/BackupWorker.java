@@ -111,8 +111,13 @@ final class BackupWorker implements AutoCloseable {
     if (running != null || !prunes.mayStart()) {
       return false;
     }
-    running = thread.submit(() -> prunes.ended(logged(runPrune(policy))));
+    running = thread.submit(() -> pruneNow(policy));
     return true;
+  }
+
+  /// Prunes on the calling thread, and logs a failure.
+  void pruneNow(Retention.Policy policy) {
+    prunes.ended(logged(runPrune(policy)));
   }
 
   boolean hasPruneFailed() {

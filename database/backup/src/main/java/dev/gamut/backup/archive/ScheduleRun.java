@@ -132,7 +132,7 @@ public final class ScheduleRun {
     try (ClusterClient client = host.connect(Priority.INTERACTIVE)) {
       try (ScheduleRepository repository =
           new ScheduleRepository(schedule, state.status().backupMillis() > 0)) {
-        new BackupJob(client, repository.backups(), BackupJob.Options.DEFAULT, _ -> {}).admit();
+        admit(host, schedule, client, repository);
         new ScheduleRun(host, schedule, client, repository, state).loop();
       } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError e) {
         if (host.isCurrent()) {
@@ -141,6 +141,32 @@ public final class ScheduleRun {
               send(client, schedule, new BackupStatus(host.name(), false, 0, 0, 0, 0, describe(e)));
         }
       }
+    }
+  }
+
+  /// A full repository cannot be written, so its expired backups are deleted before giving up.
+  private static void admit(
+      ScheduleHost host,
+      BackupSchedule schedule,
+      ClusterClient client,
+      ScheduleRepository repository)
+      throws IOException, InterruptedException {
+    BackupJob job = new BackupJob(client, repository.backups(), BackupJob.Options.DEFAULT, _ -> {});
+    try {
+      job.admit();
+    } catch (IOException failure) {
+      if (schedule.keepMillis() == 0) {
+        throw failure;
+      }
+      long horizon = host.millis() - schedule.keepMillis();
+      repository.refresh();
+      if (!repository.hasExpired(horizon)) {
+        throw failure;
+      }
+      try (BackupWorker worker = new BackupWorker(host, schedule, "")) {
+        worker.pruneNow(Retention.Policy.since(horizon, Lineage.of(client.catalog())));
+      }
+      job.admit();
     }
   }
 

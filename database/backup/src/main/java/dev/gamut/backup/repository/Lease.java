@@ -91,16 +91,21 @@ public final class Lease implements AutoCloseable {
   }
 
   public static Lease forBackup(BackupStorage storage, InstantSource clock) throws IOException {
-    return new Lease(storage, "backup", clock).start();
+    Lease lease = new Lease(storage, "backup", clock);
+    lease.renew();
+    return lease.keepRenewed();
   }
 
-  /// Takes a lease, which is exclusive once [#requireExclusive] has returned.
-  static Lease forPrune(BackupStorage storage, InstantSource clock) throws IOException {
-    return new Lease(storage, "prune", clock).start();
+  /// Takes a lease, which is exclusive once [#requireExclusive] has returned. In a full repository
+  /// it stays unwritten until manifests and restore points have been deleted. That is as safe as a
+  /// lease that expires during a pause: only chunks need [#condemn], which fails unless it writes.
+  static Lease forPrune(BackupStorage storage, InstantSource clock) {
+    Lease lease = new Lease(storage, "prune", clock);
+    lease.tryRenew();
+    return lease.keepRenewed();
   }
 
-  private Lease start() throws IOException {
-    renew();
+  private Lease keepRenewed() {
     long period = RENEWAL.toSeconds();
     var _ = renewals.scheduleWithFixedDelay(this::tryRenew, period, period, TimeUnit.SECONDS);
     return this;

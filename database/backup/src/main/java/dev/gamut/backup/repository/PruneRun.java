@@ -213,7 +213,16 @@ public final class PruneRun {
   }
 
   private void deleteBatch(List<String> files, Set<String> kept, Lease lease) throws IOException {
-    lease.condemn(files);
+    try {
+      lease.condemn(files);
+    } catch (IOException e) {
+      throw BackupException.unavailable(
+          Text.format(
+              "cannot write a lease to %s, which deleting chunks requires (if it is full, free 1 MB):"
+                  + " %s",
+              storage.location(), e.getMessage()),
+          "");
+    }
     try {
       lease.requireExclusive();
       if (!kept.containsAll(backups.ids())) {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 final class PruneTest {
@@ -155,6 +156,39 @@ final class PruneTest {
     repository.files.remove(repository.firstPiece(lacking));
     assertEquals(2, repository.prune(1).decision().damaged().size());
     assertKeeps(1, good, flipped, lacking);
+  }
+
+  @Test
+  void aFullRepositoryIsPrunedOnceItsOldManifestsHaveMadeRoomForALease() throws IOException {
+    String old = repository.backUp("stock=1");
+    String piece = repository.firstPiece(old);
+    String newest = repository.backUp("stock=2");
+    repository.prune(
+        fullWhile(() -> repository.files.containsKey(Layout.manifest(old))),
+        new Retention.Policy(1, Set.of(), Set.of()));
+    assertEquals(List.of(newest), repository.backups.ids());
+    assertFalse(repository.files.containsKey(piece));
+  }
+
+  @Test
+  void noChunkIsDeletedWhileTheLeaseCannotBeWritten() throws IOException {
+    String piece = repository.firstPiece(repository.backUp("stock=1"));
+    repository.backUp("stock=2");
+    Retention.Policy policy = new Retention.Policy(1, Set.of(), Set.of());
+    String text =
+        assertThrows(BackupException.class, () -> repository.prune(fullWhile(() -> true), policy))
+            .text();
+    assertTrue(text.contains("No space left"), text);
+    assertTrue(repository.files.containsKey(piece));
+  }
+
+  private BackupStorage fullWhile(BooleanSupplier isFull) {
+    return repository.storage(
+        (operation, _) -> {
+          if (operation.equals("write") && isFull.getAsBoolean()) {
+            throw new IOException("No space left on device");
+          }
+        });
   }
 
   @Test

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.archive.ScheduleHost;
 import dev.gamut.backup.archive.ScheduleRun;
+import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.Run;
 import dev.gamut.client.EmbeddedConfig;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -188,16 +191,47 @@ final class ScheduleTest {
       ConnectionOptions connection =
           CommandLine.populateCommand(
               new ConnectionOptions(), "--server", fixture.cluster.addresses().getFirst());
+      LongSupplier exhausted =
+          () -> {
+            throw new OutOfMemoryError();
+          };
       var host =
-          new ExhaustedHost(new CommandClient(connection.open(), connection), new ArrayList<>());
+          new TestHost(
+              new CommandClient(connection.open(), connection), exhausted, new ArrayList<>());
       var schedule = new BackupSchedule(1, path("backups"), 10_000, 0, false, "");
       ScheduleRun.run(host, schedule, BackupState.NONE);
       assertTrue(host.warnings().toString().contains("OutOfMemoryError"), host::toString);
     }
   }
 
-  /// A node whose heap is full by the time that it reads its clock.
-  private record ExhaustedHost(ClusterClient client, List<String> warnings)
+  @Test
+  void aScheduleThatCannotWriteToItsLocationDeletesTheExpiredBackups() throws Exception {
+    String location = path("backups");
+    try (RestoreFixture fixture = new RestoreFixture(EmbeddedConfig.inMemory())) {
+      fixture.client().openTable(TableSpec.consensus("t").withPartitions(1)).put("a", "1");
+      fixture.run("backup", location);
+      String newest = json(fixture, "backup", location).path("backup").asString();
+      Path leases = Path.of(location, "leases");
+      Files.delete(leases);
+      Files.createSymbolicLink(leases, directory.resolve("nowhere"));
+
+      ConnectionOptions connection =
+          CommandLine.populateCommand(
+              new ConnectionOptions(), "--server", fixture.cluster.addresses().getFirst());
+      var host =
+          new TestHost(
+              new CommandClient(connection.open(), connection),
+              () -> System.currentTimeMillis() + 60_000,
+              new ArrayList<>());
+      ScheduleRun.run(
+          host, new BackupSchedule(1, location, 10_000, 10_000, false, ""), BackupState.NONE);
+      try (Backups backups = Backups.open(location, BackupStorage.Access.READ, null, _ -> {})) {
+        assertEquals(List.of(newest), backups.ids(), host.warnings()::toString);
+      }
+    }
+  }
+
+  private record TestHost(ClusterClient client, LongSupplier clock, List<String> warnings)
       implements ScheduleHost {
     @Override
     public String name() {
@@ -216,7 +250,7 @@ final class ScheduleTest {
 
     @Override
     public long millis() {
-      throw new OutOfMemoryError();
+      return clock.getAsLong();
     }
 
     @Override
