@@ -27,6 +27,9 @@ public final class ArchiveCheck {
     List<String> ids = archive.ids(from + 1, Long.MAX_VALUE);
     Set<String> existing = Set.copyOf(ids);
     List<String> faults = new ArrayList<>();
+    if (!archive.has(Archive.follows(base))) {
+      faults.add(Layout.point(archive.name(), Archive.follows(base)) + " is missing");
+    }
     for (int start = 0; start < ids.size(); start += BATCH) {
       progress.accept(start);
       Concurrently.map(

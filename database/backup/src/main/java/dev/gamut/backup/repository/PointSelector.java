@@ -134,6 +134,11 @@ final class PointSelector {
         skipped.add(whySkipped(archive, newest));
       }
       String end = archive.end();
+      if (isChosen && end.isEmpty()) {
+        skipped.add(
+            "the restore points of this cluster are missing from "
+                + Layout.archive(archive.name()));
+      }
       Lineage successor = isChosen && head != null ? head : chosen.lineage();
       long fork = successor.forkMillis(archive.lineage());
       boolean isAncestor = fork != Long.MAX_VALUE;

@@ -163,6 +163,11 @@ final class BackupCheckCommand extends RepositoryCommand {
       }
     }
     for (Selection state : states) {
+      if (!state.skipped().isEmpty() || !state.missing().isEmpty()) {
+        output.progress("`gamut restore --cluster` would use " + at.describe(state));
+        state.skipped().forEach(each -> output.progress("  " + each));
+        state.missing().forEach(each -> output.progress("  incomplete: " + each));
+      }
       checkAlso(state.id(), state.manifest(), pieces);
     }
     isArchiveAffected = !archives.isEmpty() && !faults.isEmpty();

@@ -160,12 +160,41 @@ final class FolderRepositoryTest {
     assertEquals(ExitCode.REFUSED.code(), Run.gamut("backup", "list", "nightly-02:30").exit());
   }
 
-  /// Copies a repository into the directory, without the first chunk of one backup.
-  private void copyDamaged(TestRepository repository, String backup) throws IOException {
+  private void copy(TestRepository repository) throws IOException {
     for (Map.Entry<String, byte[]> file : repository.files.entrySet()) {
       Files.write(create(file.getKey(), ""), file.getValue());
     }
+  }
+
+  /// Copies a repository into the directory, without the first chunk of one backup.
+  private void copyDamaged(TestRepository repository, String backup) throws IOException {
+    copy(repository);
     Files.delete(root.resolve(repository.firstPiece(backup)));
+  }
+
+  @Test
+  void aCheckReportsThatARestoreWouldSkipTheNewestPoints() throws IOException {
+    TestArchive archive = new TestArchive();
+    archive.point(0);
+    var _ = archive.base(5);
+    archive.point(10);
+    archive.point(20, "n3 is down");
+    copy(archive.repository);
+    String notes = run(0, "check").err();
+    assertTrue(notes.contains("2026-01-01T00-00-10") && notes.contains("n3 is down"), notes);
+  }
+
+  @Test
+  void aMissingArchiveIsAFaultAndIsReportedByReadingCommands() throws IOException {
+    TestArchive archive = new TestArchive();
+    archive.point(0);
+    archive.write("a", "1");
+    var _ = archive.base(5);
+    archive.point(10);
+    archive.repository.files.keySet().removeIf(name -> name.startsWith("archive/"));
+    copy(archive.repository);
+    assertTrue(run(1, "check").err().contains(".point.gz is missing"));
+    assertTrue(run(0, "cat", "t").err().contains("restore points of this cluster are missing"));
   }
 
   @Test
