@@ -157,6 +157,11 @@ final class ScheduleSetCommand extends DataCommand {
     if (location.isBlank()) {
       throw CommandException.usage("--to is empty", "Specify s3://BUCKET/PREFIX or a directory.");
     }
+    if (keep != null && millis("--keep", keep) < millis("--every", every)) {
+      throw CommandException.usage(
+          "--keep " + keep + " is shorter than the interval between backups, " + every,
+          "Specify at least that interval. The unit m means minutes; six months are 183d.");
+    }
     try {
       return new BackupSchedule(
           new SecureRandom().nextLong(),

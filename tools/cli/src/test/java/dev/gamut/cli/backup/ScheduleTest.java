@@ -275,6 +275,15 @@ final class ScheduleTest {
   }
 
   @Test
+  void aRetentionPeriodShorterThanTheIntervalIsRejected() {
+    try (RestoreFixture fixture = new RestoreFixture(EmbeddedConfig.inMemory())) {
+      Run run = fixture.attempt("backup", "schedule", "set", "--to", path("b"), "--keep", "6m");
+      assertEquals(2, run.exit(), run.err());
+      assertTrue(run.err().contains("minutes"), run.err());
+    }
+  }
+
+  @Test
   void aRejectedScheduleReportsThatThePreviousOneStartsANewBaseBackup() {
     try (RestoreFixture fixture = new RestoreFixture(EmbeddedConfig.inMemory())) {
       fixture.run("backup", "schedule", "set", "--to", path("a"), "--continuous");
