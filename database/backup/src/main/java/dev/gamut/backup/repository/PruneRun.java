@@ -218,9 +218,8 @@ public final class PruneRun {
     } catch (IOException e) {
       throw BackupException.unavailable(
           Text.format(
-              "cannot write a lease to %s, which deleting chunks requires (if it is full, free 1 MB):"
-                  + " %s",
-              storage.location(), e.getMessage()),
+              "cannot write the lease that deleting chunks requires: %s. If %s is full, free 1 MB",
+              e.getMessage(), storage.location()),
           "");
     }
     try {

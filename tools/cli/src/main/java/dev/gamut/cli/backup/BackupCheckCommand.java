@@ -163,8 +163,8 @@ final class BackupCheckCommand extends RepositoryCommand {
       }
     }
     for (Selection state : states) {
-      if (!state.skipped().isEmpty() || !state.missing().isEmpty()) {
-        output.progress("`gamut restore --cluster` would use " + at.describe(state));
+      if (states.size() == 1 && !(state.skipped().isEmpty() && state.missing().isEmpty())) {
+        output.progress("the default state for `gamut restore --cluster` is " + at.describe(state));
         state.skipped().forEach(each -> output.progress("  " + each));
         state.missing().forEach(each -> output.progress("  incomplete: " + each));
       }
