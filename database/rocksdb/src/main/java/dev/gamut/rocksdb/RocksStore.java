@@ -9,6 +9,7 @@ import dev.gamut.world.Clock;
 import dev.gamut.world.Loop;
 import dev.gamut.world.Worker;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,6 +88,14 @@ public final class RocksStore implements Store {
   public static RocksStore open(Path path, RocksConfig config, Dependencies world)
       throws IOException {
     return StoreOpening.open(path, config, world);
+  }
+
+  /// Releases the reserved disk space of a closed store, if the store exists and [#open] would
+  /// release it.
+  public static void releaseReserveIfFull(Path path, RocksConfig config) throws IOException {
+    if (Files.isDirectory(path)) {
+      new ReservedSpace(path, config.reserveBytes()).giveUpIfLeftIsBelow(config.writeBufferBytes());
+    }
   }
 
   @Override

@@ -11,10 +11,11 @@ import dev.gamut.server.config.FileDescriptorPlan;
 import dev.gamut.server.config.MemoryPlan;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.storage.Store;
+import dev.gamut.storage.journal.recovery.JournalRecovery;
 import dev.gamut.storage.journal.segment.JournalConfig;
+import dev.gamut.world.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 
 /// A node's data directory: the journal's segments, and a RocksDB for each loop.
 ///
@@ -56,7 +57,8 @@ public record DirectoryStorage(
     NodeIdentityFile.claim(config);
     RealWorld world = RealWorld.open(configuration, fatal);
     try {
-      requireJournalIfAlone(world.disk().list());
+      requireJournalIfAlone(world.disk());
+      releaseReservesIfFull();
       NodeIdentityFile.upgrade(config);
       LoopIncrease.run(config, (source, target) -> StoreClone.create(source, target, rocks));
     } catch (IOException | RuntimeException e) {
@@ -67,18 +69,24 @@ public record DirectoryStorage(
   }
 
   /// A node without a journal discards its store's catalog and asks the other nodes for theirs.
-  void requireJournalIfAlone(List<String> files) throws IOException {
-    if (files.stream().anyMatch(name -> name.startsWith("journal-"))
-        || !DurableFile.exists(store(config, 0))) {
+  void requireJournalIfAlone(Disk disk) throws IOException {
+    if (!DurableFile.exists(store(config, 0))) {
       return;
     }
     MembershipFile.Content members = new MembershipFile(config.dataDirectory()).read();
-    if (members != null && members.now().isAlone()) {
+    if (members != null && members.now().isAlone() && !JournalRecovery.hasUsedSegment(disk)) {
       throw new IOException(
           config.dataDirectory()
-              + " contains a store but no journal-* files, and the cluster has no other node to"
-              + " recover from; nothing was changed. Put the files back, or restore a backup into"
-              + " a new cluster: see docs/how-to/operate/recover.md");
+              + " contains a store but no journal-* files with data, and the cluster has no other"
+              + " node to recover from; nothing was changed. Put the files back, or restore a"
+              + " backup into a new cluster: see docs/how-to/operate/recover.md");
+    }
+  }
+
+  /// A starting node writes small files, such as `identity`, before it opens its stores.
+  private void releaseReservesIfFull() throws IOException {
+    for (int loop = 0; loop < config.loops(); loop++) {
+      RocksStore.releaseReserveIfFull(store(config, loop), rocks);
     }
   }
 

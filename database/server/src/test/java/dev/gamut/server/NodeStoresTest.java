@@ -4,12 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.storage.disk.MemoryDisk;
+import dev.gamut.storage.journal.Appender;
+import dev.gamut.storage.journal.DiskSpace;
 import dev.gamut.storage.journal.Journal;
+import dev.gamut.storage.journal.JournalListener;
 import dev.gamut.storage.journal.segment.JournalConfig;
 import dev.gamut.wire.frame.ClusterMembership;
 import dev.gamut.world.Disk;
@@ -55,8 +60,8 @@ final class NodeStoresTest {
     assertEquals(2, disk.list().stream().filter(name -> name.startsWith("journal-")).count());
   }
 
-  @Test
-  void anOnlyNodeDoesNotStartWithAStoreButNoJournal(@TempDir Path data) throws IOException {
+  /// Returns the storage of an only node that has served.
+  private static DirectoryStorage onlyNode(Path data) throws IOException {
     NodeId self = new NodeId(1);
     NodeConfig config =
         new NodeConfig(
@@ -66,11 +71,53 @@ final class NodeStoresTest {
     ClusterMembership alone =
         MembershipFile.of(List.of(self)).with(ClusterMembership.Standing.FOUNDED);
     new MembershipFile(data).write(new MembershipFile.Content(alone.all(), alone, null));
+    return DirectoryStorage.production(config);
+  }
 
+  private static void assertLacksJournal(DirectoryStorage storage, Disk files) {
     IOException failure =
-        assertThrows(
-            IOException.class,
-            () -> DirectoryStorage.production(config).requireJournalIfAlone(List.of("identity")));
+        assertThrows(IOException.class, () -> storage.requireJournalIfAlone(files));
     assertTrue(String.valueOf(failure.getMessage()).contains("no journal-* files"));
+  }
+
+  @Test
+  void anOnlyNodeDoesNotStartWithAStoreButNoJournal(@TempDir Path data) throws IOException {
+    assertLacksJournal(onlyNode(data), new MemoryDisk(RandomSource.seeded(1)));
+  }
+
+  @Test
+  void anOnlyNodeDoesNotStartWithOnlyFreeOrZeroedSegments(@TempDir Path data) throws IOException {
+    DirectoryStorage storage = onlyNode(data);
+    Appender appender = journal.appender(loop, new SoundJournalListener());
+    appender.state(PartitionId.CATALOG, Bytes.utf8("state"));
+    appender.commit(() -> {});
+    loop.settle();
+    journal.close();
+    storage.requireJournalIfAlone(disk);
+
+    disk.delete("journal-000001");
+    assertLacksJournal(storage, disk);
+    try (Disk.File zeroed = disk.open("journal-000001")) {
+      zeroed.allocate(JournalConfig.tiny(false).segmentBytes());
+    }
+    assertLacksJournal(storage, disk);
+  }
+
+  private static final class SoundJournalListener implements JournalListener {
+    @Override
+    public void diskSpaceChanged(DiskSpace room) {}
+
+    @Override
+    public void failed(Exception cause) {
+      throw new AssertionError(cause);
+    }
+
+    @Override
+    public void damaged(PartitionId group, String what) {
+      throw new AssertionError(what);
+    }
+
+    @Override
+    public void pinned(List<SegmentPin> pins) {}
   }
 }

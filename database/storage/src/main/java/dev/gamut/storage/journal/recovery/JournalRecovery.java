@@ -84,6 +84,25 @@ public final class JournalRecovery {
     this.search = new SegmentSearch(disk, images);
   }
 
+  /// Returns whether any segment is in use. If none is, opening the journal starts an empty one.
+  /// Changes the content of no file.
+  public static boolean hasUsedSegment(Disk disk) throws IOException {
+    SegmentSearch search = new SegmentSearch(disk, new ImageBuffer());
+    try {
+      search.find();
+      if (search.found().stream().anyMatch(file -> file.segment().number > 0)) {
+        return true;
+      }
+      // A segment whose header is corrupt is recognized by its batches.
+      int _ = search.nameSegments(search.journalOf(0));
+      return !search.used().isEmpty();
+    } finally {
+      for (Found file : search.found()) {
+        file.segment().file().close();
+      }
+    }
+  }
+
   public Result run() throws IOException {
     search.find();
     long journal = search.journalOf(newJournal);
