@@ -148,7 +148,7 @@ public final class Backpressure {
           LogLine.of(
               "write-stall-begins",
               "reason",
-              "flushes or compactions are too far behind: check the disk"));
+              "the journal, flushes or compactions are too far behind: check the disk"));
     } else if (isStalled && !isStalledNow) {
       events.accept(LogLine.of("write-stall-ended", "ms", (nowNanos - stalledNanos) / 1_000_000));
     }

@@ -16,6 +16,12 @@ public final class DiskDelay {
 
   private static final double RISE = 1.0001;
 
+  /// A journal that completes no batch for this long is considered to hang.
+  private static final long HANG_NANOS = 5_000_000_000L;
+
+  private int pendingBatches;
+  private boolean hasProgressed = true;
+  private long progressNanos;
   private long begunNanos;
   private boolean isWaiting;
   private boolean isMeasured;
@@ -36,6 +42,27 @@ public final class DiskDelay {
     isWaiting = false;
     isMeasured = true;
     tookNanos = nowNanos - begunNanos;
+  }
+
+  /// Counts a batch that was handed to the journal, whether or not it is measured.
+  public void submitted() {
+    hasProgressed |= pendingBatches++ == 0;
+  }
+
+  /// Counts a batch that has become durable.
+  public void completed() {
+    pendingBatches--;
+    hasProgressed = true;
+  }
+
+  /// Returns whether batches have been waiting for seconds without any of them completing. To be
+  /// called at every sample.
+  boolean checkHanging(long nowNanos) {
+    if (hasProgressed || pendingBatches == 0) {
+      progressNanos = nowNanos;
+      hasProgressed = false;
+    }
+    return nowNanos - progressNanos >= HANG_NANOS;
   }
 
   /// @param turnNanos which the answer of the disk may have waited for the loop

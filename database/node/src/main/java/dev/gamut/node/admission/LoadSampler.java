@@ -175,7 +175,7 @@ public final class LoadSampler {
     monitor.add(
         new LoadMonitor.Sample(
             now, worked, lateNanos, now - postedNanos, worked - postedWorkedNanos),
-        backpressure.measure());
+        monitor.disk().checkHanging(now) ? StorePressure.STALLED : backpressure.measure());
     LoopLoad load = monitor.load();
     tell(now, load);
     boolean isQuiet = admission.isQuiet() && load.busy() < IDLE && load.store() == 0;

@@ -96,8 +96,10 @@ public final class ShardJournal {
     appended = false;
     List<Runnable> tasks = onceDurable;
     onceDurable = new ArrayList<>();
+    delay.submitted();
     appender.commit(
         () -> {
+          delay.completed();
           for (Runnable task : tasks) {
             task.run();
           }
