@@ -29,6 +29,9 @@ public final class BufferingStore implements Store {
   /// What is handed on while the loop waits: this part of what gathers at the most.
   private static final int AT_ONCE_PART = 8;
 
+  /// By how much urgent batches may overfill the buffer during a stall.
+  private static final long URGENT_BYTES_MAX = 8 << 20;
+
   private final Store store;
   private final long bytesMax;
   private final ReadCache recent;
@@ -126,6 +129,17 @@ public final class BufferingStore implements Store {
     if (batch.isEmpty()) {
       return sequence;
     }
+    long written = writeUnlessStalled(batch);
+    return written == STALLED && mayHoldDuringStall(batch) ? gather(batch) : written;
+  }
+
+  private boolean mayHoldDuringStall(Batch batch) {
+    return batch.isUrgent()
+        && isSimple(batch)
+        && gathered.sizeBytes() - bytesMax < URGENT_BYTES_MAX;
+  }
+
+  private long writeUnlessStalled(Batch batch) {
     if (!isSimple(batch) || batch.sizeBytes() > bytesMax) {
       return flushBufferNow() ? writeThrough(batch) : STALLED;
     }
@@ -135,6 +149,10 @@ public final class BufferingStore implements Store {
     if (gathered.sizeBytes() + batch.sizeBytes() > bytesMax && !flushBuffer()) {
       return STALLED;
     }
+    return gather(batch);
+  }
+
+  private long gather(Batch batch) {
     for (Batch.Change change : batch.changes()) {
       updateCaches(change);
       gathered.put(change.key(), change.value());

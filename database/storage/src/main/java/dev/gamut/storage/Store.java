@@ -228,6 +228,17 @@ public interface Store extends AutoCloseable {
 
     private final List<Change> changes = new ArrayList<>();
     private long sizeBytes;
+    private boolean isUrgent;
+
+    /// Lets a [BufferingStore] hold this batch in memory during a stall, if it deletes no range.
+    /// For changes of a bounded set of keys, on which the end of the stall may depend.
+    public void markUrgent() {
+      isUrgent = true;
+    }
+
+    boolean isUrgent() {
+      return isUrgent;
+    }
 
     public Batch put(Bytes key, Bytes value) {
       changes.add(new Change(key, value, null));

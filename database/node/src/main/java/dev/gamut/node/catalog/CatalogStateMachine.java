@@ -197,6 +197,8 @@ public final class CatalogStateMachine implements StateMachine {
 
   @Override
   public void save(Store.Batch batch) {
+    // A store that a full disk has stalled may need the space of a dropped table to continue.
+    batch.markUrgent();
     outcomes.save(batch);
     if (changed) {
       batch.put(key, catalog.encode());

@@ -286,6 +286,11 @@ public final class PartitionHost implements ReplicaHost {
   }
 
   @Override
+  public boolean mayAppend(long bytes) {
+    return id.equals(PartitionId.CATALOG) || shard.appender().canSpare(bytes);
+  }
+
+  @Override
   public Backpressure backpressure() {
     return shard.load().backpressure();
   }

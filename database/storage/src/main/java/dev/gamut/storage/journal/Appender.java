@@ -30,6 +30,10 @@ public interface Appender {
   /// What the journal can take now, as far as this loop knows.
   DiskSpace room();
 
+  /// Returns whether this many more bytes leave the end of the reserve unused. Always true unless
+  /// only the reserve is left, and the journal has failed to create a segment.
+  boolean canSpare(long bytes);
+
   /// Returns the I/O error that limits [#room], such as too many open files. Empty if there is
   /// room, or if the cause is a full disk or the journal's size limit.
   String fault();

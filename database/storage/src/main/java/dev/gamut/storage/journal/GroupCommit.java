@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Everything here belongs to that thread (and to the one that opens the journal, before).
 final class GroupCommit {
+  /// The part of a segment that [Appender#canSpare] leaves unused.
+  private static final int KEPT_PART = 8;
+
   private final Journal journal;
   private final JournalConfig config;
   private final JournalIndex index;
@@ -54,6 +57,7 @@ final class GroupCommit {
   private String fault = "";
   private String writeFault = "";
   private String creationFault = "";
+  private boolean lastCreationFailed;
   private boolean stalled;
   private boolean tick;
   private boolean markBlocked;
@@ -177,6 +181,19 @@ final class GroupCommit {
     return appenders;
   }
 
+  /// Returns each loop's share of the bytes that certainly fit before the end of the reserve.
+  long spareBytesPerLoop() {
+    if (!lastCreationFailed || supply.count() > supply.reserved()) {
+      return Long.MAX_VALUE;
+    }
+    // Appends never get the last free segment.
+    long left =
+        supply.count() > 1
+            ? (supply.count() - 1L) * config.segmentBytes()
+            : segments.active().size - segments.active().end;
+    return (left - config.segmentBytes() / KEPT_PART) / appenders.size();
+  }
+
   JournalMetrics stats() {
     return new JournalMetrics(
         upkeep.usedBytes() + supply.bytes(),
@@ -265,6 +282,7 @@ final class GroupCommit {
       case JournalCommand.Tick() -> tick();
       case JournalCommand.Created(var segment, var cause) -> {
         supply.created(segment);
+        lastCreationFailed = segment == null;
         creationFault = cause == null ? "" : describe(cause);
       }
       case JournalCommand.Deleted(Segment segment, boolean done) -> supply.deleted(segment, done);

@@ -70,6 +70,7 @@ public final class Journal implements AutoCloseable {
   private final GroupCommit rounds;
   // Published by the journal's thread, read by any.
   private volatile JournalMetrics stats;
+  private volatile long spareBytesPerLoop = Long.MAX_VALUE;
   // Whether space may be short, so that a raised low-water mark is worth a look at once.
   private volatile boolean isTight;
   // Set with the first appender; timers run there. Read by any thread that wakes the journal.
@@ -205,6 +206,10 @@ public final class Journal implements AutoCloseable {
     return id;
   }
 
+  long spareBytesPerLoop() {
+    return spareBytesPerLoop;
+  }
+
   void offer(JournalCommand order) {
     orders.add(order);
   }
@@ -272,6 +277,7 @@ public final class Journal implements AutoCloseable {
   private GroupCommitResult completeRound() {
     GroupCommitResult outcome = rounds.sync();
     stats = rounds.stats();
+    spareBytesPerLoop = rounds.spareBytesPerLoop();
     isTight = outcome.tight();
     // From here in every case, so that a loop hears them in their order.
     for (JournalEvent notice : outcome.notices()) {

@@ -89,6 +89,11 @@ final class LoopAppender implements Appender {
   }
 
   @Override
+  public boolean canSpare(long bytes) {
+    return pendingBytes() + bytes <= journal.spareBytesPerLoop();
+  }
+
+  @Override
   public String fault() {
     return fault;
   }

@@ -10,13 +10,16 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
+import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.node.Node;
+import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
@@ -24,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Leadership in a cluster of three nodes with full disks.
+/// Leadership in a cluster of three nodes with full or hanging disks.
 final class FullDiskFailoverTest {
   private static final long SECOND = ConvertingCluster.SECOND;
   private static final NodeId FULL = new NodeId(1);
@@ -90,6 +93,67 @@ final class FullDiskFailoverTest {
     fill(List.of(FULL));
     cluster.stop(ALL.get(1));
     assertAcceptsOnlyDeletes();
+  }
+
+  @Test
+  void aNodeWithAFullDiskAppliesADropHoweverMuchWasWrittenSince() {
+    createTable(StrategyKind.CONSENSUS);
+    // Unflushed entries keep the node from shortening its journal.
+    var stores = requireNonNull(cluster.machine(FULL).process()).stores();
+    stores.forEach(store -> store.become(new Store.Condition.Full("no space")));
+    fill(List.of(FULL));
+    assertTrue(cluster.holdsWithin(() -> node(FULL).leading() == 0, 5), "it still leads");
+    for (int i = 0; i < 200; i++) {
+      assertInstanceOf(Reply.Written.class, put(i % KEYS));
+    }
+
+    cluster.change(new CatalogChange.DropTable("t"));
+    assertTrue(cluster.holdsWithin(() -> node(FULL).catalog().table("t") == null, 5));
+  }
+
+  @Test
+  void aTableThatWaitsForEveryReplicaRejectsPutsWhileOneDiskIsFull() {
+    cluster.create(
+        TableSpec.singleLeader("t").withPartitions(3).withReplicas(3).with(Acknowledgement.SYNC));
+    var stores = requireNonNull(cluster.machine(FULL).process()).stores();
+    stores.forEach(store -> store.become(new Store.Condition.Full("no space")));
+    cluster.world.runFor(5 * SECOND);
+    for (int key = 0; key < KEYS; key++) {
+      Reply.Failed failed = assertInstanceOf(Reply.Failed.class, put(key));
+      assertEquals(Failure.Reason.READ_ONLY, failed.failure().reason());
+    }
+  }
+
+  @Test
+  void aTableThatContinuesWithFewerReplicasDoesNotWaitForAFullDisk() {
+    Acknowledgement goOn = new Acknowledgement(Acknowledgement.Mode.SYNC, 0, true);
+    cluster.create(TableSpec.singleLeader("t").withPartitions(3).withReplicas(3).with(goOn));
+    var stores = requireNonNull(cluster.machine(FULL).process()).stores();
+    stores.forEach(store -> store.become(new Store.Condition.Full("no space")));
+    fill(List.of(FULL));
+    cluster.world.runFor(5 * SECOND);
+    for (int i = 0; i < 200; i++) {
+      Reply.Written written = assertInstanceOf(Reply.Written.class, put(i % KEYS));
+      assertInstanceOf(Outcome.Applied.class, written.outcome());
+    }
+  }
+
+  @Test
+  void aNodeWhoseDiskHangsLeadsNothingUntilItResponds() {
+    createTable(StrategyKind.CONSENSUS);
+    assertTrue(node(FULL).leading() > 0);
+
+    cluster.machine(FULL).disk().stall(cluster.world.fault(FaultKind.DISK_STALLED));
+    Reply _ = put(0);
+    assertTrue(cluster.holdsWithin(() -> node(FULL).leading() == 0, 10), "it still leads");
+    for (int key = 0; key < KEYS; key++) {
+      Reply.Written written = assertInstanceOf(Reply.Written.class, put(key));
+      assertInstanceOf(Outcome.Applied.class, written.outcome());
+      assertTrue(!cluster.holdsWithin(() -> node(FULL).leading() > 0, 2), "it leads again");
+    }
+
+    cluster.machine(FULL).releaseDisk();
+    assertTrue(cluster.holdsWithin(() -> node(FULL).leading() > 0, 30), "it never leads again");
   }
 
   private void createTable(StrategyKind strategy) {

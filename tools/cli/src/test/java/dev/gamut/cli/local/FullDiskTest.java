@@ -8,6 +8,7 @@ import dev.gamut.cli.TcpClient;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.wire.NodeStatus;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,12 +84,25 @@ final class FullDiskTest {
     }
 
     void run(Path folder) throws Exception {
+      startWithoutFreeSpace();
       load.start();
       fillOne();
       fillAll();
       load.end();
       bulk.assertNothingLost();
       Histories.judge(folder, load);
+    }
+
+    /// The node has to write a file, as after an upgrade, before it opens its store.
+    private void startWithoutFreeSpace() throws Exception {
+      LocalNode full = cluster.nodes().getFirst();
+      cluster.kill(full);
+      Files.delete(disks.getFirst().folder().resolve("addresses"));
+      disks.getFirst().fill();
+      cluster.start(full);
+      awaitMode(full, READ_ONLY, PATIENCE_SECONDS);
+      disks.getFirst().free();
+      awaitMode(full, SERVING, PATIENCE_SECONDS);
     }
 
     private void fillOne() throws Exception {
@@ -98,31 +112,28 @@ final class FullDiskTest {
       int elsewhere = leaders.awaitLedBy(cluster.nodes().get(1)).iterator().next();
       bulk.putSome(there, 8);
       disks.getFirst().fill();
-      fillUntilReadOnly(List.of(full));
-      assertReadOnly(there);
+      fillUntilReadOnly(List.of(full), 1);
+      assertWritable(there);
       assertEquals(RecordedLoad.End.APPLIED, bulk.put(elsewhere), "on a disk that has room");
       cluster.kill(full);
       cluster.start(full);
       cluster.awaitServing(List.of(full), PATIENCE_SECONDS);
-      leaders.awaitLedBy(full);
       awaitMode(full, READ_ONLY, PATIENCE_SECONDS);
-      assertReadOnly(there);
+      assertWritable(there);
       disks.getFirst().free();
       assertResumes(List.of(full), List.of(there));
     }
 
     private void fillAll() throws Exception {
-      for (LocalNode node : cluster.nodes()) {
-        leaders.awaitLedBy(node);
-      }
-      for (SmallDisk disk : disks) {
-        disk.fill();
-      }
-      fillUntilReadOnly(cluster.nodes());
       List<Integer> partitions = new ArrayList<>();
       for (LocalNode node : cluster.nodes()) {
         partitions.add(leaders.awaitLedBy(node).iterator().next());
       }
+      for (SmallDisk disk : disks) {
+        disk.fill();
+      }
+      // Puts end with the second node, so the third may never notice its full disk.
+      fillUntilReadOnly(cluster.nodes(), 2);
       for (int partition : partitions) {
         assertReadOnly(partition);
       }
@@ -132,33 +143,43 @@ final class FullDiskTest {
       assertResumes(cluster.nodes(), partitions);
     }
 
-    private void fillUntilReadOnly(List<LocalNode> nodes) throws InterruptedException {
+    private void fillUntilReadOnly(List<LocalNode> nodes, int wanted) throws InterruptedException {
       long begun = System.nanoTime();
-      bulk.putUntil(() -> areAll(nodes, READ_ONLY), PATIENCE_SECONDS);
+      bulk.putUntil(() -> count(nodes, READ_ONLY) >= wanted, PATIENCE_SECONDS);
       System.out.printf(
           Locale.ROOT,
-          "%s read-only %.1f s after the disk was full%n",
+          "%d of %s read-only %.1f s after the disk was full%n",
+          wanted,
           nodes.stream().map(LocalNode::name).toList(),
           (System.nanoTime() - begun) / 1e9);
     }
 
-    private boolean areAll(List<LocalNode> nodes, String mode) throws InterruptedException {
+    private int count(List<LocalNode> nodes, String mode) throws InterruptedException {
+      int count = 0;
       for (LocalNode node : nodes) {
         NodeStatus status = leaders.statusOf(node);
-        if (status == null || !status.mode().equals(mode)) {
-          return false;
-        }
+        count += status != null && status.mode().equals(mode) ? 1 : 0;
       }
-      return true;
+      return count;
     }
 
     private void awaitMode(LocalNode node, String mode, long seconds) throws InterruptedException {
       long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-      while (!areAll(List.of(node), mode)) {
+      while (count(List.of(node), mode) == 0) {
         assertTrue(
             System.nanoTime() < deadline, () -> node.name() + " is not " + mode + " in time");
         Thread.sleep(LOOK_MILLIS);
       }
+    }
+
+    /// The other nodes take over the leadership, and have a quorum with space.
+    private void assertWritable(int partition) throws InterruptedException {
+      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+      while (bulk.put(partition) != RecordedLoad.End.APPLIED) {
+        assertTrue(System.nanoTime() < deadline, "the partition accepts no puts");
+      }
+      bulk.assertReadable(partition);
+      bulk.deleteOne(partition);
     }
 
     /// Writes that need room are refused by name, reads and deletes are not.

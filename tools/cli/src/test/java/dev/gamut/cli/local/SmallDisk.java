@@ -70,6 +70,10 @@ final class SmallDisk {
     return done;
   }
 
+  Path folder() {
+    return folder;
+  }
+
   /// Takes all the room that is left.
   void fill() throws IOException {
     try (FileChannel channel =

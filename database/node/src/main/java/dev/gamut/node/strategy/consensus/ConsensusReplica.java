@@ -268,7 +268,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   @Override
   public void receive(NodeId from, ByteReader message) throws MalformedException {
     RaftMessage received = RaftCodec.read(message);
-    if (!strangers.isIgnored(from, received, descriptor, raft)) {
+    if (!strangers.isIgnored(from, received, descriptor, raft) && logWriter.hasRoomFor(received)) {
       appends.receive(from, received, raft.lastIndex());
     }
   }

@@ -5,6 +5,7 @@ import dev.gamut.protocol.raft.log.Entry;
 import dev.gamut.protocol.raft.message.HardState;
 import dev.gamut.protocol.raft.message.RaftEffect;
 import dev.gamut.protocol.raft.message.RaftEvent;
+import dev.gamut.protocol.raft.message.RaftMessage;
 import java.util.function.Consumer;
 
 /// Writes what Raft wants kept to the journal, in the order in which a crash may find it.
@@ -20,6 +21,18 @@ final class RaftLogWriter {
     this.host = host;
     this.compaction = compaction;
     this.reporter = reporter;
+  }
+
+  /// Returns false for entries that must be dropped for lack of space. The leader resends them.
+  boolean hasRoomFor(RaftMessage message) {
+    if (!(message instanceof RaftMessage.AppendEntries append) || append.entries().isEmpty()) {
+      return true;
+    }
+    long bytes = 0;
+    for (Entry entry : append.entries()) {
+      bytes += entry.sizeBytes();
+    }
+    return host.mayAppend(bytes);
   }
 
   /// @param step hears once it is durable

@@ -123,6 +123,12 @@ public interface ReplicaHost {
   /// frees some. It is also false while too many entries wait for the store.
   boolean hasDiskSpace();
 
+  /// Returns whether a follower may append entries of this size. On a full disk, the end of the
+  /// journal's reserve is for the catalog, through which the node learns of dropped tables.
+  default boolean mayAppend(long bytes) {
+    return true;
+  }
+
   /// Returns the write pacing of the replica's event loop.
   Backpressure backpressure();
 

@@ -46,7 +46,7 @@ public abstract class WrappedReplica implements Replica {
   }
 
   @Override
-  public final boolean needsFullDisk() {
+  public boolean needsFullDisk() {
     return log.needsFullDisk();
   }
 

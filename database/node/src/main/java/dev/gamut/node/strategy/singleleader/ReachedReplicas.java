@@ -47,8 +47,24 @@ final class ReachedReplicas {
     return count;
   }
 
+  /// A table that continues with fewer replicas does not wait for one whose disk is full.
   private boolean isReached(FollowerStatus follower) {
-    return follower.voter() && follower.lastContactNanos() >= host.monotonicNanos() - SILENCE_NANOS;
+    return follower.voter()
+        && follower.lastContactNanos() >= host.monotonicNanos() - SILENCE_NANOS
+        && !(acknowledgement.goesOn() && isReadOnly(follower));
+  }
+
+  private boolean isReadOnly(FollowerStatus follower) {
+    return host.backpressure().pressure().isReadOnly(follower.node());
+  }
+
+  /// Returns whether this replica leads, and reaches enough replicas only with read-only ones.
+  boolean needsFullDisk() {
+    if (!host.backpressure().pressure().isAnyReadOnly() || view.leadingTerm() == 0) {
+      return false;
+    }
+    long full = view.followers().stream().filter(this::isReached).filter(this::isReadOnly).count();
+    return count() >= wanted && count() - full < wanted;
   }
 
   /// Why a write is refused.

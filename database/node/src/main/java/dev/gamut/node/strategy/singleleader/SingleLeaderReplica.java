@@ -182,6 +182,11 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
+  @Override
+  public boolean needsFullDisk() {
+    return log.needsFullDisk() || reached.needsFullDisk();
+  }
+
   private static boolean isEventual(NodeCall call) {
     return call.request().envelope().level().rungs().getFirst().kind() == Level.Kind.EVENTUAL;
   }

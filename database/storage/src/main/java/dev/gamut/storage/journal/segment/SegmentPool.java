@@ -71,7 +71,7 @@ public final class SegmentPool {
   }
 
   /// Segments that ordinary appends leave alone.
-  int reserved() {
+  public int reserved() {
     return (int) ((config.reserveBytes() + config.segmentBytes() - 1) / config.segmentBytes()) + 1;
   }
 
@@ -79,9 +79,10 @@ public final class SegmentPool {
     return reserved() + config.segmentsPreallocated();
   }
 
-  /// A journal of one segment is new or hardly used: one segment beyond the reserve is enough.
+  /// One segment beyond the reserve is enough for a journal of one segment, which is new or hardly
+  /// used, and while a store needs the space.
   private int wanted(long usedBytes) {
-    return usedBytes <= config.segmentBytes() ? reserved() + 1 : target();
+    return usedBytes <= config.segmentBytes() || !spareKept ? reserved() + 1 : target();
   }
 
   /// Whether the next segment is there, or can be made in time.
@@ -107,8 +108,11 @@ public final class SegmentPool {
       taskUnderWay = true;
       return new Task.Create(firstUnusedSlot());
     }
-    boolean mayKeep = spareKept && usedBytes + freeBytes <= config.releaseBytes();
-    if (free.size() > target() + SURPLUS && !mayKeep) {
+    boolean isSurplus =
+        spareKept
+            ? free.size() > target() + SURPLUS && usedBytes + freeBytes > config.releaseBytes()
+            : free.size() > wanted(usedBytes);
+    if (isSurplus) {
       taskUnderWay = true;
       return new Task.Delete(take());
     }

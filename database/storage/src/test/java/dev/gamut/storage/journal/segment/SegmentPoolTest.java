@@ -29,6 +29,6 @@ final class SegmentPoolTest {
       deleted++;
     }
     assertEquals(SEGMENTS - deleted, supply.count());
-    assertEquals(supply.target() + 2, supply.count());
+    assertEquals(supply.reserved() + 1, supply.count());
   }
 }
