@@ -168,7 +168,7 @@ public final class Node {
     public void tellAlive() {
       int pressure = shards.first().load().backpressure().pressure().percent();
       int flags =
-          (isStopping ? StorePressure.STOPPING : 0)
+          (isStopping || mode.current() == Mode.LOST ? StorePressure.STOPPING : 0)
               | (mode.current().isReadOnly() ? StorePressure.READ_ONLY : 0);
       for (Member member : catalog.get().members()) {
         if (!member.id().equals(self)) {
@@ -198,6 +198,10 @@ public final class Node {
     clocks.runMaintenance();
     registry.copies().runMaintenance();
     registry.memberCheck().runMaintenance();
+    if (mode.current() == Mode.LOST) {
+      // Its replicas vote until they are replaced, but as leaders they would serve nobody.
+      shards.forEach(shard -> resignLeadership(shard.index()));
+    }
     liveness.runMaintenance(catalog.get());
     registry.rebalance();
   }

@@ -20,7 +20,7 @@ public final class StorePressure {
   /// The partition id under which reports are sent.
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 8);
 
-  /// The flag of a node that is shutting down.
+  /// The flag of a node that is shutting down or was declared lost.
   public static final int STOPPING = 1;
 
   /// The flag of a node whose disk is full or unwritable.

@@ -1,6 +1,7 @@
 package dev.gamut.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
@@ -9,6 +10,7 @@ import dev.gamut.model.Member;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -16,6 +18,7 @@ import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,24 +31,7 @@ final class ReturningLostNodeTest {
   @CsvSource({"4, false", "4, true", "6, false", "6, true"})
   void itServesNothingUntilTheDeclarationIsCanceled(int nodes, boolean isPaused) {
     SimulatedWorld world = new SimulatedWorld(5, FaultMix.quiet());
-    RunParameters shape =
-        new RunParameters(
-            nodes,
-            1,
-            1,
-            1,
-            1,
-            1,
-            1,
-            3,
-            StrategyKind.CONSENSUS,
-            PartitionBy.HASH,
-            Quorums.NONE,
-            false,
-            false);
-    SimulatedCluster cluster = new SimulatedCluster(world, shape, (_, _, _) -> {});
-    cluster.start();
-    world.runFor(5 * SECOND);
+    SimulatedCluster cluster = started(world, nodes);
     NodeId lost = new NodeId(nodes);
     SimulatedMachine machine = cluster.machines().getLast();
     List<SimulatedMachine> others = cluster.machines().subList(0, nodes - 1);
@@ -70,6 +56,55 @@ final class ReturningLostNodeTest {
     set(client, lost, Member.State.JOINING);
     world.runFor(10 * SECOND);
     assertEquals("serving", Objects.requireNonNull(cluster.node(lost)).mode());
+  }
+
+  /// The node still votes in the partitions that wait for their move, and is the preferred leader
+  /// of some.
+  @Test
+  void itLeadsNoPartitionWhileItsReplicasAreReplaced() {
+    SimulatedWorld world = new SimulatedWorld(5, FaultMix.quiet());
+    SimulatedCluster cluster = started(world, 4);
+    NodeId lost = new NodeId(4);
+    SimulatedMachine machine = cluster.machines().getLast();
+    NodeClient client = new NodeClient(world, machine, cluster.addresses());
+
+    TableSpec table = TableSpec.consensus("t").withReplicas(3).withPartitions(48);
+    client.await(new Call.CreateTable(table, 10 * SECOND), reply -> reply instanceof Reply.Changed);
+    world.runFor(5 * SECOND);
+
+    var cut = world.network().partition(List.of(machine), cluster.machines().subList(0, 3));
+    world.runFor(5 * SECOND);
+    set(client, lost, Member.State.LOST);
+    world.network().mend(cut);
+    world.runFor(20 * SECOND);
+
+    assertEquals("declared lost", Objects.requireNonNull(cluster.node(lost)).mode());
+    assertEquals(0, Objects.requireNonNull(cluster.node(lost)).leading());
+    assertTrue(
+        cluster.latest().partitions().values().stream()
+            .noneMatch(partition -> partition.replicas().contains(lost)));
+  }
+
+  private static SimulatedCluster started(SimulatedWorld world, int nodes) {
+    RunParameters shape =
+        new RunParameters(
+            nodes,
+            1,
+            1,
+            1,
+            1,
+            1,
+            1,
+            3,
+            StrategyKind.CONSENSUS,
+            PartitionBy.HASH,
+            Quorums.NONE,
+            false,
+            false);
+    SimulatedCluster cluster = new SimulatedCluster(world, shape, (_, _, _) -> {});
+    cluster.start();
+    world.runFor(5 * SECOND);
+    return cluster;
   }
 
   private static void set(NodeClient client, NodeId node, Member.State state) {
