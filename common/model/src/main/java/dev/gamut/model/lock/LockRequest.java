@@ -21,7 +21,9 @@ public sealed interface LockRequest {
   /// Notes what is left of a lease, for whoever leads next; 0 ends the claim. Only leaders ask it.
   record NoteLease(ClaimId claim, long leftMillis) implements Change {}
 
-  /// Keeps a claim alive.
+  /// Keeps a claim alive. Only one renewal of a claim waits at a time. A waiting renewal that
+  /// another displaces is answered with `WAITING` and a view of the lock; one whose time is up gets
+  /// no view. Nodes of release 0.4.0 send no view in either case.
   ///
   /// @param waitMillis for so long the answer may wait until the claim holds the lock
   record Renew(ClaimId claim, int waitMillis) implements LockRequest {}

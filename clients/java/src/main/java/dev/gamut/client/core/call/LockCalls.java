@@ -3,6 +3,7 @@ package dev.gamut.client.core.call;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
+import dev.gamut.channel.TimedTask;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.ReadTerms;
@@ -20,6 +21,7 @@ import dev.gamut.model.lock.LockRequest;
 import dev.gamut.model.lock.LockView;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.List;
@@ -141,7 +143,7 @@ final class LockCalls {
   }
 
   /// One claim on its way to its lock.
-  private final class Acquisition {
+  private final class Acquisition extends TimedTask {
     private final Asked asked;
     private final TableView table;
     private final Claim claim;
@@ -156,7 +158,14 @@ final class LockCalls {
     /// What was said last of who holds the lock instead.
     private @Nullable LockView others;
 
+    /// For how long the leader was asked to delay its answer to that question.
+    private long pollMillis;
+
     private boolean hasAskedAfterLateAnswer;
+
+    /// Whether another request waits with the same claim, because a gateway's caller repeated its
+    /// request. Neither knows which of them the caller still listens to.
+    private boolean isShared;
 
     Acquisition(Asked asked, TableView table, LockCall.Acquire acquire) {
       this.asked = asked;
@@ -193,25 +202,47 @@ final class LockCalls {
         case BUSY, GONE -> asked.answer(reply);
         case WAITING -> {
           others = answer.lock() == null ? others : answer.lock();
-          long left = waits ? (untilNanos - dispatcher.now()) / MILLI : 0;
-          if (left > 0) {
-            renew(Math.min(Math.min(POLL_MILLIS_MAX, claim.leaseMillis() / 3), left));
-          } else if (!hasAskedAfterLateAnswer
-              && dispatcher.now() - questionNanos > 2 * POLL_MILLIS_MAX * MILLI) {
-            // A gateway may have been paused, while its caller got the lock through another node
-            // with the same claim. A release would take the lock from it.
-            hasAskedAfterLateAnswer = true;
-            renew(0);
+          isShared |=
+              pollMillis > 0 && answer.lock() != null && dispatcher.api() == ClientApi.GATEWAY;
+          if (dispatcher.now() - questionNanos < pollMillis * MILLI / 2) {
+            // Two requests with one claim would otherwise displace each other without a pause.
+            dispatcher.queue().set(this, questionNanos + pollMillis * MILLI);
           } else {
-            giveUp();
+            waitOrGiveUp();
           }
         }
         case RELEASED -> throw Invariant.unreachable("an answer to a release: " + answer);
       }
     }
 
+    @Override
+    public void fire(long nowNanos) {
+      dispatcher.steps().run(asked.done(), this::waitOrGiveUp);
+    }
+
+    @Override
+    public void abandon() {
+      asked.answer(Reply.Failed.of(Failure.Reason.CLOSED, "the client is closed"));
+    }
+
+    private void waitOrGiveUp() {
+      long left = waits ? (untilNanos - dispatcher.now()) / MILLI : 0;
+      if (left > 0) {
+        renew(Math.min(Math.min(POLL_MILLIS_MAX, claim.leaseMillis() / 3), left));
+      } else if (!hasAskedAfterLateAnswer
+          && dispatcher.now() - questionNanos > 2 * POLL_MILLIS_MAX * MILLI) {
+        // A gateway may have been paused, while its caller got the lock through another node with
+        // the same claim. A release would take the lock from it.
+        hasAskedAfterLateAnswer = true;
+        renew(0);
+      } else {
+        giveUp();
+      }
+    }
+
     /// The answer may come a little after the time is up, and is wanted still.
     private void renew(long waitMillis) {
+      pollMillis = waitMillis;
       long soon = dispatcher.now() + (waitMillis + POLL_MILLIS_MAX) * MILLI;
       ask(
           new LockRequest.Renew(claim.id(), (int) waitMillis),
@@ -222,6 +253,11 @@ final class LockCalls {
     private void giveUp() {
       Reply busy =
           new Reply.LockIs(new LockAnswer(LockAnswer.State.BUSY, 0, others), dispatcher.now());
+      if (isShared) {
+        // The other request may get the lock just before a release. The lease ends the claim.
+        asked.answer(busy);
+        return;
+      }
       long deadline = dispatcher.now() + GIVE_UP_NANOS;
       LockCalls.this.ask(
           new Asked(asked.call(), null, deadline, null, unused -> asked.answer(busy)),

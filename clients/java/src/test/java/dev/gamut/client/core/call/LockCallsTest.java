@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.Defects;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.lock.Claim;
@@ -13,11 +15,14 @@ import dev.gamut.model.lock.LockRequest;
 import dev.gamut.model.lock.LockView;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import dev.gamut.world.BatonSteps;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -147,6 +152,59 @@ final class LockCallsTest {
             .filter(each -> !(each instanceof LockRequest.Acquire))
             .toList();
     assertEquals(List.of(new LockRequest.Renew(another().id(), 0)), next);
+  }
+
+  /// Another request with the same claim has displaced the renewal.
+  @Test
+  void aRenewalThatIsAnsweredEarlyIsRepeatedAfterAPause() {
+    answer(LockAnswer.of(LockAnswer.State.WAITING));
+    cluster.world.runMillis(LEASE_MILLIS / 3 - 10);
+    assertTrue(leader().unanswered.isEmpty(), "renewed without a pause");
+    cluster.world.runMillis(10);
+    assertInstanceOf(LockRequest.Renew.class, request());
+  }
+
+  @Test
+  void closingTheClientEndsAWaitThatPauses() {
+    answer(LockAnswer.of(LockAnswer.State.WAITING));
+    cluster.core.close();
+    assertInstanceOf(Reply.Failed.class, cluster.onlyReply());
+  }
+
+  /// The other request may be granted the lock just before the release.
+  @Test
+  void aGatewayDoesNotReleaseAClaimForWhichAnotherRequestWaits() {
+    waitAtGateway(new LockView("backup", 1, List.of(), List.of(), 1));
+    assertTrue(leader().unanswered.isEmpty(), "the claim is released");
+    Reply.LockIs reply = assertInstanceOf(Reply.LockIs.class, cluster.onlyReply());
+    assertEquals(LockAnswer.State.BUSY, reply.answer().state());
+  }
+
+  @Test
+  void aGatewayReleasesAClaimForWhichNoOtherRequestWaits() {
+    waitAtGateway(null);
+    assertInstanceOf(LockRequest.Release.class, request());
+  }
+
+  /// Waits to the end, with one renewal that is answered with `renewed`.
+  private void waitAtGateway(@Nullable LockView renewed) {
+    answer(LockAnswer.held(7));
+    ToyWorld world = cluster.world;
+    cluster.core =
+        new ClientCore(
+            new ClientCore.Dependencies(
+                world, world, world.entropy, world, new BatonSteps(), unused -> {}),
+            ClientConfig.of(List.of("n1:7400")),
+            ClientApi.GATEWAY,
+            Defects.ESCAPE);
+    cluster.warm();
+    cluster.replies.clear();
+    cluster.submit(new LockCall.Acquire(another(), 100 * ToyWorld.MILLI, ToyCluster.SECOND));
+    world.runMillis(1);
+    LockView lock = new LockView("backup", 1, List.of(), List.of(), 1);
+    answer(new LockAnswer(LockAnswer.State.WAITING, 0, lock));
+    world.runMillis(100);
+    answer(new LockAnswer(LockAnswer.State.WAITING, 0, renewed));
   }
 
   /// It is made by a write, whose name does not last so long.

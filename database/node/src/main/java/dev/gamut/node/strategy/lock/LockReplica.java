@@ -176,7 +176,11 @@ public final class LockReplica extends WrappedReplica {
       Result stands = new Result.LockResult(claim.answer());
       call.answer(views.explain(stands, claim.claim, now), null);
     } else {
-      parked.park(renew.claim(), call, now + renew.waitMillis() * 1_000_000L);
+      NodeCall displaced = parked.park(renew.claim(), call, now + renew.waitMillis() * 1_000_000L);
+      if (displaced != null) {
+        // Unlike the answer at the end of a wait, this one shows the lock: see LockRequest.Renew.
+        displaced.answer(views.explain(ParkedCalls.stillWaiting(), claim.claim, now), null);
+      }
       schedule();
     }
   }
@@ -310,11 +314,10 @@ public final class LockReplica extends WrappedReplica {
 
     private record Parked(NodeCall call, long untilNanos) {}
 
-    void park(ClaimId claim, NodeCall call, long untilNanos) {
+    /// Returns the claim's call that was parked until now, which the caller must answer.
+    @Nullable NodeCall park(ClaimId claim, NodeCall call, long untilNanos) {
       Parked before = calls.put(claim, new Parked(call, untilNanos));
-      if (before != null) {
-        before.call.answer(stillWaiting(), null);
-      }
+      return before == null ? null : before.call;
     }
 
     /// The claim has changed, or is gone.

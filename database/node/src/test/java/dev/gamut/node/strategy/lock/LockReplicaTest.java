@@ -116,6 +116,18 @@ final class LockReplicaTest {
   }
 
   @Test
+  void onlyADisplacedRenewalIsAnsweredWithAViewOfTheLock() {
+    LockRequest renew = new LockRequest.Renew(new ClaimId(0, 2), 100);
+    List<Result> displaced = ask(renew);
+    List<Result> timedOut = ask(renew);
+    log.applyAll();
+    assertEquals(LockAnswer.State.WAITING, answer(displaced).state());
+    assertNotNull(answer(displaced).lock());
+    loop.pass(200 * MILLI);
+    assertEquals(LockAnswer.of(LockAnswer.State.WAITING), answer(timedOut));
+  }
+
+  @Test
   void aClaimWhoseEndIsOnItsWayIsNotKeptAlive() {
     assertLateRenewalIsRejected();
   }
