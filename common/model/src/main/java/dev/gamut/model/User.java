@@ -28,9 +28,12 @@ public record User(String name, Bytes digest, SortedMap<String, Right> rights, l
   /// In place of a table's name: the backup role, which reads all tables and the users.
   public static final String BACKUP_ROLE = "gamut.backup";
 
-  /// The error for a token that belongs to no user. Connectors recognize it by this text.
+  /// The part of [#INVALID_TOKEN] that every release sends. Connectors recognize the error by it.
+  public static final String INVALID_TOKEN_CAUSE = "it was deleted or replaced";
+
+  /// The error for a token that belongs to no user.
   public static final String INVALID_TOKEN =
-      "invalid token: it was deleted or replaced, or belongs to another cluster";
+      "invalid token: " + INVALID_TOKEN_CAUSE + ", or belongs to another cluster";
 
   public static final int DIGEST_SIZE = 32;
   private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_.@-]{0,63}");

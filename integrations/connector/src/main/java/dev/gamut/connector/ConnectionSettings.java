@@ -41,6 +41,12 @@ public record ConnectionSettings(String addresses, String credentials, String to
     return Gamut.connect(site.isEmpty() ? options : options.inSite(site));
   }
 
+  /// Returns whether the token comes from the credentials directory, so that a running client picks
+  /// up its replacement.
+  public boolean reloadsToken() {
+    return token.isEmpty();
+  }
+
   /// Omits the token.
   @Override
   public String toString() {

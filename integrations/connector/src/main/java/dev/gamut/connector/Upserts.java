@@ -45,6 +45,7 @@ public final class Upserts {
   private static final String LATE = "the time limit of the batch has passed";
 
   private final Table table;
+  private final boolean reloadsToken;
   private final LongSupplier remainingNanos;
 
   /// @param value [Value#TOMBSTONE] for a delete
@@ -59,9 +60,11 @@ public final class Upserts {
     }
   }
 
+  /// @param reloadsToken see [ConnectionSettings#reloadsToken]
   /// @param remainingNanos the time left for all writes. None is sent or retried after it, because
   ///   the caller's work may have passed to another process, whose newer values it would overwrite.
-  public Upserts(Table table, LongSupplier remainingNanos) {
+  public Upserts(Table table, boolean reloadsToken, LongSupplier remainingNanos) {
+    this.reloadsToken = reloadsToken;
     this.table = table;
     this.remainingNanos = remainingNanos;
   }
@@ -179,8 +182,8 @@ public final class Upserts {
   }
 
   /// Returns why a write must be retried, or null if it was applied or is invalid.
-  private static @Nullable String await(
-      CompletableFuture<WriteResult> write, Consumer<String> invalid) throws InterruptedException {
+  private @Nullable String await(CompletableFuture<WriteResult> write, Consumer<String> invalid)
+      throws InterruptedException {
     try {
       WriteResult result = write.get();
       return result.isApplied() ? null : "a write ended as " + result;
@@ -201,18 +204,21 @@ public final class Upserts {
     }
   }
 
-  private static String transientOrThrow(GamutException failure) {
-    if (!isTransient(failure)) {
+  private String transientOrThrow(GamutException failure) {
+    if (!isTransient(failure, reloadsToken)) {
       throw failure;
     }
     return String.valueOf(failure.getMessage());
   }
 
   /// Returns whether the same call may succeed later.
-  public static boolean isTransient(GamutException failure) {
+  ///
+  /// @param reloadsToken see [ConnectionSettings#reloadsToken]
+  public static boolean isTransient(GamutException failure, boolean reloadsToken) {
     if (failure instanceof GamutException.ForbiddenException) {
       // A rotation invalidates the token before its successor is in the credentials directory.
-      return String.valueOf(failure.getMessage()).contains(User.INVALID_TOKEN);
+      return reloadsToken
+          && String.valueOf(failure.getMessage()).contains(User.INVALID_TOKEN_CAUSE);
     }
     return failure.refusal().retry() == Refusal.Retry.LATER
         && !(failure instanceof GamutException.ClosedException)

@@ -50,12 +50,16 @@ class ConnectionConfig extends AbstractConfig {
   }
 
   final Gamut connect() {
+    return settings().connect();
+  }
+
+  final boolean reloadsToken() {
+    return settings().reloadsToken();
+  }
+
+  private ConnectionSettings settings() {
     return new ConnectionSettings(
-            getString(ADDRESSES),
-            getString(CREDENTIALS),
-            getPassword(TOKEN).value(),
-            getString(SITE))
-        .connect();
+        getString(ADDRESSES), getString(CREDENTIALS), getPassword(TOKEN).value(), getString(SITE));
   }
 
   /// Adds the problems that a check finds in the cluster to the errors of a valid configuration.

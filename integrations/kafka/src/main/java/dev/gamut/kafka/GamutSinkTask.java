@@ -155,7 +155,10 @@ public final class GamutSinkTask extends SinkTask {
 
   private void apply(String table, Batch batch, long endNanos) {
     try {
-      new Upserts(requireNonNull(gamut).table(table), () -> endNanos - clockNanos.getAsLong())
+      new Upserts(
+              requireNonNull(gamut).table(table),
+              requireNonNull(config).reloadsToken(),
+              () -> endNanos - clockNanos.getAsLong())
           .apply(batch.writes(), (index, fault) -> ended.put(batch.records().get(index), fault));
     } catch (Upserts.TimeoutException e) {
       throw new RetriableException(e.getMessage(), e);

@@ -47,8 +47,14 @@ final class PartitionReader {
 
   /// @param name the name under which the table is read, also after it has been replaced
   /// @param isExactlyOnce whether records and offsets are known to be committed together
+  /// @param reloadsToken whether the client picks up a replaced token
   record Partition(
-      String name, Table table, int number, boolean isExactlyOnce, OffsetStorageReader offsets) {
+      String name,
+      Table table,
+      int number,
+      boolean isExactlyOnce,
+      boolean reloadsToken,
+      OffsetStorageReader offsets) {
     boolean hasCommittedOffset() {
       return offsets.offset(Offset.sourcePartition(name, number)) != null;
     }
@@ -123,7 +129,7 @@ final class PartitionReader {
       return true;
     } catch (GamutException e) {
       snapshots.discard(snapshot);
-      TableFollower.awaitRecovery(partition.name(), e);
+      TableFollower.awaitRecovery(partition.name(), e, partition.reloadsToken());
       return false;
     }
   }
@@ -134,7 +140,7 @@ final class PartitionReader {
       publishChanges(Long.MAX_VALUE);
       return true;
     } catch (GamutException e) {
-      TableFollower.awaitRecovery(partition.name(), e);
+      TableFollower.awaitRecovery(partition.name(), e, partition.reloadsToken());
       return false;
     }
   }

@@ -81,7 +81,7 @@ final class TableFollower {
         TableLineage lineage = gamut.table(name).lineage();
         stage = lineage.newest().id().equals(finished) ? null : stage(lineage);
       } catch (GamutException e) {
-        awaitRecovery(name, e);
+        awaitRecovery(name, e, config.reloadsToken());
         continue;
       }
       if (stage != null && stage.table().isCut() && !stage.table().id().equals(finished)) {
@@ -92,8 +92,9 @@ final class TableFollower {
   }
 
   /// Logs a transient failure, and throws any other.
-  static void awaitRecovery(String table, GamutException failure) throws InterruptedException {
-    if (!Upserts.isTransient(failure)) {
+  static void awaitRecovery(String table, GamutException failure, boolean reloadsToken)
+      throws InterruptedException {
+    if (!Upserts.isTransient(failure, reloadsToken)) {
       throw explained(table, failure);
     }
     LOG.warn("cannot read table {} at present; retrying: {}", table, failure.getMessage());
@@ -211,7 +212,12 @@ final class TableFollower {
                 gamut,
                 snapshot,
                 new PartitionReader.Partition(
-                    name, table, partition, config.requiresExactlyOnce(), offsets),
+                    name,
+                    table,
+                    partition,
+                    config.requiresExactlyOnce(),
+                    config.reloadsToken(),
+                    offsets),
                 new Events(config, name, partition),
                 queue,
                 stage.offset(partition));

@@ -31,7 +31,10 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
   private record Writers(SourceOptions options, StructType schema) implements DataWriterFactory {
     @Override
     public DataWriter<InternalRow> createWriter(int partition, long task) {
-      return new Writer(new RowEncoder(options, schema), options.client().table(options.table()));
+      return new Writer(
+          new RowEncoder(options, schema),
+          options.client().table(options.table()),
+          options.connection().reloadsToken());
     }
   }
 
@@ -62,15 +65,17 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
   private static final class Writer implements DataWriter<InternalRow> {
     private final RowEncoder encoder;
     private final Table table;
+    private final boolean reloadsToken;
 
     /// Has only the last row of each key, so that a batch needs no consecutive round trips.
     private final Map<Key, Upserts.Write> batch = new LinkedHashMap<>();
 
     private long bytes;
 
-    Writer(RowEncoder encoder, Table table) {
+    Writer(RowEncoder encoder, Table table, boolean reloadsToken) {
       this.encoder = encoder;
       this.table = table;
+      this.reloadsToken = reloadsToken;
     }
 
     @Override
@@ -88,7 +93,7 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
       SortedMap<Integer, String> invalid = new TreeMap<>();
       long endNanos = System.nanoTime() + TIMEOUT.toNanos();
       try {
-        new Upserts(table, () -> endNanos - System.nanoTime())
+        new Upserts(table, reloadsToken, () -> endNanos - System.nanoTime())
             .apply(writes, (index, fault) -> fault.ifPresent(why -> invalid.put(index, why)));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
