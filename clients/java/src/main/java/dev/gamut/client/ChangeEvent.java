@@ -83,7 +83,8 @@ public final class ChangeEvent {
   }
 
   /// Returns the value before the change, or empty if the item did not exist. If the key had
-  /// siblings, this is the latest one; [#siblingsBefore] returns all of them.
+  /// siblings, this is the latest one; see [#siblingsBefore], which also describes when old values
+  /// are omitted.
   public Optional<Value> before() {
     Item before = change.before();
     return value(before == null ? null : before.latest());
@@ -121,7 +122,8 @@ public final class ChangeEvent {
     return new ReadResult(change.after(), null).siblings();
   }
 
-  /// Returns all values of the key before the change.
+  /// Returns the values of the key before the change. If the old and new siblings together reach
+  /// about 4 MiB, returns only the latest old value, or none if that is still too large.
   public List<Item.Sibling> siblingsBefore() {
     return new ReadResult(change.before(), null).siblings();
   }

@@ -369,8 +369,8 @@ public final class RequestRules {
         : Rejection.of(
             "writes with an operation id but no attempt age",
             "a counter write with an operation id must include the header"
-                + " Gamut-Attempt-Age-Millis: the time since the first attempt, or 0 for the"
-                + " first attempt");
+                + " Gamut-Attempt-Age-Millis: the time since the first attempt that may have been"
+                + " applied, or 0 if there is none");
   }
 
   private static @Nullable String counterUpdateFault(Kind kind) {

@@ -95,8 +95,11 @@ final class LeasedSnapshot {
       throw new IllegalStateException(
           Text.format(
               "the snapshot of table %s was released, because it was idle for %d seconds or %d"
-                  + " others were used since; call load() again, or raise snapshotIdleSeconds",
-              options.table(), options.snapshotIdleSeconds(), OPEN_MAX));
+                  + " others were used since; call load() again%s, or raise snapshotIdleSeconds",
+              options.table(),
+              options.snapshotIdleSeconds(),
+              OPEN_MAX,
+              options.snapshotName().isEmpty() ? "" : " with a new snapshot name"));
     }
     return snapshot;
   }
