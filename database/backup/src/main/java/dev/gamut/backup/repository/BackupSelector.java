@@ -301,6 +301,13 @@ public final class BackupSelector {
                   : "a restore point"));
     }
     String location = backups.storage().location();
+    if (head == null && clusters.size() == 1) {
+      return BackupException.refused(
+          "the target cluster has the UUID of the backups in "
+              + location
+              + ", but not their instance",
+          remedy.toString());
+    }
     return BackupException.refused(
         head == null
             ? Text.format("%s contains backups of %d clusters", location, clusters.size())

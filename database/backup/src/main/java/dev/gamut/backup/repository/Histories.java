@@ -22,7 +22,7 @@ record Histories(List<Saved> all, List<Archive> archives) {
   @Nullable Lineage head(List<Saved> candidates, @Nullable Lineage reader) throws IOException {
     if (reader != null
         && candidates.stream().map(Histories::writer).anyMatch(reader::isRelatedTo)) {
-      return reader;
+      return isContested(candidates, reader) ? null : reader;
     }
     if (candidates.isEmpty()) {
       return null;
@@ -35,6 +35,17 @@ record Histories(List<Saved> all, List<Archive> archives) {
       }
     }
     return newest;
+  }
+
+  /// Returns whether the reader is related only to backups without an instance, which another
+  /// cluster continues as well. The reader may then have been rebuilt with that cluster's UUID.
+  private static boolean isContested(List<Saved> candidates, Lineage reader) {
+    List<Lineage> writers = candidates.stream().map(Histories::writer).distinct().toList();
+    List<Lineage> related = writers.stream().filter(reader::isRelatedTo).toList();
+    return related.stream().allMatch(each -> each.instance().isEmpty())
+        && writers.stream()
+            .anyMatch(
+                each -> !related.contains(each) && related.stream().anyMatch(each::continues));
   }
 
   private boolean supersedes(Lineage successor, Lineage other) throws IOException {

@@ -142,6 +142,33 @@ final class BackupSelectorTest {
   }
 
   @Test
+  void aRebuiltClusterDoesNotPreferTheBackupsFromBeforeTheLostOneHadAnInstance()
+      throws IOException {
+    Lineage withoutInstance = new Lineage("a", "", List.of());
+    List<String> orders = List.of("orders");
+    String old = repository.backUp(withoutInstance, "orders=1");
+    assertEquals(old, selector.forTables(orders, TestRepository.CLUSTER).id());
+    String newest = repository.backUp("orders=2");
+    for (Lineage rebuilt : List.of(withoutInstance, new Lineage("a", "3", List.of()))) {
+      BackupException failure =
+          assertThrows(BackupException.class, () -> selector.forTables(orders, rebuilt));
+      assertTrue(failure.text().contains("not their instance"), failure.text());
+      assertTrue(failure.remedy().contains(newest), failure.remedy());
+      assertEquals(old, selector(old, Incomplete.REJECT).forTables(orders, rebuilt).id());
+    }
+    assertEquals(newest, selector.forTables(orders, TestRepository.CLUSTER).id());
+  }
+
+  /// The backup without an instance may be that of a rebuilt, nearly empty cluster.
+  @Test
+  void theUserChoosesWhileABackupWithoutAnInstanceFollowsThoseWithOne() throws IOException {
+    repository.backUp("stock=1");
+    repository.backUp(new Lineage("a", "", List.of()), "stock=");
+    assertThrows(BackupException.class, selector::forCluster);
+    assertEquals(repository.backUp("stock=2"), selector.forCluster().id());
+  }
+
+  @Test
   void anUnreadableManifestHidesOnlyItsOwnBackup() throws IOException {
     String old = Layout.manifest(repository.backUp("stock=1"));
     String newest = repository.backUp("stock=2");
