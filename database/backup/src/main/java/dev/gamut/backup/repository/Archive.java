@@ -193,6 +193,13 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
     return base;
   }
 
+  /// Returns the id of the last point up to a time, if a table can be restored completely to it.
+  @Nullable String completePoint(long millis, TableBackup table) throws IOException {
+    RestorePoint point = lastIntactBefore(millis + 1);
+    TableBackup complete = point == null ? null : in(point.manifest(), table);
+    return point != null && complete != null && hasBase(point, complete) ? point.id() : null;
+  }
+
   /// Returns the complete table in a backup that has the id of the given one, or null.
   private static @Nullable TableBackup in(Manifest backup, TableBackup table) {
     return backup.tables().stream()

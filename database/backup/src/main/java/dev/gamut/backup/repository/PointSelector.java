@@ -280,17 +280,25 @@ final class PointSelector {
       if (names(point).contains(table.name()) && (isBehind || !hasBase)) {
         long until = found.archive().completeUntil(point, table);
         String backup = laterBackup(found, table.name(), until);
-        hasAlternative |= backup != null;
+        String earlier = hasBase ? null : found.archive().completePoint(until, table);
+        hasAlternative |= backup != null || earlier != null;
         if (hasBase || backup != null) {
           stale.add(describeStale(table.name(), until, backup));
+        }
+        if (earlier != null) {
+          stale.add(
+              Text.format(
+                  "table %s: its archived changes are interrupted; restore point %s is the last"
+                      + " that has it completely",
+                  table.name(), earlier));
         }
       }
     }
     if (hasAlternative && !isNamed) {
       throw BackupException.refused(
           Text.format("restore point %s is incomplete: %s", point.id(), String.join("; ", stale)),
-          "Specify the restore point or the backup by its id. To combine them, restore the point,"
-              + " and then those tables from the backup with --replace.");
+          "Specify a restore point or backup by its id. To combine them, restore this point, and"
+              + " then those tables from the other id, with --replace if they exist.");
     }
     missing.addAll(stale);
     return new Selection(point.id(), manifest, missing, found.skipped(), point.startedMillis());

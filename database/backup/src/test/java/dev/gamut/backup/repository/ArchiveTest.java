@@ -123,6 +123,28 @@ final class ArchiveTest {
   }
 
   @Test
+  void theUserChoosesBetweenAPointWithoutATableAndTheLastOneThatHasIt() throws IOException {
+    TestArchive two = new TestArchive();
+    two.hasSecondTable = true;
+    two.point(0);
+    var _ = two.base(5);
+    two.point(10);
+    two.point(20);
+    String complete = two.points.getLast().id();
+    two.loseChanges();
+    two.point(30);
+    two.point(40);
+    String last = two.points.getLast().id();
+    BackupSelector newest = new BackupSelector(two.backups, null, Incomplete.ALLOW);
+    String text = assertThrows(BackupException.class, newest::forCluster).text();
+    assertTrue(text.contains(complete) && text.contains(last), text);
+    assertEquals(last, newest.forTables(List.of("u"), null).id());
+    List<String> missing =
+        new BackupSelector(two.backups, last, Incomplete.ALLOW).forCluster().missing();
+    assertTrue(missing.toString().contains(complete), missing::toString);
+  }
+
+  @Test
   void aPartialBackupDoesNotCompeteWithALaterPointOfAConsensusTable() throws IOException {
     archive.point(40, "p1 has no majority");
     archive.repository.advance(Duration.ofSeconds(44));

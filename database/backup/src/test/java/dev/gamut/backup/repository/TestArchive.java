@@ -31,6 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class TestArchive {
   private static final long START_MILLIS = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
   private static final int TABLE = 7;
+  private static final int SECOND_TABLE = 6;
 
   public final TestRepository repository;
   final Backups backups;
@@ -40,6 +41,9 @@ public final class TestArchive {
   private final TreeMap<Bytes, String> items = new TreeMap<>();
   private final List<String> changes = new ArrayList<>();
   private long since;
+
+  /// Whether there is also an empty table, `u`, which loses no changes.
+  boolean hasSecondTable;
 
   public TestArchive() {
     this(TableSpec.consensus("t"));
@@ -108,7 +112,7 @@ public final class TestArchive {
             manifest(seconds, List.of(), List.of(reasons), chunks),
             millis(seconds) - 1,
             points.isEmpty() ? null : points.getLast(),
-            Map.of(TABLE, since)));
+            hasSecondTable ? Map.of(TABLE, since, SECOND_TABLE, millis(0)) : Map.of(TABLE, since)));
   }
 
   /// Adds a base backup that follows the last point, and returns its id.
@@ -131,7 +135,11 @@ public final class TestArchive {
           manifest
               .with(tables)
               .with(
-                  new Manifest.ArchiveLink(points.getLast().id(), Map.of(TABLE, millis(seconds)))));
+                  new Manifest.ArchiveLink(
+                      points.getLast().id(),
+                      hasSecondTable
+                          ? Map.of(TABLE, millis(seconds), SECOND_TABLE, millis(seconds))
+                          : Map.of(TABLE, millis(seconds)))));
     }
   }
 
@@ -140,6 +148,9 @@ public final class TestArchive {
     TableBackup table =
         new TableBackup(spec, List.of(), List.of(), reasons, null, SavedFences.NONE)
             .with(regions, List.of(), new Tracking(TABLE, Map.of(), 0, chunks));
+    TableBackup second =
+        new TableBackup(spec.named("u"), List.of(), List.of(), List.of(), null, SavedFences.NONE)
+            .with(List.of(), List.of(), new Tracking(SECOND_TABLE, Map.of(), 0, List.of()));
     return new Manifest(
         lineage,
         "0.5.0",
@@ -147,7 +158,7 @@ public final class TestArchive {
         true,
         new Manifest.Numbers(TABLE, 1),
         List.of(),
-        List.of(table),
+        hasSecondTable ? List.of(table, second) : List.of(table),
         List.of(),
         List.of());
   }
