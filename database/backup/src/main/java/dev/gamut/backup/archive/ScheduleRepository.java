@@ -108,8 +108,16 @@ final class ScheduleRepository implements AutoCloseable {
 
   /// Returns whether a backup before a time may have been replaced by another one before it.
   boolean hasExpired(long horizonMillis) {
-    return outlines.values().stream().filter(each -> each.manifest().cut() <= horizonMillis).count()
-        > 1;
+    return countUntil(horizonMillis) > 1;
+  }
+
+  /// Returns whether a prune may have deleted manifests already, and so have left their chunks.
+  boolean mayHaveBeenPruned(long horizonMillis) {
+    return countUntil(horizonMillis) > 0;
+  }
+
+  private long countUntil(long millis) {
+    return outlines.values().stream().filter(each -> each.manifest().cut() <= millis).count();
   }
 
   /// Returns whether the given restore points exist, as far as they follow the last base backup.

@@ -79,6 +79,7 @@ public final class ScheduleRun {
 
   private List<Integer> withoutBase = List.of();
   private long prunedAfterMillis = -1;
+  private boolean hasPruned;
   private long lastBackupMillis;
 
   private ScheduleRun(
@@ -160,7 +161,7 @@ public final class ScheduleRun {
       }
       long horizon = host.millis() - schedule.keepMillis();
       repository.refresh();
-      if (!repository.hasExpired(horizon)) {
+      if (!repository.mayHaveBeenPruned(horizon)) {
         throw failure;
       }
       try (BackupWorker worker = new BackupWorker(host, schedule, "")) {
@@ -288,14 +289,15 @@ public final class ScheduleRun {
       worker.backUp(new Owner(), needsFirstBase);
     }
     long horizon = host.millis() - schedule.keepMillis();
-
-    boolean isPruneDue =
-        schedule.keepMillis() > 0
-            && (lastBackupMillis != prunedAfterMillis || worker.hasPruneFailed());
-    if (isPruneDue
-        && repository.hasExpired(horizon)
+    boolean isPruneDue = lastBackupMillis != prunedAfterMillis && repository.hasExpired(horizon);
+    // A prune that stopped early, also in an earlier run, leaves chunks without expired manifests.
+    boolean mayBeUnfinished =
+        (!hasPruned || worker.hasPruneFailed()) && repository.mayHaveBeenPruned(horizon);
+    if (schedule.keepMillis() > 0
+        && (isPruneDue || mayBeUnfinished)
         && worker.prune(Retention.Policy.since(horizon, lineage))) {
-      prunedAfterMillis = lastBackupMillis;
+      hasPruned = true;
+      prunedAfterMillis = isPruneDue ? lastBackupMillis : prunedAfterMillis;
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.gamut.cli.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.ClusterClient;
@@ -8,6 +9,7 @@ import dev.gamut.backup.archive.ScheduleHost;
 import dev.gamut.backup.archive.ScheduleRun;
 import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.Layout;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.Run;
 import dev.gamut.client.EmbeddedConfig;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -231,8 +234,51 @@ final class ScheduleTest {
     }
   }
 
-  private record TestHost(ClusterClient client, LongSupplier clock, List<String> warnings)
+  @Test
+  void aScheduleDeletesTheChunksThatAnInterruptedPruneHasLeft() throws Exception {
+    String location = path("backups");
+    try (RestoreFixture fixture = new RestoreFixture(EmbeddedConfig.inMemory())) {
+      Table table = fixture.client().openTable(TableSpec.consensus("t").withPartitions(1));
+      table.put("a", "1");
+      String old = json(fixture, "backup", location).path("backup").asString();
+      table.put("a", "2");
+      fixture.run("backup", location);
+      Path chunk;
+      try (Backups backups = Backups.open(location, BackupStorage.Access.READ, null, _ -> {})) {
+        chunk = Path.of(location, backups.read(old).pieces().iterator().next().file());
+      }
+      Files.delete(Path.of(location, Layout.manifest(old)));
+      assertTrue(Files.exists(chunk));
+
+      ConnectionOptions connection =
+          CommandLine.populateCommand(
+              new ConnectionOptions(), "--server", fixture.cluster.addresses().getFirst());
+      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+      var host =
+          new TestHost(
+              new CommandClient(connection.open(), connection),
+              () -> System.currentTimeMillis() + 60_000,
+              new ArrayList<>(),
+              () ->
+                  (Files.exists(chunk) || hasLease(location)) && System.nanoTime() - deadline < 0);
+      ScheduleRun.run(
+          host, new BackupSchedule(1, location, 3_600_000, 10_000, false, ""), BackupState.NONE);
+      assertFalse(Files.exists(chunk), host.warnings()::toString);
+    }
+  }
+
+  private static boolean hasLease(String location) {
+    String[] leases = Path.of(location, Layout.LEASES).toFile().list();
+    return leases != null && leases.length > 0;
+  }
+
+  private record TestHost(
+      ClusterClient client, LongSupplier clock, List<String> warnings, BooleanSupplier runs)
       implements ScheduleHost {
+    TestHost(ClusterClient client, LongSupplier clock, List<String> warnings) {
+      this(client, clock, warnings, () -> true);
+    }
+
     @Override
     public String name() {
       return "n1";
@@ -245,7 +291,7 @@ final class ScheduleTest {
 
     @Override
     public boolean isCurrent() {
-      return true;
+      return runs.getAsBoolean();
     }
 
     @Override
