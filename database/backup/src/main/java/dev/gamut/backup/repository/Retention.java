@@ -5,6 +5,7 @@ import dev.gamut.backup.repository.Backups.Saved;
 import dev.gamut.backup.repository.Manifest.Piece;
 import dev.gamut.backup.repository.Manifest.Status;
 import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.backup.storage.Layout;
 import dev.gamut.base.Text;
 import dev.gamut.model.BackupStatus;
 import java.io.IOException;
@@ -119,18 +120,29 @@ public final class Retention {
 
   /// A copy that was started from the configuration of its original has the same UUID.
   private static void requireUnambiguous(String name, List<Saved> backups) {
-    List<String> named =
+    List<List<Saved>> named =
         Histories.byCluster(backups).stream()
-            .map(cluster -> Histories.writer(cluster.getLast()))
-            .filter(cluster -> cluster.isNamed(name))
-            .map(Lineage::describe)
+            .filter(cluster -> Histories.writer(cluster.getLast()).isNamed(name))
             .toList();
     if (named.size() > 1) {
       throw BackupException.refused(
           Text.format("%d clusters with backups have the id %s", named.size(), name),
           "Nothing was deleted. Specify the instance of one with --forget-cluster:\n  "
-              + String.join("\n  ", named));
+              + named.stream().map(Retention::describe).collect(Collectors.joining("\n  ")));
     }
+  }
+
+  private static String describe(List<Saved> cluster) {
+    Lineage writer = Histories.writer(cluster.getLast());
+    if (!writer.instance().isEmpty()) {
+      return writer.describe();
+    }
+    return writer.describe()
+        + " has no instance. To release its backups, delete these files and prune without"
+        + " --forget-cluster:"
+        + cluster.stream()
+            .map(each -> "\n    " + Layout.manifest(each.id()))
+            .collect(Collectors.joining());
   }
 
   /// Returns the clusters, by the names of their archives, whose history the owner does not have.

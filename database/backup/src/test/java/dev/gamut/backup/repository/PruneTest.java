@@ -102,6 +102,25 @@ final class PruneTest {
   }
 
   @Test
+  void anAmbiguousIdListsTheManifestsOfAClusterThatHasNoInstance() throws IOException {
+    Lineage original = new Lineage("a", "", List.of());
+    Lineage successor = repository.restored(repository.backUp(original, "stock=1"), "a");
+    String abandoned = repository.backUp(original, "stock=2");
+    String piece = repository.firstPiece(abandoned);
+    String newest = repository.backUp(successor, "stock=3");
+    BackupStorage storage = repository.backups.storage();
+    Retention.Policy byUuid = new Retention.Policy(1, Set.of(), Set.of("a"));
+    String remedy =
+        assertThrows(BackupException.class, () -> repository.prune(storage, byUuid)).remedy();
+    assertTrue(remedy.contains(Layout.manifest(abandoned)), remedy);
+    assertFalse(remedy.contains(newest), remedy);
+
+    storage.delete(Layout.manifest(abandoned));
+    assertKeeps(1, newest);
+    assertFalse(repository.files.containsKey(piece));
+  }
+
+  @Test
   void aRestoredClusterReplacesOnlyBackupsUpToTheOneThatItWasRestoredFrom() throws IOException {
     Lineage successor = repository.restored(repository.backUp("stock=1"), "b");
     assertKeeps(1, repository.backUp(successor, "stock=2"));
