@@ -77,13 +77,21 @@ final class GroupRun {
         endUndos(attempt);
         attempt.outputs.replaceAll(
             each ->
-                each instanceof Output.Replied(Task task, Resp reply, _) && reply.equals(CONTENDED)
+                each instanceof Output.Replied(Task task, Resp reply, _) && mustRetry(task, reply)
                     ? new Output.Replied(task, reply, true)
                     : each);
         return attempt;
       }
       state.waiters.rollBack();
     }
+  }
+
+  /// The later commands of a pipeline must not overtake one that its client has to send again.
+  private boolean mustRetry(Task task, Resp reply) {
+    return reply.equals(CONTENDED)
+        || (reply instanceof Resp.Fault(String error)
+            && error.startsWith("TRYAGAIN ")
+            && reply.equals(errors.get(task)));
   }
 
   private void endUndos(Attempt attempt) {

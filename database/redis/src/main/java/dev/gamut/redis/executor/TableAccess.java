@@ -268,7 +268,7 @@ final class TableAccess {
       if (range instanceof ScanRange.All
           && reply instanceof Reply.Failed(Failure failure)
           && failure.reason() == Failure.Reason.OVERLOADED) {
-        throw new AttemptAborted("cannot list keys: " + Resignation.of(reply).getMessage());
+        throw AttemptAborted.tryAgain("cannot list keys: " + Resignation.of(reply).getMessage());
       }
       if (!(reply instanceof Reply.Page page)) {
         throw unreadable(reply);

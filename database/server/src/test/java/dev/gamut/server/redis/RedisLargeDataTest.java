@@ -132,9 +132,20 @@ final class RedisLargeDataTest {
     turnScansOff();
     assertEquals(":400", client.ask("eval \"return #redis.call('hgetall', 'large:h')\" 0"));
     assertHas(
-        "-ERR the command was aborted without changes: it cannot list keys: the table rejects",
+        "-TRYAGAIN not executed: cannot list keys: the table rejects",
         client.ask("eval \"return redis.call('keys', '*')\" 0"));
     assertEquals("+OK", client.ask("set plain 1"));
+  }
+
+  @Test
+  void aPipelineDoesNotOvertakeAScriptThatMustBeRetried() throws IOException {
+    assertEquals("+OK", client.ask("set key old"));
+    turnScansOff();
+    try (RespClient other = node.connect()) {
+      assertHas("-TRYAGAIN", other.ask("eval \"return redis.call('keys', '*')\" 0\r\nset key new"));
+      assertHas("-TRYAGAIN", other.next());
+    }
+    assertEquals("\"old\"", client.ask("get key"));
   }
 
   @ParameterizedTest
