@@ -14,19 +14,21 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 
-/// A backup repository in memory, with a clock that only the test advances.
+/// A backup repository in memory, with a clock that only the test advances. Backups write to it
+/// from several threads.
 public final class TestRepository {
   public static final Lineage CLUSTER = new Lineage("a", "1", List.of());
 
-  public final TreeMap<String, byte[]> files = new TreeMap<>();
+  public final NavigableMap<String, byte[]> files = new ConcurrentSkipListMap<>();
   public final Backups backups = new Backups(storage((_, _) -> {}));
-  private final Map<String, Long> written = new HashMap<>();
+  private final Map<String, Long> written = new ConcurrentHashMap<>();
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
   final InstantSource clock = () -> now;
 
