@@ -22,9 +22,8 @@ import dev.gamut.real.network.SiteLinks;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.storage.journal.segment.JournalConfig;
+import dev.gamut.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,18 +67,10 @@ final class DamagedStoreTest {
   }
 
   private static List<MemberAddress> members() throws IOException {
-    List<ServerSocket> sockets = new ArrayList<>();
     List<MemberAddress> members = new ArrayList<>();
     for (int i = 1; i <= NODES; i++) {
-      ServerSocket frames = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      ServerSocket http = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      sockets.addAll(List.of(frames, http));
       members.add(
-          new MemberAddress(
-              new NodeId(i), "127.0.0.1", frames.getLocalPort(), http.getLocalPort()));
-    }
-    for (ServerSocket socket : sockets) {
-      socket.close();
+          new MemberAddress(new NodeId(i), "127.0.0.1", FreePorts.next(), FreePorts.next()));
     }
     return members;
   }

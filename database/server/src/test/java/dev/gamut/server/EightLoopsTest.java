@@ -13,9 +13,8 @@ import dev.gamut.real.network.SiteLinks;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.storage.journal.segment.JournalConfig;
+import dev.gamut.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,11 +50,7 @@ final class EightLoopsTest {
   @TempDir private Path data = Path.of("replaced");
 
   private static MemberAddress freeAddress() throws IOException {
-    try (ServerSocket frames = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ServerSocket http = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return new MemberAddress(
-          new NodeId(1), "127.0.0.1", frames.getLocalPort(), http.getLocalPort());
-    }
+    return new MemberAddress(new NodeId(1), "127.0.0.1", FreePorts.next(), FreePorts.next());
   }
 
   /// Stores are flushed after each mebibyte, so some writes are only in the journal at a restart.

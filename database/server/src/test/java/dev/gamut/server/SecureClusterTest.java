@@ -24,11 +24,10 @@ import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.TlsConfig;
 import dev.gamut.storage.journal.segment.JournalConfig;
+import dev.gamut.testing.FreePorts;
 import dev.gamut.testing.TestCertificates;
 import dev.gamut.wire.CatalogChange;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -78,17 +77,9 @@ final class SecureClusterTest {
   @BeforeEach
   void prepare() throws IOException {
     authority = new TestCertificates(folder.resolve("certificates"));
-    List<ServerSocket> taken = new ArrayList<>();
-    for (int i = 0; i < 2 * NODES; i++) {
-      taken.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-    }
-    for (int i = 0; i < NODES; i++) {
-      int frames = taken.get(2 * i).getLocalPort();
-      int http = taken.get(2 * i + 1).getLocalPort();
-      members.add(new MemberAddress(new NodeId(i + 1), "127.0.0.1", frames, http));
-    }
-    for (ServerSocket socket : taken) {
-      socket.close();
+    for (int i = 1; i <= NODES; i++) {
+      members.add(
+          new MemberAddress(new NodeId(i), "127.0.0.1", FreePorts.next(), FreePorts.next()));
     }
   }
 

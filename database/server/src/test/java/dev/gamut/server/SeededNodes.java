@@ -8,14 +8,12 @@ import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeConfigFile;
 import dev.gamut.server.config.NodeOptions;
 import dev.gamut.server.config.Setting;
+import dev.gamut.testing.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.net.BindException;
 import java.net.HttpURLConnection;
-import java.net.InetAddress;
 import java.net.Proxy;
-import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +27,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -37,15 +34,6 @@ import java.util.function.BooleanSupplier;
 final class SeededNodes implements AutoCloseable {
   private static final int COUNT = 4;
   private static final int PORTS_EACH = 3;
-
-  /// Below the ephemeral range, from which an outgoing connection could take a port before its
-  /// node.
-  private static final int FIRST_PORT = 30_000;
-
-  private static final int PORT_RANGE = 2_700;
-
-  /// Concurrent test processes start at different ports.
-  private static final AtomicLong NEXT_PORT = new AtomicLong(ProcessHandle.current().pid() * 397);
 
   private final Path folder;
   private final List<Integer> ports = new ArrayList<>();
@@ -57,16 +45,8 @@ final class SeededNodes implements AutoCloseable {
 
   SeededNodes(Path folder) throws IOException {
     this.folder = folder;
-    for (int tries = 0; ports.size() < COUNT * PORTS_EACH; tries++) {
-      if (tries == PORT_RANGE) {
-        throw new IOException("too few free ports from " + FIRST_PORT);
-      }
-      int port = FIRST_PORT + Math.floorMod(NEXT_PORT.getAndIncrement(), PORT_RANGE);
-      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        ports.add(socket.getLocalPort());
-      } catch (BindException _) {
-        // It is in use.
-      }
+    while (ports.size() < COUNT * PORTS_EACH) {
+      ports.add(FreePorts.next());
     }
   }
 

@@ -13,12 +13,11 @@ import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.TlsConfig;
 import dev.gamut.storage.journal.segment.JournalConfig;
+import dev.gamut.testing.FreePorts;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -52,12 +51,8 @@ record RealGateway(ServerNode node, HttpGateway http, String root, HttpClient cl
   }
 
   static RealGateway start(Path folder, @Nullable TlsConfig tls, int loops) throws IOException {
-    MemberAddress member;
-    try (ServerSocket frames = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ServerSocket http = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      member =
-          new MemberAddress(new NodeId(1), "127.0.0.1", frames.getLocalPort(), http.getLocalPort());
-    }
+    MemberAddress member =
+        new MemberAddress(new NodeId(1), "127.0.0.1", FreePorts.next(), FreePorts.next());
     NodeConfig config =
         new NodeConfig(
             7, member.id(), List.of(member), folder, loops, 128 * loops, null, PAGES, tls);

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.Text;
 import dev.gamut.server.BootstrapFile;
 import dev.gamut.server.Main;
+import dev.gamut.testing.FreePorts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ final class ConnectionLimitsTest {
 
   @Test
   void idleConnectionsLeaveTheJournalItsFiles(@TempDir Path folder) throws Exception {
-    List<Integer> ports = freePorts();
+    List<Integer> ports = List.of(FreePorts.next(), FreePorts.next(), FreePorts.next());
     Process node = start(folder, ports);
     List<Socket> idle = new ArrayList<>();
     try (RespClient _ = connect(node, ports.get(1));
@@ -61,14 +61,6 @@ final class ConnectionLimitsTest {
       for (Socket socket : idle) {
         socket.close();
       }
-    }
-  }
-
-  private static List<Integer> freePorts() throws IOException {
-    try (ServerSocket frames = new ServerSocket(0, 1, HOST);
-        ServerSocket http = new ServerSocket(0, 1, HOST);
-        ServerSocket redis = new ServerSocket(0, 1, HOST)) {
-      return List.of(frames.getLocalPort(), http.getLocalPort(), redis.getLocalPort());
     }
   }
 

@@ -13,9 +13,8 @@ import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.RedisConfig;
 import dev.gamut.storage.journal.segment.JournalConfig;
+import dev.gamut.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -42,13 +41,8 @@ record RealRedisNode(ServerNode node, RedisGateway redis, int port, Gamut gamut)
   }
 
   static RealRedisNode start(Path folder, int loops) throws IOException {
-    MemberAddress member;
-    try (ServerSocket frames = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      member =
-          new MemberAddress(
-              new NodeId(1), "127.0.0.1", frames.getLocalPort(), other.getLocalPort());
-    }
+    MemberAddress member =
+        new MemberAddress(new NodeId(1), "127.0.0.1", FreePorts.next(), FreePorts.next());
     NodeConfig config = new NodeConfig(7, member.id(), List.of(member), folder, loops, 128 * loops);
     BootstrapFile.allow(folder);
     ServerNode node =

@@ -9,9 +9,8 @@ import dev.gamut.base.Text;
 import dev.gamut.cli.certificate.NodeSockets;
 import dev.gamut.cli.local.Startup.Health;
 import dev.gamut.server.config.MemberAddress;
+import dev.gamut.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import org.junit.jupiter.api.Test;
 
 final class StartupTest {
@@ -38,12 +37,8 @@ final class StartupTest {
 
   @Test
   void aNodeThatServesAlreadyIsWaitedForBecauseOfItsHttpPort() throws IOException {
-    MemberAddress member;
-    try (ServerSocket frames = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ServerSocket http = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      member =
-          new MemberAddress(new NodeId(1), "127.0.0.1", frames.getLocalPort(), http.getLocalPort());
-    }
+    MemberAddress member =
+        new MemberAddress(new NodeId(1), "127.0.0.1", FreePorts.next(), FreePorts.next());
     Health health = Health.of(member, NodeSockets.PLAIN);
     assertEquals(
         "n1, whose HTTP port is not open yet; it last logged: mode-changed mode=serving",

@@ -80,7 +80,8 @@ final class UpCommandTest {
   @Test
   void aTakenPortIsNamedAndMakesNothing() throws IOException {
     folder = folder.resolve("fresh");
-    try (ServerSocket stranger = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+    int first = ScratchCluster.freePorts(2);
+    try (ServerSocket stranger = new ServerSocket(first, 1, InetAddress.getLoopbackAddress())) {
       String port = Integer.toString(stranger.getLocalPort());
       CommandException refused = refused("--nodes", "1", "--port", port);
       assertEquals(ExitCode.UNAVAILABLE, refused.exit());
