@@ -54,7 +54,7 @@ final class MemberCheck {
     this.fatal = fatal;
   }
 
-  /// @param listener hears whether this node was declared lost, whenever that changes
+  /// @param listener receives whether this node was declared lost, whenever that changes
   void tellLost(Consumer<Boolean> listener) {
     listeners.add(listener);
     if (isLost) {
@@ -63,7 +63,7 @@ final class MemberCheck {
   }
 
   /// Asks the others. The leader also tells lost nodes that run, because a learner that was paused
-  /// still believes that it has a leader.
+  /// still assumes that it has a leader.
   void runMaintenance() {
     if (standing(self) == GIVEN_UP) {
       declaredLost();

@@ -199,7 +199,7 @@ public final class Node {
     registry.copies().runMaintenance();
     registry.memberCheck().runMaintenance();
     if (mode.current() == Mode.LOST) {
-      // Its replicas vote until they are replaced, but as leaders they would serve nobody.
+      // Its replicas vote until they are replaced, but as leaders they would reject requests.
       shards.forEach(shard -> resignLeadership(shard.index()));
     }
     liveness.runMaintenance(catalog.get());
