@@ -12,17 +12,22 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What is to be known of a node beside that it runs: whether it joins or leaves, whether it is
 /// left to upgrade, and who sends it no requests.
 public record NodeNotes(ObservedCluster facts) {
-  /// In words, for the end of its row; nothing for a node like all others.
+  /// The node's membership state and release, to append to its row. Empty for an ordinary node.
   public String toText(NodeId node) {
-    return String.join("", of(node).stream().map(note -> ", " + note).toList());
+    return String.join("", membership(node).stream().map(note -> ", " + note).toList());
   }
 
   List<String> of(NodeId node) {
+    return Stream.concat(membership(node).stream(), activity(node).stream()).toList();
+  }
+
+  private List<String> membership(NodeId node) {
     List<String> notes = new ArrayList<>();
     Member member = member(node);
     if (member == null && facts.catalog() != null) {
@@ -34,6 +39,12 @@ public record NodeNotes(ObservedCluster facts) {
       Release release = release(node);
       notes.add(release == null ? "earlier release" : "release " + release);
     }
+    return notes;
+  }
+
+  /// Replica transfers and open circuit breakers, one line each. They are too long for the row.
+  public List<String> activity(NodeId node) {
+    List<String> notes = new ArrayList<>();
     long running = figure(node, NodeStatus.TRANSFERS_RUNNING);
     long waiting = figure(node, NodeStatus.TRANSFERS_WAITING);
     if (running + waiting > 0) {

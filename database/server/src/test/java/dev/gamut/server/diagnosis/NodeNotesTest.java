@@ -41,8 +41,8 @@ final class NodeNotesTest {
             NodeStatus.TRANSFERS_RUNNING_BYTES, 3L << 20,
             NodeStatus.TRANSFERS_WAITING, 5L);
     assertEquals(
-        ", receiving 2 replicas (" + Text.size(3 << 20) + " so far; 5 more waiting)",
-        notes(node(1, Member.State.ACTIVE, figures)).toText(new NodeId(1)));
+        List.of("receiving 2 replicas (" + Text.size(3 << 20) + " so far; 5 more waiting)"),
+        notes(node(1, Member.State.ACTIVE, figures)).activity(new NodeId(1)));
   }
 
   @Test
@@ -84,7 +84,9 @@ final class NodeNotesTest {
             node(1, Member.State.ACTIVE, Map.of("breaker_open_n2", 1L)),
             node(2, Member.State.DRAINING, Map.of()),
             node(3, Member.State.JOINING, Map.of("breaker_open_n2", 1L)));
-    assertEquals(", draining, avoided by n1, n3", notes.toText(new NodeId(2)));
+    assertEquals(List.of("draining", "avoided by n1, n3"), notes.of(new NodeId(2)));
+    assertEquals(", draining", notes.toText(new NodeId(2)));
+    assertEquals(List.of("avoided by n1, n3"), notes.activity(new NodeId(2)));
     assertEquals(", joining", notes.toText(new NodeId(3)));
     assertEquals(", no member", notes.toText(new NodeId(4)));
   }

@@ -347,6 +347,7 @@ public final class StatusCommand implements Callable<Integer> {
       int siteColumns = nodes.stream().mapToInt(node -> node.site().length()).max().orElse(0);
       for (NodeView node : nodes) {
         lines.add(node.toRow(now, facts.status(node.id()), siteColumns) + notes.toText(node.id()));
+        notes.activity(node.id()).forEach(note -> lines.add("    " + note));
       }
       if (all) {
         lines.add("cluster " + name + (folder == null ? "" : " in " + folder));
