@@ -14,6 +14,7 @@ import dev.gamut.backup.repository.Manifest.Validity;
 import dev.gamut.backup.repository.PieceWriter;
 import dev.gamut.backup.repository.RegionCutter;
 import dev.gamut.backup.repository.Tracking;
+import dev.gamut.backup.storage.Concurrently;
 import dev.gamut.base.NameSuggestions;
 import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.client.snapshot.ClusterSnapshot.ViewLostException;
@@ -59,8 +60,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// See `docs/internals/formats/backup.md`.
 public final class BackupRun {
-  /// Partitions that are read at a time: few, so that others hardly notice.
-  private static final int AT_A_TIME = 3;
+  /// The heap that a reader needs to compare a region with its earlier version and store it.
+  private static final int READER_BYTES = 20 << 20;
+
+  /// The partitions that are read at a time: few, to leave the cluster's capacity to its clients.
+  private static final int AT_A_TIME = Concurrently.fittingHeap(READER_BYTES, 3);
 
   private static final int ATTEMPTS_MAX = 10;
 

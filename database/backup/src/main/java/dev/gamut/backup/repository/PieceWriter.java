@@ -29,6 +29,10 @@ public final class PieceWriter {
 
   private static final int GZIP_TIME_OFFSET = 4;
 
+  /// Verifying a chunk takes its size twice: encrypted and decrypted.
+  private static final int VERIFIERS =
+      Concurrently.fittingHeap(2 * RegionCutter.BYTES_MAX, Concurrently.REQUESTS);
+
   /// How an existing piece is verified.
   public enum Verify {
     /// Read it and compare its SHA-256.
@@ -103,7 +107,8 @@ public final class PieceWriter {
     table.regions().forEach(region -> pieces.addAll(region.pieces()));
     table.tracking().changes().forEach(changes -> pieces.add(changes.piece()));
     return areListed(pieces)
-        && (how == Verify.size || !Concurrently.map(pieces, this::isIntact).contains(false));
+        && (how == Verify.size
+            || !Concurrently.map(pieces, VERIFIERS, this::isIntact).contains(false));
   }
 
   /// Stores consecutive lines.
@@ -163,7 +168,8 @@ public final class PieceWriter {
   /// Adds a piece with the changes to a region. Returns null if it has to be rewritten instead.
   private @Nullable List<Piece> extend(Region known, List<String> lines, int bytes)
       throws IOException {
-    if (known.pieces().size() >= PIECES_MAX) {
+    // Release 0.4.0 wrote regions that are too large to read in a small node.
+    if (known.pieces().size() >= PIECES_MAX || known.bytes() > bytes + RegionCutter.BYTES_MAX / 2) {
       return null;
     }
     List<String> before;

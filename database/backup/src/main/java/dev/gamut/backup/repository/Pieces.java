@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class Pieces {
   private static final Pattern KEEP_OR_DROP = Pattern.compile("[=-][0-9]{1,9}");
 
-  /// The largest decompressed piece. Every release ends a region after 16 Mi characters (at most 48
+  /// The largest decompressed piece. Release 0.4.0 ends a region after 16 Mi characters (at most 48
   /// MiB), plus one item of a few MiB before escaping; a delta is smaller than its region.
   static final int TEXT_BYTES_MAX = 128 << 20;
 
@@ -138,9 +138,14 @@ public final class Pieces {
   }
 
   static byte[] join(List<String> lines) {
-    StringBuilder text = new StringBuilder();
-    lines.forEach(line -> text.append(line).append('\n'));
-    return text.toString().getBytes(StandardCharsets.UTF_8);
+    ByteBuffer text =
+        ByteBuffer.allocate(lines.stream().mapToInt(line -> utf8Length(line) + 1).sum());
+    lines.forEach(line -> text.put(line.getBytes(StandardCharsets.UTF_8)).put((byte) '\n'));
+    return text.array();
+  }
+
+  static int utf8Length(String line) {
+    return line.getBytes(StandardCharsets.UTF_8).length;
   }
 
   /// What turns some lines into others, which have most of them, in the same order.

@@ -15,7 +15,13 @@ import java.util.Map;
 public final class RegionCutter {
   private static final long BYTES = 2 << 20;
   private static final long BYTES_MIN = 256 << 10;
-  private static final long BYTES_MAX = 16 << 20;
+
+  /// A node that runs a backup schedule holds several copies of a region in its heap.
+  static final long BYTES_MAX = 4 << 20;
+
+  /// Above [#BYTES], this many times more keys begin a region, so that few regions reach
+  /// [#BYTES_MAX]. A boundary at that limit moves whenever an item before it changes its size.
+  private static final int LATE_FACTOR = 8;
 
   private final PieceWriter pieces;
   private final Map<String, Region> before;
@@ -38,12 +44,13 @@ public final class RegionCutter {
     }
     first = lines.isEmpty() ? hash : first;
     lines.add(line);
-    bytes += line.length();
+    bytes += Pieces.utf8Length(line);
   }
 
-  /// By a chance that rises with the size of the items, of which small changes make nothing else.
-  private static boolean beginsRegion(long hash, int size) {
-    return Long.remainderUnsigned(hash, BYTES) < Integer.highestOneBit(size);
+  /// The probability grows with the item's size, which is rounded so that most edits keep it.
+  private boolean beginsRegion(long hash, int size) {
+    long factor = bytes < BYTES ? 1 : LATE_FACTOR;
+    return Long.remainderUnsigned(hash, BYTES) < factor * Integer.highestOneBit(size);
   }
 
   /// Stores what is left.

@@ -21,8 +21,19 @@ public final class Concurrently {
     R send(T input) throws IOException;
   }
 
+  /// Returns how many tasks of a size fit into a quarter of the heap, between 1 and `max`.
+  public static int fittingHeap(long bytesEach, int max) {
+    return Math.clamp(Runtime.getRuntime().maxMemory() / 4 / bytesEach, 1, max);
+  }
+
   /// Returns the results in the order of the inputs, or throws the first failure.
   public static <T, R> List<R> map(List<T> inputs, Request<T, R> request) throws IOException {
+    return map(inputs, REQUESTS, request);
+  }
+
+  /// Like [#map(List, Request)], with at most `inFlight` requests at a time.
+  public static <T, R> List<R> map(List<T> inputs, int inFlight, Request<T, R> request)
+      throws IOException {
     List<R> results = new ArrayList<>(inputs.size());
     if (inputs.size() == 1) {
       results.add(request.send(inputs.getFirst()));
@@ -32,7 +43,7 @@ public final class Concurrently {
     try (ExecutorService threads =
         Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory())) {
       while (results.size() < inputs.size()) {
-        while (pending.size() < REQUESTS && results.size() + pending.size() < inputs.size()) {
+        while (pending.size() < inFlight && results.size() + pending.size() < inputs.size()) {
           T input = inputs.get(results.size() + pending.size());
           pending.add(threads.submit(() -> request.send(input)));
         }

@@ -17,6 +17,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -31,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// otherwise shared. That protects readers, which cannot write a lease, and release 0.4.0, which
 /// knows only this lock.
 public final class FolderStorage implements BackupStorage {
+  private static final int TRANSFER_BYTES = 256 << 10;
+  private static final int FILE_BYTES_MAX = Integer.MAX_VALUE - 8;
   private static final String LOCK = "lock";
 
   /// What a new repository may contain: its own first entries, and those that file systems, file
@@ -154,7 +157,27 @@ public final class FolderStorage implements BackupStorage {
 
   @Override
   public byte[] read(String name) throws IOException {
-    return Files.readAllBytes(root.resolve(name));
+    try (FileChannel in = FileChannel.open(root.resolve(name))) {
+      long size = in.size();
+      if (size > FILE_BYTES_MAX) {
+        throw new IOException(
+            name + " in " + location() + " is too large to be a file of a backup");
+      }
+      byte[] bytes = new byte[(int) size];
+      for (int at = 0; at < bytes.length; ) {
+        int count = in.read(slice(bytes, at));
+        if (count < 0) {
+          return Arrays.copyOf(bytes, at);
+        }
+        at += count;
+      }
+      return bytes;
+    }
+  }
+
+  /// A channel copies each transfer through a direct buffer of its size, which the thread keeps.
+  private static ByteBuffer slice(byte[] bytes, int from) {
+    return ByteBuffer.wrap(bytes, from, Math.min(TRANSFER_BYTES, bytes.length - from));
   }
 
   @Override
@@ -165,9 +188,8 @@ public final class FolderStorage implements BackupStorage {
     Path temporary = file.resolveSibling(Layout.temporary(UUID.randomUUID()));
     try {
       try (FileChannel out = create(temporary)) {
-        ByteBuffer left = ByteBuffer.wrap(bytes);
-        while (left.hasRemaining()) {
-          int _ = out.write(left);
+        for (int at = 0; at < bytes.length; ) {
+          at += out.write(slice(bytes, at));
         }
         out.force(true);
       }

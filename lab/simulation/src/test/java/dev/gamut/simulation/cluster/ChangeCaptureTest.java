@@ -27,6 +27,8 @@ import dev.gamut.testing.InjectedBug;
 import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
+import dev.gamut.wire.TrackedChanges;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -39,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tracked changes are returned completely, or reported as unavailable or lost.
 final class ChangeCaptureTest {
+  private static final int PAGE_BYTES = 1_000;
   private static final String NOT_BROKEN = "the lost changes were not reported";
   private static final String REGRESSED = "an older item was archived";
 
@@ -47,6 +50,7 @@ final class ChangeCaptureTest {
     final ConvertingCluster cluster = new ConvertingCluster(3);
     final Map<String, String> copy = new TreeMap<>();
     Map<String, Bytes> positions = Map.of();
+    int largeFirstPages;
 
     Follower(TableSpec table, boolean isTracked) {
       this(table, isTracked, 0);
@@ -63,7 +67,30 @@ final class ChangeCaptureTest {
 
     @Override
     public Reply ask(Call call) {
-      return cluster.call(call);
+      return call instanceof BackupCall.ReadChangedItems read
+          ? readSmallPage(read)
+          : cluster.call(call);
+    }
+
+    private Reply readSmallPage(BackupCall.ReadChangedItems read) {
+      Reply reply =
+          cluster.call(
+              new BackupCall.ReadChangedItems(
+                  read.view(),
+                  read.after(),
+                  read.from(),
+                  read.countMax(),
+                  PAGE_BYTES,
+                  read.timeoutNanos()));
+      if (read.from().isEmpty() && reply instanceof Reply.Part(TrackedChanges changes)) {
+        for (Result.EncodedItem each : changes.page().items()) {
+          if (each.item().siblings().size() == 1
+              && each.item().single().value().asText().length() > PAGE_BYTES) {
+            largeFirstPages++;
+          }
+        }
+      }
+      return reply;
     }
 
     @Override
@@ -156,6 +183,17 @@ final class ChangeCaptureTest {
     follower.runOnly(List.of());
     follower.runOnly(ALL);
     follower.assertContinues(Map.of("a", "2", "b", "2", "d", "1", "e", "1"));
+  }
+
+  @Test
+  void aLargeItemIsNotPartOfAFirstPage() {
+    Follower follower = new Follower(TableSpec.consensus("t").forNodes(3), true);
+    String large = "x".repeat(3 * PAGE_BYTES);
+    follower.put("a", large);
+    follower.put("b", "1");
+    follower.put("c", large);
+    follower.assertContinues(Map.of("a", large, "b", "1", "c", large));
+    assertEquals(0, follower.largeFirstPages);
   }
 
   @Test

@@ -274,7 +274,7 @@ public final class OpenViews {
         keys.stream().map(key -> StoreKeys.item(view.partition.table(), key)).toList(),
         of.size(),
         stored -> {
-          Result.Page live = page(stored, view.millis);
+          Result.Page live = page(withoutOversizedItem(stored, of), view.millis);
           Map<Bytes, Item> found = new HashMap<>();
           live.items().forEach(each -> found.put(each.encodedKey(), each.item()));
           List<Result.EncodedItem> items =
@@ -286,6 +286,18 @@ public final class OpenViews {
               new TrackedChanges(
                   changed.state(), new Result.Page(items, live.next()), changed.position(), false));
         });
+  }
+
+  /// Leaves an item that exceeds the size of a first page to the next page. An archiver requests
+  /// the first pages of many partitions at once.
+  private static Store.Page withoutOversizedItem(Store.Page page, ReadViewChanges of) {
+    List<Store.Entry> entries = page.entries();
+    if (!of.from().isEmpty()
+        || entries.isEmpty()
+        || entries.getLast().value().length() <= of.size()) {
+      return page;
+    }
+    return new Store.Page(entries.subList(0, entries.size() - 1), entries.getLast().key());
   }
 
   private static Result.Page page(Store.Page page, long millis) {
