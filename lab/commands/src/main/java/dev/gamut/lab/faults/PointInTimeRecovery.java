@@ -1,6 +1,7 @@
 package dev.gamut.lab.faults;
 
 import dev.gamut.base.Invariant;
+import dev.gamut.cli.ExitCode;
 import dev.gamut.lab.faults.workload.Contents;
 import dev.gamut.lab.faults.workload.Findings;
 import java.io.IOException;
@@ -80,7 +81,7 @@ final class PointInTimeRecovery {
 
   /// @param current what the tables contained when the clients had stopped
   void verify(Contents current, RandomGenerator random) throws IOException, InterruptedException {
-    round.cli().succeed("backup", "check", location, "--all", "--key-file", key);
+    requireIntact();
     List<JsonNode> ranges =
         round
             .cli()
@@ -108,6 +109,22 @@ final class PointInTimeRecovery {
     for (String key : current.differences(round.tables().scanAll())) {
       findings.violation("lost-write", "the last restore point differs from the cluster in " + key);
     }
+  }
+
+  /// A scheduled backup is incomplete if one of its tables is dropped, or unavailable, while it is
+  /// read. `backup check` then exits with 4, and reports no faults.
+  private void requireIntact() throws IOException, InterruptedException {
+    Cli.Result result =
+        round.cli().run(List.of("backup", "check", location, "--all", "--key-file", key));
+    if (result.isSuccess()) {
+      return;
+    }
+    if (result.exit() != ExitCode.UNAVAILABLE.code()
+        || result.json().path("missing").isEmpty()
+        || !result.json().path("faults").isEmpty()) {
+      throw result.failure();
+    }
+    findings.count("archives with an incomplete backup");
   }
 
   private static Instant randomTime(List<JsonNode> ranges, RandomGenerator random) {
