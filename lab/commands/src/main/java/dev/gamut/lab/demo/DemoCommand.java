@@ -7,6 +7,7 @@ import dev.gamut.base.Text;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Main;
 import dev.gamut.cli.OutputWriter;
+import dev.gamut.cli.SampleData;
 import dev.gamut.cli.local.ScratchCluster;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;
@@ -40,7 +41,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -70,7 +70,6 @@ import picocli.CommandLine.Spec;
           + " not start."
     })
 public final class DemoCommand implements Callable<Integer> {
-  private static final Path CITIES = Path.of("examples", "cities.jsonl.gz");
 
   @Option(
       names = "--html",
@@ -126,23 +125,13 @@ public final class DemoCommand implements Callable<Integer> {
   private static void load(Narrator narrator) {
     narrator.step("Create a table and import 171,075 cities");
     narrator.run("table", "create", "cities", "--partition-by", "range");
-    Path cities = cities();
+    Path cities = SampleData.cities();
     if (cities == null) {
-      narrator.say(Text.format("%s was not found, so the import is skipped.", CITIES));
+      narrator.say(Text.format("%s was not found, so the import is skipped.", SampleData.CITIES));
       return;
     }
     narrator.run("import", "cities", cities.toString(), "--key", "id");
     narrator.run("scan", "cities", "--prefix", "IS-", "--limit", "2");
-  }
-
-  /// In a release beside the jars, in a checkout at its top.
-  private static @Nullable Path cities() {
-    return Stream.of(
-            System.getProperty("gamut.build", ""), System.getProperty("gamut.home", ""), "")
-        .map(folder -> Path.of(folder).resolve(CITIES))
-        .filter(Files::isReadable)
-        .findFirst()
-        .orElse(null);
   }
 
   /// Plants a defect in the nodes, lets the simulator find it, and draws what it did.

@@ -33,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -117,7 +118,9 @@ public final class ImportCommand extends DataCommand.OfTable {
   @Option(
       names = "--rejects",
       paramLabel = "FILE",
-      description = "The file for rejected lines. Default: FILE.rejects.")
+      description =
+          "The file for rejected lines. Default: FILE.rejects, or a file in the temporary directory"
+              + " if that location is not writable.")
   private @Nullable Path rejectFile;
 
   @Mixin private FileOptions options = new FileOptions();
@@ -127,9 +130,8 @@ public final class ImportCommand extends DataCommand.OfTable {
     if (keyField.isEmpty()) {
       throw CommandException.usage("--key is empty", "Specify the field to use as the key.");
     }
-    Path rejected = rejectFile != null ? rejectFile : rejects();
-    Path folder = rejected.toAbsolutePath().getParent();
-    if (folder != null && !Files.isWritable(folder)) {
+    Path rejected = rejectFile != null ? rejectFile : defaultRejects(file);
+    if (!isInWritableDirectory(rejected)) {
       throw CommandException.usage(
           "cannot save rejected lines to " + rejected + ": the location is not writable",
           "Specify a different file with --rejects.");
@@ -248,8 +250,17 @@ public final class ImportCommand extends DataCommand.OfTable {
     }
   }
 
-  private Path rejects() {
-    return Path.of(RecordFile.isReadOnce(file) ? "import.rejects" : file + ".rejects");
+  /// Uses the temporary directory for input in a read-only location, such as a mounted volume.
+  static Path defaultRejects(Path input) {
+    Path usual = Path.of(RecordFile.isReadOnce(input) ? "import.rejects" : input + ".rejects");
+    return isInWritableDirectory(usual)
+        ? usual
+        : Path.of(System.getProperty("java.io.tmpdir"), "gamut-" + UUID.randomUUID() + ".rejects");
+  }
+
+  private static boolean isInWritableDirectory(Path path) {
+    Path directory = path.toAbsolutePath().getParent();
+    return directory == null || Files.isWritable(directory);
   }
 
   /// Cuts the table at a sample of what is to come, unless somebody else is faster.

@@ -5,6 +5,7 @@ import dev.gamut.cli.CommandException;
 import dev.gamut.cli.DataOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
+import dev.gamut.cli.SampleData;
 import dev.gamut.cli.local.LocalCluster.FolderLock;
 import dev.gamut.cli.local.ServeCommand.NodeJvm;
 import dev.gamut.server.config.MemberAddress;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -477,10 +479,10 @@ public final class UpCommand implements Callable<Integer> {
         """
         Next:
           gamut table create cities --strategy consensus --partition-by range%1$s
-          gamut import cities examples/cities.jsonl.gz --key id%1$s
+          gamut import cities %2$s --key id%1$s
           gamut status%1$s
           gamut down%1$s\
         """,
-        where);
+        where, Objects.toString(SampleData.cities(), SampleData.CITIES));
   }
 }
