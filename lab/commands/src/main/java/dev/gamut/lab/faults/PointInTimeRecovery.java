@@ -111,8 +111,8 @@ final class PointInTimeRecovery {
     }
   }
 
-  /// A scheduled backup is incomplete if one of its tables is dropped, or unavailable, while it is
-  /// read. `backup check` then exits with 4, and reports no faults.
+  /// A scheduled backup is incomplete if one of its tables is dropped while it is read. `backup
+  /// check` then exits with 4, and reports no faults.
   private void requireIntact() throws IOException, InterruptedException {
     Cli.Result result =
         round.cli().run(List.of("backup", "check", location, "--all", "--key-file", key));
@@ -120,11 +120,16 @@ final class PointInTimeRecovery {
       return;
     }
     if (result.exit() != ExitCode.UNAVAILABLE.code()
-        || result.json().path("missing").isEmpty()
+        || !lacksOnlyDroppedTables(result.json().path("missing"))
         || !result.json().path("faults").isEmpty()) {
       throw result.failure();
     }
     findings.count("archives with an incomplete backup");
+  }
+
+  private static boolean lacksOnlyDroppedTables(JsonNode missing) {
+    return !missing.isEmpty()
+        && missing.valueStream().allMatch(each -> each.asString().contains("dropped or renamed"));
   }
 
   private static Instant randomTime(List<JsonNode> ranges, RandomGenerator random) {
