@@ -144,8 +144,14 @@ public final class Pieces {
     return text.array();
   }
 
+    /// Returns the length of the line in UTF-8. An ASCII line, the usual case, is not encoded.
   static int utf8Length(String line) {
-    return line.getBytes(StandardCharsets.UTF_8).length;
+    for (int i = 0; i < line.length(); i++) {
+      if (line.charAt(i) >= 0x80) {
+        return line.getBytes(StandardCharsets.UTF_8).length;
+      }
+    }
+    return line.length();
   }
 
   /// What turns some lines into others, which have most of them, in the same order.
