@@ -130,7 +130,11 @@ public final class ServeCommand implements Callable<Integer> {
             "-XX:Tier2InvokeNotifyFreqLog=14",
             "-XX:Tier2BackedgeNotifyFreqLog=17");
 
-    NodeJvm {
+        /// The largest node whose free `malloc` memory is returned to the kernel periodically. A trim
+    /// blocks allocation while it visits every free block, so its cost grows with the block cache.
+    private static final long TRIMMED_BYTES_MAX = 1L << 30;
+
+NodeJvm {
       prefix = List.copyOf(prefix);
     }
 
@@ -181,6 +185,10 @@ public final class ServeCommand implements Callable<Integer> {
       command.add("-XX:-UseAdaptiveSizePolicy");
       command.add("-XX:-UseCompactObjectHeaders");
       command.add("-XX:+ExitOnOutOfMemoryError");
+      if (memory.totalBytes() <= TRIMMED_BYTES_MAX
+          && "Linux".equals(System.getProperty("os.name"))) {
+        command.add("-XX:TrimNativeHeapInterval=5000");
+      }
       // Disables Brotli, whose library a killed node would leave in the temporary directory.
       command.add("-Dbrotli4j.library.path=");
       command.add("-D" + LogSetup.PROPERTY + "=" + LogSetup.NODE);
