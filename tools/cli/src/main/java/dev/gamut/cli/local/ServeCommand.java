@@ -130,11 +130,11 @@ public final class ServeCommand implements Callable<Integer> {
             "-XX:Tier2InvokeNotifyFreqLog=14",
             "-XX:Tier2BackedgeNotifyFreqLog=17");
 
-        /// The largest node whose free `malloc` memory is returned to the kernel periodically. A trim
+    /// The largest node whose free `malloc` memory is returned to the kernel periodically. A trim
     /// blocks allocation while it visits every free block, so its cost grows with the block cache.
     private static final long TRIMMED_BYTES_MAX = 1L << 30;
 
-NodeJvm {
+    NodeJvm {
       prefix = List.copyOf(prefix);
     }
 

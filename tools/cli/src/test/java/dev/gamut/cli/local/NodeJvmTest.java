@@ -47,7 +47,7 @@ class NodeJvmTest {
         NodeJvm.allocatorSettings(Map.of("MALLOC_ARENA_MAX", "4")).contains("MALLOC_ARENA_MAX=4"));
   }
 
-    @Test
+  @Test
   void onlySmallNodesOnLinuxTrimTheNativeHeap() throws IOException {
     NodeJvm jvm = new NodeJvm(List.of(), NodeJvm.NODE);
     String trim = "-XX:TrimNativeHeapInterval=5000";
@@ -58,7 +58,7 @@ class NodeJvmTest {
     assertFalse(jvm.command(Path.of("node.json"), MemoryPlan.of(1025, 1)).contains(trim));
   }
 
-@Test
+  @Test
   void aNodeUnpacksNoBrotliLibraryIntoTheTemporaryDirectory() throws IOException {
     List<String> command =
         new NodeJvm(List.of(), NodeJvm.NODE).command(Path.of("node.json"), MemoryPlan.of(768, 1));
