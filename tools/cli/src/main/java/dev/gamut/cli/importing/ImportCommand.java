@@ -33,7 +33,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -250,12 +249,16 @@ public final class ImportCommand extends DataCommand.OfTable {
     }
   }
 
-  /// Uses the temporary directory for input in a read-only location, such as a mounted volume.
-  static Path defaultRejects(Path input) {
+  /// Uses a private temporary directory for input in a read-only location, such as a mounted
+  /// volume.
+  static Path defaultRejects(Path input) throws IOException {
     Path usual = Path.of(RecordFile.isReadOnce(input) ? "import.rejects" : input + ".rejects");
-    return isInWritableDirectory(usual)
-        ? usual
-        : Path.of(System.getProperty("java.io.tmpdir"), "gamut-" + UUID.randomUUID() + ".rejects");
+    if (isInWritableDirectory(usual)) {
+      return usual;
+    }
+    Path directory = Files.createTempDirectory("gamut-import-");
+    directory.toFile().deleteOnExit(); // Has no effect if it contains rejected lines.
+    return directory.resolve("import.rejects");
   }
 
   private static boolean isInWritableDirectory(Path path) {

@@ -3,13 +3,16 @@ package dev.gamut.cli.importing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ImportCommandTest {
   @Test
-  void rejectedLinesAreSavedNextToTheInput(@TempDir Path directory) {
+  void rejectedLinesAreSavedNextToTheInput(@TempDir Path directory) throws IOException {
     assertEquals(
         directory.resolve("a.csv.rejects"),
         ImportCommand.defaultRejects(directory.resolve("a.csv")));
@@ -17,10 +20,14 @@ final class ImportCommandTest {
 
   /// A missing directory is not writable for any user, including root.
   @Test
-  void rejectedLinesOfAReadOnlyLocationAreSavedInANewTemporaryFile(@TempDir Path directory) {
+  void rejectedLinesOfAReadOnlyLocationAreSavedInAPrivateDirectory(@TempDir Path directory)
+      throws IOException {
     Path input = directory.resolve("missing/a.csv");
     Path rejects = ImportCommand.defaultRejects(input);
-    assertEquals(Path.of(System.getProperty("java.io.tmpdir")), rejects.getParent());
+    assertEquals(Path.of(System.getProperty("java.io.tmpdir")), rejects.getParent().getParent());
+    assertEquals(
+        "rwx------",
+        PosixFilePermissions.toString(Files.getPosixFilePermissions(rejects.getParent())));
     assertNotEquals(rejects, ImportCommand.defaultRejects(input));
   }
 }
