@@ -102,13 +102,12 @@ public record ChangeCapture(
       Map<PartitionCapture, Integer> counts = new LinkedHashMap<>();
       List<Call> all = new ArrayList<>();
       for (int bytes = 0; bytes < ROUND_BYTES && (!running.isEmpty() || waiting.hasNext()); ) {
-        int size = running.isEmpty() ? FIRST_PAGE_BYTES : RowPages.PAGE_BYTES;
         PartitionCapture capture = running.isEmpty() ? waiting.next() : running.remove();
         List<Call> next = capture.next();
         if (!next.isEmpty()) {
           counts.put(capture, next.size());
           all.addAll(next);
-          bytes += size;
+          bytes += capture.requestedBytes();
         }
       }
       List<Reply> replies = calls.askAllDuring(all, delivery);

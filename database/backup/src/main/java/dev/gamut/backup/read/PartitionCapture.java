@@ -10,6 +10,9 @@ interface PartitionCapture {
   /// Returns the calls to send next; none at the end.
   List<Call> next();
 
+  /// Returns the combined size of the pages that the calls of the last [#next] request from nodes.
+  int requestedBytes();
+
   /// Takes the replies to those calls, in the same order.
   void accept(List<Reply> replies) throws IOException;
 

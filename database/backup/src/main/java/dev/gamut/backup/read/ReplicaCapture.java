@@ -64,6 +64,7 @@ final class ReplicaCapture implements PartitionCapture {
   private List<Bytes> askedKeys = List.of();
   private Phase phase = Phase.START;
   private boolean hasDiverged;
+  private boolean hasBacklog;
 
   ReplicaCapture(
       ChangeCapture capture,
@@ -106,12 +107,24 @@ final class ReplicaCapture implements PartitionCapture {
         (node, after) -> {
           var read =
               new ReadChangedKeys(
-                  after, capture.pageCount(), RowPages.PAGE_BYTES, !settled.contains(node));
+                  after, capture.pageCount(), keyPageBytes(), !settled.contains(node));
           calls.add(
               new BackupCall.ListChangedKeys(
                   table.id(), partition.from(), node, read, capture.calls().timeoutNanos()));
         });
     return calls;
+  }
+
+  private int keyPageBytes() {
+    return hasBacklog ? RowPages.PAGE_BYTES : ChangeCapture.FIRST_PAGE_BYTES;
+  }
+
+  /// The pages of all replicas are in memory until the slowest has answered.
+  @Override
+  public int requestedBytes() {
+    return askedKeys.isEmpty()
+        ? reading.size() * keyPageBytes()
+        : partition.replicas().size() * RowPages.PAGE_BYTES;
   }
 
   private void enterPhase() {
@@ -174,7 +187,10 @@ final class ReplicaCapture implements PartitionCapture {
     }
     changes.page().items().forEach(each -> keys.add(each.encodedKey()));
     switch (changes.state()) {
-      case MORE -> reading.put(node, changes.position());
+      case MORE -> {
+        reading.put(node, changes.position());
+        hasBacklog = true;
+      }
       case END -> {
         if (phase != Phase.HANDOFF_NODES) {
           gone.remove(node);

@@ -58,8 +58,13 @@ final class ViewCapture implements PartitionCapture {
                 after,
                 from,
                 capture.pageCount(),
-                isFirst ? ChangeCapture.FIRST_PAGE_BYTES : RowPages.PAGE_BYTES,
+                requestedBytes(),
                 capture.calls().timeoutNanos()));
+  }
+
+  @Override
+  public int requestedBytes() {
+    return isFirst ? ChangeCapture.FIRST_PAGE_BYTES : RowPages.PAGE_BYTES;
   }
 
   @Override

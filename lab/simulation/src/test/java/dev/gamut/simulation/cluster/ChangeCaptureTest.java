@@ -51,15 +51,20 @@ final class ChangeCaptureTest {
     final Map<String, String> copy = new TreeMap<>();
     Map<String, Bytes> positions = Map.of();
     int largeFirstPages;
+    long mergesPerRoundMax;
 
     Follower(TableSpec table, boolean isTracked) {
       this(table, isTracked, 0);
     }
 
     Follower(TableSpec table, boolean isTracked, long delayNanos) {
+      this(table, isTracked, delayNanos, 1);
+    }
+
+    Follower(TableSpec table, boolean isTracked, long delayNanos, int partitions) {
       cluster.world.runFor(delayNanos);
       cluster.change(new BackupChange.TrackChanges(isTracked));
-      cluster.create(table.withPartitions(1));
+      cluster.create(table.withPartitions(partitions));
       cluster.world.runFor(3 * SECOND);
       assertTrue(capture().isBroken(), "there is no earlier position");
       assertFalse(positions.isEmpty());
@@ -95,6 +100,8 @@ final class ChangeCaptureTest {
 
     @Override
     public List<Reply> askAll(List<? extends Call> calls) {
+      long merges = calls.stream().filter(BackupCall.ScanReplicas.class::isInstance).count();
+      mergesPerRoundMax = Math.max(mergesPerRoundMax, merges);
       return calls.stream().map(this::ask).toList();
     }
 
@@ -194,6 +201,20 @@ final class ChangeCaptureTest {
     follower.put("c", large);
     follower.assertContinues(Map.of("a", large, "b", "1", "c", large));
     assertEquals(0, follower.largeFirstPages);
+  }
+
+  /// A round requests about eight pages, and a merge holds one from each of three replicas.
+  @Test
+  void aRoundCountsThePagesOfAllReplicas() {
+    Follower follower =
+        new Follower(TableSpec.leaderless("t").lastWriterWins().forNodes(3), true, 0, 8);
+    Map<String, String> expected = new TreeMap<>();
+    for (int i = 0; i < 40; i++) {
+      follower.put("k" + i, "1");
+      expected.put("k" + i, "1");
+    }
+    follower.assertContinues(expected);
+    assertEquals(3, follower.mergesPerRoundMax);
   }
 
   @Test
