@@ -168,15 +168,17 @@ public final class PieceWriter {
   /// Adds a piece with the changes to a region. Returns null if it has to be rewritten instead.
   private @Nullable List<Piece> extend(Region known, List<String> lines, int bytes)
       throws IOException {
-    // Release 0.4.0 wrote regions that are too large to read in a small node.
-    if (known.pieces().size() >= PIECES_MAX || known.bytes() > bytes + RegionCutter.BYTES_MAX / 2) {
+    // Release 0.4.0 wrote regions that are too large to read in a small node. The first piece
+    // keeps that size when its region shrinks.
+    long bytesMax = bytes + RegionCutter.BYTES_MAX / 2;
+    if (known.pieces().size() >= PIECES_MAX || known.bytes() > bytesMax) {
       return null;
     }
     List<String> before;
     try {
-      before = reader.lines(known);
+      before = reader.lines(known, bytesMax);
     } catch (BackupException | IOException _) {
-      var _ = reuse(known); // Records which piece is damaged.
+      var _ = reuse(known); // Records which piece is damaged, if any.
       return null;
     }
     known.pieces().forEach(piece -> intact.add(piece.file()));

@@ -53,10 +53,15 @@ public final class Pieces {
   ///
   /// @throws BackupException if a piece is missing or damaged
   public List<String> lines(Region region) throws IOException {
+    return lines(region, TEXT_BYTES_MAX);
+  }
+
+  /// Like [#lines(Region)], and also fails if a decompressed piece would exceed a size.
+  List<String> lines(Region region, long bytesMax) throws IOException {
     List<String> lines = List.of();
     for (int i = 0; i < region.pieces().size(); i++) {
       Piece piece = region.pieces().get(i);
-      List<String> stored = text(piece).lines().toList();
+      List<String> stored = text(piece, bytesMax).lines().toList();
       try {
         lines = i == 0 ? stored : apply(stored, lines);
       } catch (MalformedException e) {
@@ -76,6 +81,10 @@ public final class Pieces {
   }
 
   String text(Piece piece) throws IOException {
+    return text(piece, TEXT_BYTES_MAX);
+  }
+
+  private String text(Piece piece, long bytesMax) throws IOException {
     ChunkCache shared = piece.archived().isEmpty() ? null : cache;
     byte[] cached = shared == null ? null : shared.get(piece.file());
     byte[] stored = cached != null ? cached : read(piece.file(), piece);
@@ -93,19 +102,23 @@ public final class Pieces {
     if (shared != null && cached == null) {
       shared.put(piece.file(), bytes);
     }
-    return new String(decompress(piece.file(), bytes), StandardCharsets.UTF_8);
+    return new String(decompress(piece.file(), bytes, bytesMax), StandardCharsets.UTF_8);
   }
 
   /// Decompresses no more than the size in the gzip trailer (RFC 1952, ISIZE).
   public static byte[] decompress(String file, byte[] bytes) {
+    return decompress(file, bytes, TEXT_BYTES_MAX);
+  }
+
+  private static byte[] decompress(String file, byte[] bytes, long bytesMax) {
     try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
       int size =
           ByteBuffer.wrap(bytes)
               .order(ByteOrder.LITTLE_ENDIAN)
               .getInt(bytes.length - Integer.BYTES);
-      if (size < 0 || size > TEXT_BYTES_MAX) {
+      if (size < 0 || size > bytesMax) {
         throw Backups.damaged(
-            file, "its decompressed size exceeds the limit of " + (TEXT_BYTES_MAX >> 20) + " MiB");
+            file, "its decompressed size exceeds the limit of " + (bytesMax >> 20) + " MiB");
       }
       byte[] text = in.readNBytes(size);
       if (in.read() >= 0) {
@@ -144,7 +157,7 @@ public final class Pieces {
     return text.array();
   }
 
-    /// Returns the length of the line in UTF-8. An ASCII line, the usual case, is not encoded.
+  /// Returns the length of the line in UTF-8. An ASCII line, the usual case, is not encoded.
   static int utf8Length(String line) {
     for (int i = 0; i < line.length(); i++) {
       if (line.charAt(i) >= 0x80) {

@@ -69,6 +69,26 @@ final class PieceWriterTest {
   }
 
   @Test
+  void aLargePieceIsNotDecompressedToExtendARegionThatHasShrunk() throws IOException {
+    PieceWriter writer =
+        new PieceWriter(repository.backups.storage(), PieceWriter.Verify.size, Set.of(), List.of());
+    List<String> small = LINES.lines().toList();
+    List<String> large = new ArrayList<>(small);
+    large.add("x".repeat((int) RegionCutter.BYTES_MAX));
+    Piece first = writer.write(Compression.fast(Pieces.join(large)));
+    Piece delta = writer.write(Compression.fast(Pieces.join(Pieces.changes(large, small))));
+    byte[] text = Pieces.join(small);
+    Region shrunk =
+        new Region(
+            "0", BackupStorage.sha256(text), small.size(), text.length, List.of(first, delta));
+
+    Region stored = writer.store("0", small.subList(0, 99), Map.of("0", shrunk));
+
+    assertEquals(1, stored.pieces().size());
+    assertEquals(List.of(), writer.damaged());
+  }
+
+  @Test
   void bothRandomAndRepetitiveItemsAreCompressed() throws IOException {
     byte[] random = new byte[200_000];
     new SplittableRandom(1).nextBytes(random);
