@@ -67,15 +67,26 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
     return requireNonNull(base.manifest().link()).follows();
   }
 
+  /// Visits the files from one time up to, but excluding, another, in any order.
+  void scan(long fromMillis, long toMillis, BackupStorage.Visitor visitor) throws IOException {
+    String from = Layout.archived(name(), Math.max(0, fromMillis));
+    String to = toMillis == Long.MAX_VALUE ? BackupStorage.LAST : Layout.archived(name(), toMillis);
+    backups.storage().scan(Layout.archive(name()), from, to, visitor);
+  }
+
   /// Returns the files from one time up to, but excluding, another, in order.
   public List<BackupStorage.Stored> files(long fromMillis, long toMillis) throws IOException {
-    String to = toMillis == Long.MAX_VALUE ? BackupStorage.LAST : Layout.archived(name(), toMillis);
-    return backups
-        .storage()
-        .list(Layout.archive(name()), Layout.archived(name(), Math.max(0, fromMillis)), to)
-        .stream()
-        .sorted(Comparator.comparing(BackupStorage.Stored::name))
-        .toList();
+    List<BackupStorage.Stored> files = new ArrayList<>();
+    scan(fromMillis, toMillis, files::add);
+    files.sort(Comparator.comparing(BackupStorage.Stored::name));
+    return files;
+  }
+
+  /// Summarizes the files from one time up to, but excluding, another, in constant memory.
+  ArchiveExtent extent(long fromMillis, long toMillis) throws IOException {
+    ArchiveExtent extent = new ArchiveExtent();
+    scan(fromMillis, toMillis, extent::add);
+    return extent;
   }
 
   /// Returns the ids of the points from one time up to, but excluding, another, in order.
@@ -94,12 +105,12 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
   /// Returns the id of the last point before a time, or null if none follows a base backup.
   public @Nullable String lastBefore(long toMillis) throws IOException {
     long recent = Math.min(toMillis, System.currentTimeMillis()) - RECENT_MILLIS;
-    List<String> ids = bases.isEmpty() ? List.of() : ids(recent, toMillis);
-    for (int i = bases.size() - 1; i >= 0 && ids.isEmpty(); i--) {
+    String last = bases.isEmpty() ? "" : extent(recent, toMillis).lastPoint();
+    for (int i = bases.size() - 1; i >= 0 && last.isEmpty(); i--) {
       long from = Layout.millis(follows(bases.get(i)));
-      ids = from < toMillis ? ids(from, toMillis) : ids;
+      last = from < toMillis ? extent(from, toMillis).lastPoint() : last;
     }
-    return ids.isEmpty() ? null : ids.getLast();
+    return last.isEmpty() ? null : last;
   }
 
   /// Returns the id of the last point, or an empty string, whose time is 0, if there is none.

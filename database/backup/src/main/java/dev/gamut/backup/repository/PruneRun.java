@@ -13,17 +13,13 @@ import dev.gamut.base.Text;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Deletes the backups that [Retention] selects, and then the files that no remaining backup needs.
 ///
@@ -49,21 +45,20 @@ public final class PruneRun {
   private final Consumer<String> progress;
 
   /// @param garbage the files that no remaining backup needs
-  /// @param archived the files of restore points whose base backups are deleted
-  public record Plan(Retention.Decision decision, List<Stored> garbage, List<Stored> archived) {
-    /// Returns the ids of the restore points that are deleted, the oldest first.
-    public List<String> points() {
-      return archived.stream()
-          .map(file -> Layout.pointId(file.name()))
-          .filter(Objects::nonNull)
-          .sorted()
-          .toList();
-    }
-
+  /// @param floors for each archive that loses base backups, the time before which it is deleted
+  /// @param archived the totals of the archive files that are deleted
+  public record Plan(
+      Retention.Decision decision,
+      List<Stored> garbage,
+      List<Floor> floors,
+      ArchiveExtent archived) {
     public long freedBytes() {
-      return Stream.concat(garbage.stream(), archived.stream()).mapToLong(Stored::bytes).sum();
+      return garbage.stream().mapToLong(Stored::bytes).sum() + archived.bytes();
     }
   }
+
+  /// The time from which the files of an archive are kept.
+  public record Floor(Archive archive, long millis) {}
 
   public PruneRun(Backups backups, Retention.Policy policy, Consumer<String> progress) {
     this.backups = backups;
@@ -138,61 +133,75 @@ public final class PruneRun {
           .forEach(files::add);
     }
     files.removeIf(each -> needed.contains(each.name()));
-    List<Stored> archived = new ArrayList<>();
+    List<Floor> floors = new ArrayList<>();
+    ArchiveExtent archived = new ArchiveExtent();
     for (Archive archive : archives) {
-      archived.addAll(expired(archive, requireNonNull(archiveEnds.get(archive.name())), decision));
+      if (archive.bases().stream().anyMatch(base -> decision.removed().contains(base.id()))) {
+        long millis = floor(archive, requireNonNull(archiveEnds.get(archive.name())), decision);
+        floors.add(new Floor(archive, millis));
+        archive.scan(0, millis, archived::add);
+      }
     }
-    return new Plan(decision, files, archived);
+    return new Plan(decision, files, floors, archived);
   }
 
-  /// Returns the files of an archive that precede all its remaining base backups. The points after
-  /// a deleted base stay if an older one does: they build on that, and an archive has no holes.
-  private static List<Stored> expired(Archive archive, long endMillis, Retention.Decision decision)
-      throws IOException {
-    List<Saved> kept =
-        archive.bases().stream().filter(base -> !decision.removed().contains(base.id())).toList();
-    if (kept.size() == archive.bases().size()) {
-      return List.of();
-    }
-    long floor =
-        kept.stream()
-            .mapToLong(base -> Layout.millis(Archive.follows(base)))
-            .min()
-            .orElse(Math.max(endMillis + 1, Layout.millis(decision.kept().getLast().id())));
-    // A base whose first point is missing is not listed as recoverable, so those go first.
-    Set<String> first =
-        archive.bases().stream()
-            .map(base -> Layout.point(archive.name(), Archive.follows(base)))
-            .collect(Collectors.toSet());
-    return archive.files(0, floor).stream()
-        .sorted(Comparator.comparing(file -> !first.contains(file.name())))
-        .toList();
+  /// Returns the time that precedes all remaining base backups of an archive. The points after a
+  /// deleted base stay if an older one does: they build on that, and an archive has no holes.
+  private static long floor(Archive archive, long endMillis, Retention.Decision decision) {
+    return archive.bases().stream()
+        .filter(base -> !decision.removed().contains(base.id()))
+        .mapToLong(base -> Layout.millis(Archive.follows(base)))
+        .min()
+        .orElse(Math.max(endMillis + 1, Layout.millis(decision.kept().getLast().id())));
   }
 
-  private void deleteArchived(List<Stored> files, Lease lease) throws IOException {
+  private void deleteArchived(Floor floor, Lease lease) throws IOException {
+    Archive archive = floor.archive();
     Set<String> days = new TreeSet<>();
-    for (int from = 0; from < files.size(); from += BATCH) {
-      lease.requireHeld();
-      List<String> names =
-          files.subList(from, Math.min(from + BATCH, files.size())).stream()
-              .map(Stored::name)
-              .toList();
-      var _ =
-          Concurrently.map(
-              names,
-              name -> {
-                storage.delete(name);
-                return name;
-              });
-      names.forEach(name -> days.add(name.substring(0, name.lastIndexOf('/') + 1)));
+    List<String> batch = new ArrayList<>();
+    // A base whose first point is missing is not listed as recoverable, so those go first.
+    for (Saved base : archive.bases()) {
+      if (Layout.millis(Archive.follows(base)) < floor.millis()) {
+        batch.add(Layout.point(archive.name(), Archive.follows(base)));
+      }
     }
+    deleteAndClear(batch, days, lease);
+    archive.scan(
+        0,
+        floor.millis(),
+        file -> {
+          batch.add(file.name());
+          if (batch.size() == BATCH) {
+            deleteAndClear(batch, days, lease);
+          }
+        });
+    deleteAndClear(batch, days, lease);
     for (String day : days) {
       storage.delete(day);
     }
   }
 
+  /// @param days receives the directories of the files
+  private void deleteAndClear(List<String> files, Set<String> days, Lease lease)
+      throws IOException {
+    for (int from = 0; from < files.size(); from += BATCH) {
+      lease.requireHeld();
+      var _ =
+          Concurrently.map(
+              files.subList(from, Math.min(from + BATCH, files.size())),
+              name -> {
+                storage.delete(name);
+                return name;
+              });
+    }
+    files.forEach(name -> days.add(name.substring(0, name.lastIndexOf('/') + 1)));
+    files.clear();
+  }
+
   private void delete(Plan plan, Lease lease) throws IOException {
-    deleteArchived(plan.archived(), lease);
+    for (Floor floor : plan.floors()) {
+      deleteArchived(floor, lease);
+    }
     for (String id : plan.decision().removed()) {
       lease.requireHeld();
       storage.delete(Layout.manifest(id));

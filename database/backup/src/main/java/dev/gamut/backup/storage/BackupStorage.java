@@ -4,6 +4,7 @@ import dev.gamut.backup.BackupException;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -34,6 +35,11 @@ public interface BackupStorage extends AutoCloseable {
   /// @param millis the time of the last write, by the clock of the storage
   public record Stored(String name, long bytes, long millis) {}
 
+  /// Receives the files of a listing. It may delete those that it has received.
+  public interface Visitor {
+    void visit(Stored file) throws IOException;
+  }
+
   /// Returns the location as the user specified it.
   String location();
 
@@ -49,7 +55,14 @@ public interface BackupStorage extends AutoCloseable {
   }
 
   /// Lists the files below a directory whose names are from `from` up to, but excluding, `to`.
-  List<Stored> list(String directory, String from, String to) throws IOException;
+  default List<Stored> list(String directory, String from, String to) throws IOException {
+    List<Stored> files = new ArrayList<>();
+    scan(directory, from, to, files::add);
+    return files;
+  }
+
+  /// Like [#list], but does not hold the whole listing in memory. The order is unspecified.
+  void scan(String directory, String from, String to, Visitor visitor) throws IOException;
 
   /// Returns the digest by which a chunk is named, in hexadecimal.
   default String digest(byte[] bytes) {

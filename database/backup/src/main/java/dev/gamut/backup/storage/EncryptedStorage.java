@@ -106,15 +106,15 @@ public final class EncryptedStorage implements BackupStorage {
   }
 
   @Override
-  public List<Stored> list(String directory, String from, String to) throws IOException {
-    return plain.list(directory, from, to).stream()
-        .map(
-            file ->
-                new Stored(
-                    file.name(),
-                    Math.max(0, file.bytes() - HEADER_BYTES - Gcm.OVERHEAD),
-                    file.millis()))
-        .toList();
+  public void scan(String directory, String from, String to, Visitor visitor) throws IOException {
+    plain.scan(
+        directory,
+        from,
+        to,
+        file -> {
+          long bytes = Math.max(0, file.bytes() - HEADER_BYTES - Gcm.OVERHEAD);
+          visitor.visit(new Stored(file.name(), bytes, file.millis()));
+        });
   }
 
   /// Returns an HMAC, so that the name of a chunk does not confirm a guess of its contents.

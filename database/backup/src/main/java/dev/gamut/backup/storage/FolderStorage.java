@@ -16,7 +16,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -228,25 +227,24 @@ public final class FolderStorage implements BackupStorage {
   }
 
   @Override
-  public List<Stored> list(String directory, String from, String to) throws IOException {
-    List<Stored> found = new ArrayList<>();
+  public void scan(String directory, String from, String to, Visitor visitor) throws IOException {
     for (Path entry : entries(root.resolve(directory))) {
       String name = directory + nameOf(entry);
       if (name.compareTo(to) >= 0 || (name.compareTo(from) < 0 && !from.startsWith(name + "/"))) {
         continue;
       }
       if (Layout.isOwnFile(name)) {
+        BasicFileAttributes file;
         try {
-          BasicFileAttributes file = Files.readAttributes(entry, BasicFileAttributes.class);
-          found.add(new Stored(name, file.size(), file.lastModifiedTime().toMillis()));
+          file = Files.readAttributes(entry, BasicFileAttributes.class);
         } catch (NoSuchFileException _) {
-          // Another command has just renamed or deleted it.
+          continue; // Another command has just renamed or deleted it.
         }
+        visitor.visit(new Stored(name, file.size(), file.lastModifiedTime().toMillis()));
       } else if (Layout.isOwnDirectory(name + "/")) {
-        found.addAll(list(name + "/", from, to));
+        scan(name + "/", from, to, visitor);
       }
     }
-    return found;
   }
 
   /// Returns no entries for a directory that does not exist.

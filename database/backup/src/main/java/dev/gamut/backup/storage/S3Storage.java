@@ -6,9 +6,7 @@ import java.nio.file.NoSuchFileException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -121,8 +119,7 @@ public final class S3Storage implements BackupStorage {
   }
 
   @Override
-  public List<Stored> list(String directory, String from, String to) throws IOException {
-    List<Stored> found = new ArrayList<>();
+  public void scan(String directory, String from, String to, Visitor visitor) throws IOException {
     String token = null;
     String last = "";
     boolean isSorted = true;
@@ -145,11 +142,11 @@ public final class S3Storage implements BackupStorage {
         isSorted &= name.compareTo(last) >= 0;
         last = name;
         if (Layout.isOwnFile(name) && name.compareTo(from) >= 0 && name.compareTo(to) < 0) {
-          found.add(new Stored(name, each.size(), each.lastModified().toEpochMilli()));
+          visitor.visit(new Stored(name, each.size(), each.lastModified().toEpochMilli()));
         }
       }
       if (isSorted && last.compareTo(to) >= 0 && !to.equals(LAST)) {
-        return found;
+        return;
       }
       token = page.nextContinuationToken();
       if (Boolean.TRUE.equals(page.isTruncated()) && (token == null || token.isEmpty())) {
@@ -157,7 +154,6 @@ public final class S3Storage implements BackupStorage {
         throw new IOException(location + " truncates listings: it does not support ListObjectsV2");
       }
     } while (token != null && !token.isEmpty());
-    return found;
   }
 
   @Override

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.BackupSelector.Incomplete;
+import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.BackupStorage.Stored;
 import dev.gamut.backup.storage.Layout;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -202,6 +205,44 @@ final class ArchiveTest {
     assertEquals("a=2 c=3 d=4", archive.read(40));
     assertEquals(List.of("40-40"), archive.windows());
     assertEquals(List.of(), archive.archive().ids(0, TestArchive.millis(30)));
+  }
+
+  @Test
+  void pruningDeletesManyDaysOfPointsAndReportsThem() throws IOException {
+    int seconds = 30;
+    for (int i = 0; i < 700; i++) {
+      seconds += 600;
+      archive.write("d", Integer.toString(i));
+      archive.point(seconds);
+    }
+    var _ = archive.base(seconds + 5);
+    archive.point(seconds + 10);
+    List<Stored> expired = archive.archive().files(0, TestArchive.millis(seconds));
+    List<String> deleted = new CopyOnWriteArrayList<>();
+    BackupStorage storage =
+        archive.repository.storage(
+            (operation, name) -> {
+              if (operation.equals("delete") && name.startsWith("archive/")) {
+                deleted.add(name);
+              }
+            });
+
+    ArchiveExtent reported =
+        archive
+            .repository
+            .prune(
+                storage,
+                Retention.Policy.since(TestArchive.millis(seconds + 60), TestRepository.CLUSTER))
+            .archived();
+
+    assertEquals(703, reported.points());
+    assertEquals(archive.points.getFirst().id(), reported.firstPoint());
+    assertEquals(archive.points.get(702).id(), reported.lastPoint());
+    assertEquals(expired.stream().mapToLong(Stored::bytes).sum(), reported.bytes());
+    assertEquals(reported.firstPoint(), Layout.pointId(deleted.getFirst()));
+    assertEquals(5, deleted.stream().filter(name -> name.endsWith("/")).count());
+    assertEquals(List.of(), archive.archive().files(0, TestArchive.millis(seconds)));
+    assertEquals("a=2 c=3 d=699", archive.read(seconds + 10));
   }
 
   @Test

@@ -167,17 +167,14 @@ public final class TestRepository {
     }
 
     @Override
-    public List<Stored> list(String directory, String from, String to) throws IOException {
+    public void scan(String directory, String from, String to, Visitor visitor) throws IOException {
       hook.before("list", directory);
-      return files.subMap(from, to).entrySet().stream()
-          .filter(each -> each.getKey().startsWith(directory) && Layout.isOwnFile(each.getKey()))
-          .map(
-              each ->
-                  new Stored(
-                      each.getKey(),
-                      each.getValue().length,
-                      written.getOrDefault(each.getKey(), 0L)))
-          .toList();
+      for (Map.Entry<String, byte[]> each : List.copyOf(files.subMap(from, to).entrySet())) {
+        String name = each.getKey();
+        if (name.startsWith(directory) && Layout.isOwnFile(name)) {
+          visitor.visit(new Stored(name, each.getValue().length, written.getOrDefault(name, 0L)));
+        }
+      }
     }
 
     @Override

@@ -4,7 +4,7 @@ import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.base.RandomSource;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
@@ -46,11 +46,12 @@ final class MemoryRepository implements BackupStorage {
   }
 
   @Override
-  public List<Stored> list(String directory, String from, String to) {
-    return files.subMap(from, to).entrySet().stream()
-        .filter(file -> file.getKey().startsWith(directory))
-        .map(file -> new Stored(file.getKey(), file.getValue().length, 0))
-        .toList();
+  public void scan(String directory, String from, String to, Visitor visitor) throws IOException {
+    for (Map.Entry<String, byte[]> file : new TreeMap<>(files.subMap(from, to)).entrySet()) {
+      if (file.getKey().startsWith(directory)) {
+        visitor.visit(new Stored(file.getKey(), file.getValue().length, 0));
+      }
+    }
   }
 
   @Override

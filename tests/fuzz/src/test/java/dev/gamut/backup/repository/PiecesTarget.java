@@ -148,11 +148,12 @@ public final class PiecesTarget implements FuzzTarget {
     }
 
     @Override
-    public List<Stored> list(String directory, String from, String to) {
-      return files.entrySet().stream()
-          .filter(file -> file.getKey().startsWith(directory))
-          .map(file -> new Stored(file.getKey(), file.getValue().length, 0))
-          .toList();
+    public void scan(String directory, String from, String to, Visitor visitor) throws IOException {
+      for (Map.Entry<String, byte[]> file : new TreeMap<>(files).entrySet()) {
+        if (file.getKey().startsWith(directory)) {
+          visitor.visit(new Stored(file.getKey(), file.getValue().length, 0));
+        }
+      }
     }
 
     @Override

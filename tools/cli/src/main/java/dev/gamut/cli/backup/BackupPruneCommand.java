@@ -1,5 +1,6 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.repository.ArchiveExtent;
 import dev.gamut.backup.repository.BackupText;
 import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.repository.PruneRun;
@@ -91,15 +92,15 @@ final class BackupPruneCommand extends RepositoryCommand {
             BackupText.size(plan.freedBytes()),
             decision.kept().size()));
     decision.removed().forEach(id -> lines.add("  " + verb + " " + id));
-    List<String> points = plan.points();
-    if (!points.isEmpty()) {
+    ArchiveExtent archived = plan.archived();
+    if (archived.points() > 0) {
       lines.add(
           Text.format(
               "  %s %s, from %s to %s",
               verb,
-              Text.count(points.size(), "restore point"),
-              time(points.getFirst()),
-              time(points.getLast())));
+              Text.count(archived.points(), "restore point"),
+              time(archived.firstPoint()),
+              time(archived.lastPoint())));
     }
     decision.reasons().forEach((id, why) -> lines.add("  keeping " + id + ": " + why));
     output.sayDone(
@@ -108,7 +109,7 @@ final class BackupPruneCommand extends RepositoryCommand {
             "removed",
             decision.removed(),
             "removedPoints",
-            points.size(),
+            archived.points(),
             "freedBytes",
             plan.freedBytes(),
             "left",

@@ -87,9 +87,7 @@ final class BackupRunTest {
     }
 
     @Override
-    public List<Stored> list(String directory, String from, String to) {
-      return List.of();
-    }
+    public void scan(String directory, String from, String to, Visitor visitor) {}
 
     @Override
     public void delete(String name) {}
