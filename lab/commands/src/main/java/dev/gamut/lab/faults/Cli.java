@@ -18,9 +18,12 @@ import tools.jackson.databind.json.JsonMapper;
 /// Runs `gamut` commands against the test cluster, each in a process of its own, and appends their
 /// output to `commands.log`. Thread-safe.
 public final class Cli {
-  /// How long one operator task may take, including retries. It only has to catch a task that never
-  /// finishes, so it is generous enough for a slow machine.
+  /// How long one operator task on little data may take, including retries. It only has to catch a
+  /// task that never finishes, so it is generous enough for a slow machine.
   public static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+  /// The amount of data for which a task gets one more minute.
+  private static final int MEBIBYTES_PER_MINUTE = 100;
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -61,21 +64,38 @@ public final class Cli {
 
   private final Path cluster;
   private final Path directory;
+  private final Duration taskTimeout;
   private final Duration commandTimeout;
   private final List<String> jvmOptions;
 
   /// @param directory receives the log
+  /// @param taskTimeout how long a command is retried
   /// @param commandTimeout how long one process may run before it is killed
-  public Cli(Path cluster, Path directory, Duration commandTimeout, String... jvmOptions) {
+  public Cli(
+      Path cluster,
+      Path directory,
+      Duration taskTimeout,
+      Duration commandTimeout,
+      String... jvmOptions) {
     this.jvmOptions = List.of(jvmOptions);
     this.cluster = cluster;
     this.directory = directory;
+    this.taskTimeout = taskTimeout;
     this.commandTimeout = commandTimeout;
+  }
+
+  /// Returns the time limit for a task that may copy all data of the cluster, such as a backup.
+  static Duration timeoutFor(int dataMebibytes) {
+    return TIMEOUT.plusMinutes(dataMebibytes / MEBIBYTES_PER_MINUTE);
+  }
+
+  public Duration taskTimeout() {
+    return taskTimeout;
   }
 
   /// Runs a command until it succeeds, as an operator would after exit code 3 or 4.
   ///
-  /// @throws IOException if it fails in another way, or does not succeed within [#TIMEOUT]
+  /// @throws IOException if it fails in another way, or does not succeed within [#taskTimeout]
   public Result succeed(String... arguments) throws IOException, InterruptedException {
     Result result = retry(arguments).getLast();
     if (!result.isSuccess()) {
@@ -103,7 +123,7 @@ public final class Cli {
   }
 
   private List<Result> retry(String... arguments) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    long deadline = System.nanoTime() + taskTimeout.toNanos();
     List<Result> attempts = new ArrayList<>(List.of(run(List.of(arguments))));
     while (attempts.getLast().isTransient() && System.nanoTime() - deadline < 0) {
       Thread.sleep(RETRY_DELAY);

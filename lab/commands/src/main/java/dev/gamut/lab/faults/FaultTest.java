@@ -132,8 +132,9 @@ final class FaultTest {
     rounds++;
     progress.accept("round " + rounds);
     Path files = Files.createDirectory(directory.resolve("round-" + rounds));
+    Duration taskTimeout = Cli.timeoutFor(options.dataMebibytes());
     try {
-      new Round(cluster, clients, workloads(clients), findings, files, progress)
+      new Round(cluster, clients, workloads(clients), findings, files, taskTimeout, progress)
           .run(options.actions(), random);
     } catch (IOException | HistoryFormatException | RuntimeException e) {
       findings.failure("round-failed", "round " + rounds, e);

@@ -51,6 +51,7 @@ public final class Round {
       List<Workload> workloads,
       Findings findings,
       Path directory,
+      Duration taskTimeout,
       Consumer<String> progress) {
     this.cluster = cluster;
     this.clients = clients;
@@ -59,7 +60,7 @@ public final class Round {
     this.progress = progress;
     this.workloads = workloads;
     tables = new Tables(clients.gamut());
-    cli = new Cli(cluster.local().folder(), directory, Cli.TIMEOUT);
+    cli = new Cli(cluster.local().folder(), directory, taskTimeout, taskTimeout);
     backups = new BackupRepository(cli, directory.resolve("backups"));
   }
 
@@ -92,7 +93,7 @@ public final class Round {
   /// Waits until the replicas of a node that was wiped earlier are complete again. A cluster of
   /// three nodes does not survive the loss of two disks.
   public void awaitRebuilt() throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + Cli.TIMEOUT.toNanos();
+    long deadline = System.nanoTime() + cli.taskTimeout().toNanos();
     while (true) {
       JsonNode health = cli.succeed("status").json().path("health");
       if (health.path("state").asString().equals("healthy")) {

@@ -55,7 +55,7 @@ public final class TestCluster implements AutoCloseable {
 
   /// Enables TLS and access control with a rolling restart, and creates a user for the clients.
   Login secure(Path directory) throws IOException, InterruptedException {
-    Cli cli = new Cli(local().folder(), directory, Cli.TIMEOUT);
+    Cli cli = new Cli(local().folder(), directory, Cli.TIMEOUT, Cli.TIMEOUT);
     Path credentials = directory.resolve("credentials");
     cli.succeed("up", "--secure");
     cli.succeed("user", "create", "shop", "--admin", "*", "--save", credentials.toString());

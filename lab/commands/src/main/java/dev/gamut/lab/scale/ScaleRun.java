@@ -39,7 +39,7 @@ record ScaleRun(List<StrategyKind> strategies, Set<Step> steps, int items, int m
       LocalCluster local = cluster.cluster();
       String[] addresses =
           local.nodes().stream().map(node -> node.member().frameAddress()).toArray(String[]::new);
-      Cli cli = new Cli(local.folder(), directory, COMMAND_TIMEOUT, COMMAND_HEAP);
+      Cli cli = new Cli(local.folder(), directory, Cli.TIMEOUT, COMMAND_TIMEOUT, COMMAND_HEAP);
       try (Gamut gamut = Gamut.connect(ClientOptions.of(addresses).inSite(SITES.getFirst()))) {
         run(new Testbed(directory, cluster, gamut, cli, new NodeUsage(local), report));
       } catch (IOException | GamutException failure) {

@@ -36,7 +36,7 @@ final class Conversion {
     // The preflight check depends on recent requests, and must not decide what is tested.
     String command = "table alter " + table + " --force " + options;
     Table before = round.tables().describe(table);
-    long deadline = System.nanoTime() + Cli.TIMEOUT.toNanos();
+    long deadline = System.nanoTime() + round.cli().taskTimeout().toNanos();
     boolean mayHaveStarted = false;
     while (true) {
       Cli.Result result = round.cli().run(List.of(command.split(" ", -1)));
