@@ -251,14 +251,18 @@ public final class ImportCommand extends DataCommand.OfTable {
 
   /// Uses a private temporary directory for input in a read-only location, such as a mounted
   /// volume.
-  static Path defaultRejects(Path input) throws IOException {
+  static Path defaultRejects(Path input) {
     Path usual = Path.of(RecordFile.isReadOnce(input) ? "import.rejects" : input + ".rejects");
     if (isInWritableDirectory(usual)) {
       return usual;
     }
-    Path directory = Files.createTempDirectory("gamut-import-");
-    directory.toFile().deleteOnExit(); // Has no effect if it contains rejected lines.
-    return directory.resolve("import.rejects");
+    try {
+      Path directory = Files.createTempDirectory("gamut-import-");
+      directory.toFile().deleteOnExit(); // Has no effect if it contains rejected lines.
+      return directory.resolve("import.rejects");
+    } catch (IOException _) {
+      return usual; // The caller reports that it is not writable.
+    }
   }
 
   private static boolean isInWritableDirectory(Path path) {

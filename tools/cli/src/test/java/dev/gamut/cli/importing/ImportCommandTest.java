@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ImportCommandTest {
   @Test
-  void rejectedLinesAreSavedNextToTheInput(@TempDir Path directory) throws IOException {
+  void rejectedLinesAreSavedNextToTheInput(@TempDir Path directory) {
     assertEquals(
         directory.resolve("a.csv.rejects"),
         ImportCommand.defaultRejects(directory.resolve("a.csv")));
