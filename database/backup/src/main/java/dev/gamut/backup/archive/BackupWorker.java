@@ -27,6 +27,7 @@ final class BackupWorker implements AutoCloseable {
 
   private final ScheduleHost host;
   private final BackupSchedule schedule;
+  private final ScheduleMemory memory;
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("backup-worker").daemon().factory());
@@ -59,7 +60,8 @@ final class BackupWorker implements AutoCloseable {
   private volatile boolean hasThrown;
 
   /// @param error to report until the first backup has ended
-  BackupWorker(ScheduleHost host, BackupSchedule schedule, String error) {
+  BackupWorker(ScheduleHost host, BackupSchedule schedule, ScheduleMemory memory, String error) {
+    this.memory = memory;
     this.host = host;
     this.schedule = schedule;
     backups.error = error;
@@ -135,6 +137,7 @@ final class BackupWorker implements AutoCloseable {
     hasThrown = true;
     try (ClusterClient client = host.connect(Priority.BATCH);
         Backups repository = ScheduleRepository.reopen(schedule, BackupStorage.Access.BACKUP)) {
+      memory.requireForBackup(repository.storage());
       BackupJob.Done done = new BackupJob(client, repository, options, _ -> {}).run(owner);
       hasThrown = false;
       host.info(
@@ -163,6 +166,7 @@ final class BackupWorker implements AutoCloseable {
 
   private String runPrune(Retention.Policy policy) {
     try (Backups repository = ScheduleRepository.reopen(schedule, BackupStorage.Access.PRUNE)) {
+      memory.requireForPrune(repository.storage());
       PruneRun.Plan plan = new PruneRun(repository, policy, _ -> {}).run(InstantSource.system());
       host.info(
           LogLine.of(

@@ -17,7 +17,6 @@ import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -26,6 +25,7 @@ final class ScheduleRepository implements AutoCloseable {
 
   private final BackupSchedule schedule;
   private final Map<String, Saved> outlines = new TreeMap<>();
+  private final ScheduleMemory memory = new ScheduleMemory();
   private Backups backups;
   private List<String> keyFiles = List.of();
 
@@ -56,21 +56,37 @@ final class ScheduleRepository implements AutoCloseable {
     return backups;
   }
 
+  ScheduleMemory memory() {
+    return memory;
+  }
+
   /// Notices the backups that were added or deleted.
   void refresh() throws IOException {
-    List<String> ids = backups.ids();
-    outlines.keySet().retainAll(Set.copyOf(ids));
-    for (String id : ids) {
+    Map<String, Long> sizes = backups.manifestSizes();
+    outlines.keySet().retainAll(sizes.keySet());
+    long largest = sizes.values().stream().reduce(0L, Math::max);
+    long tables = outlines.values().stream().mapToLong(ScheduleRepository::weight).sum();
+    memory.requireForReading(largest, tables);
+    for (String id : sizes.keySet()) {
+      if (outlines.containsKey(id)) {
+        continue;
+      }
       try {
-        if (!outlines.containsKey(id)) {
-          outlines.put(id, new Saved(id, backups.read(id).outline()));
-        }
+        Saved outline = new Saved(id, backups.read(id).outline());
+        outlines.put(id, outline);
+        tables += weight(outline);
       } catch (InterruptedIOException | ClosedByInterruptException stopped) {
         throw stopped;
       } catch (BackupException | IOException _) {
         // Nothing builds on a damaged, unreadable or just pruned backup.
       }
+      memory.requireForReading(largest, tables);
     }
+  }
+
+  /// An outline without its tables is about as large as one table.
+  private static long weight(Saved outline) {
+    return 1L + outline.manifest().tables().size();
   }
 
   /// Switches to the newest data key after a rotation. If that fails, the old one stays in use.

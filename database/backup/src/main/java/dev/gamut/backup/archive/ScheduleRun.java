@@ -122,7 +122,7 @@ public final class ScheduleRun {
             && (state.status().node().isEmpty() || lastBackupMillis < state.sinceMillis());
     String lastError = state.status().error();
     pointError = schedule.isContinuous() ? lastError : "";
-    worker = new BackupWorker(host, schedule, isDue() ? lastError : "");
+    worker = new BackupWorker(host, schedule, repository.memory(), isDue() ? lastError : "");
   }
 
   /// Returns when the node has lost the schedule, or has reported that it cannot run it.
@@ -152,6 +152,7 @@ public final class ScheduleRun {
       ClusterClient client,
       ScheduleRepository repository)
       throws IOException, InterruptedException {
+    repository.refresh(); // First, because it verifies that the manifests fit in memory.
     BackupJob job = new BackupJob(client, repository.backups(), BackupJob.Options.DEFAULT, _ -> {});
     try {
       job.admit();
@@ -160,11 +161,10 @@ public final class ScheduleRun {
         throw failure;
       }
       long horizon = host.millis() - schedule.keepMillis();
-      repository.refresh();
       if (!repository.mayHaveBeenPruned(horizon)) {
         throw failure;
       }
-      try (BackupWorker worker = new BackupWorker(host, schedule, "")) {
+      try (BackupWorker worker = new BackupWorker(host, schedule, repository.memory(), "")) {
         worker.pruneNow(Retention.Policy.since(horizon, Lineage.of(client.catalog())));
       }
       job.admit();
@@ -316,6 +316,11 @@ public final class ScheduleRun {
     @Override
     public void requireCurrent() {
       host.requireCurrent();
+    }
+
+    @Override
+    public void requireMemory(long newChunks) throws IOException {
+      repository.memory().requireForNewChunks(newChunks);
     }
   }
 

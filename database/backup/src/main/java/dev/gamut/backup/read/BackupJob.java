@@ -61,6 +61,9 @@ public final class BackupJob {
 
     /// Fails if the backup must not be committed any more.
     default void requireCurrent() {}
+
+    /// Fails if the process has no memory for a backup with this many new chunks.
+    default void requireMemory(long newChunks) throws IOException {}
   }
 
   /// @param storedBytes the size of the chunks that were written
@@ -104,6 +107,7 @@ public final class BackupJob {
             InstantSource.system())) {
       identify(catalog);
       PieceWriter pieces = writer.pieces();
+      pieces.beforeEachNewPiece(owner::requireMemory);
       if (options.isFull()) {
         pieces.partitions().clear();
       }

@@ -10,6 +10,7 @@ import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +19,9 @@ import java.util.Set;
 public final class BackupWriter implements AutoCloseable {
   /// Earlier backups that are searched for regions to reuse.
   private static final int HISTORY_MAX = 30;
+
+  /// A file size that no piece matches.
+  private static final Long ABSENT = Long.MIN_VALUE;
 
   private final BackupStorage storage;
   private final Lease lease;
@@ -53,12 +57,14 @@ public final class BackupWriter implements AutoCloseable {
   }
 
   /// Returns the backups of a lineage back to its last complete backup of the cluster, the newest
-  /// first.
+  /// first. During an outage there are many, so only the newest copy of each table and its newest
+  /// complete copy retain their items.
   ///
   /// @param isNewLineageAllowed whether the repository may contain only other clusters' backups
   public static List<Manifest> history(
       Backups backups, Lineage lineage, boolean isNewLineageAllowed) throws IOException {
     List<Manifest> own = new ArrayList<>();
+    Map<TableIdentity, Boolean> hasCompleteCopy = new HashMap<>();
     String otherCluster = null;
     for (String id : backups.ids().reversed()) {
       Manifest each;
@@ -70,7 +76,7 @@ public final class BackupWriter implements AutoCloseable {
         continue; // A damaged, unreadable or just pruned backup is no reason to make no new one.
       }
       if (lineage.descendsFrom(id, each) || lineage.isRelatedTo(each.lineage())) {
-        own.add(each);
+        own.add(withoutSuperseded(each, hasCompleteCopy));
         if (own.size() == HISTORY_MAX || (each.isOfCluster() && each.isComplete())) {
           break;
         }
@@ -82,6 +88,30 @@ public final class BackupWriter implements AutoCloseable {
       throw unrelated(backups.storage().location(), otherCluster, lineage);
     }
     return own;
+  }
+
+  private record TableIdentity(String cluster, String instance, int id, String name) {}
+
+  /// @param hasCompleteCopy the tables of the newer backups; receives those of this one
+  private static Manifest withoutSuperseded(
+      Manifest manifest, Map<TableIdentity, Boolean> hasCompleteCopy) {
+    List<Manifest.TableBackup> tables = new ArrayList<>();
+    for (Manifest.TableBackup table : manifest.tables()) {
+      var identity =
+          new TableIdentity(
+              manifest.cluster(),
+              manifest.lineage().instance(),
+              table.tracking().table(),
+              table.name());
+      Boolean newer = hasCompleteCopy.get(identity);
+      if (newer == null || (!newer && table.isComplete())) {
+        hasCompleteCopy.put(identity, table.isComplete());
+        tables.add(table);
+      } else {
+        tables.add(table.with(List.of(), List.of(), Tracking.NONE));
+      }
+    }
+    return manifest.with(tables);
   }
 
   public static BackupException unrelated(String location, String otherCluster, Lineage lineage) {
@@ -128,8 +158,12 @@ public final class BackupWriter implements AutoCloseable {
   private void requirePieces(Manifest manifest) throws IOException {
     // In this order: prune stops condemning a piece only after it has deleted it.
     Set<String> condemned = lease.condemnedByOthers();
-    Map<String, Long> sizes = Pieces.sizes(storage);
-    for (Piece piece : manifest.pieces()) {
+    Set<Piece> needed = manifest.pieces();
+    Map<String, Long> sizes = new HashMap<>();
+    needed.forEach(piece -> sizes.put(piece.file(), ABSENT));
+    storage.scan(
+        Layout.PIECES, "", BackupStorage.LAST, file -> sizes.replace(file.name(), file.bytes()));
+    for (Piece piece : needed) {
       if (condemned.contains(piece.file()) || !piece.matchesSize(sizes.get(piece.file()))) {
         throw BackupException.unavailable(
             Text.format(

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -91,12 +92,18 @@ public final class Backups implements AutoCloseable {
 
   /// Returns the ids of all backups, the oldest first.
   public List<String> ids() throws IOException {
-    return storage.list(Layout.MANIFESTS).stream()
-        .map(BackupStorage.Stored::name)
-        .filter(name -> !Layout.isTemporary(name))
-        .map(Layout::idOf)
-        .sorted()
-        .toList();
+    return List.copyOf(manifestSizes().keySet());
+  }
+
+  /// Returns the file size of each manifest by the id of its backup, the oldest first.
+  public Map<String, Long> manifestSizes() throws IOException {
+    Map<String, Long> sizes = new TreeMap<>();
+    for (BackupStorage.Stored file : storage.list(Layout.MANIFESTS)) {
+      if (!Layout.isTemporary(file.name())) {
+        sizes.put(Layout.idOf(file.name()), file.bytes());
+      }
+    }
+    return sizes;
   }
 
   /// Returns the id of the only backup whose id starts with a prefix.
@@ -131,7 +138,13 @@ public final class Backups implements AutoCloseable {
                     .map(piece -> pieces.computeIfAbsent(piece, first -> first))
                     .collect(Collectors.toUnmodifiableList()),
                 first -> first);
-    return inventory(manifest -> manifest.outline(shared));
+    Map<Tracking.Changes, Tracking.Changes> changes = new HashMap<>();
+    Function<Tracking, List<Tracking.Changes>> sharedChanges =
+        tracking ->
+            tracking.changes().stream()
+                .map(each -> changes.computeIfAbsent(each, first -> first))
+                .toList();
+    return inventory(manifest -> manifest.outline(shared, sharedChanges));
   }
 
   /// Reads all manifests, and keeps only the [Manifest#outline] of each.

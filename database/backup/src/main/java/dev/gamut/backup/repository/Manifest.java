@@ -183,7 +183,9 @@ public record Manifest(
           spec, indexes, regions, partitions, other, conversion, fences, tracking);
     }
 
-    private TableBackup outline(Function<List<Region>, List<Piece>> pieces) {
+    private TableBackup outline(
+        Function<List<Region>, List<Piece>> pieces,
+        Function<Tracking, List<Tracking.Changes>> changes) {
       List<Region> total =
           regions.isEmpty()
               ? regions
@@ -196,7 +198,7 @@ public record Manifest(
           reasons,
           conversion,
           SavedFences.NONE,
-          tracking.withoutPositions());
+          tracking.outline(changes.apply(tracking)));
     }
 
     /// Returns the number of items before the [Tracking#changes].
@@ -296,14 +298,18 @@ public record Manifest(
   }
 
   /// Returns a small copy for listing and choosing backups. It has the same tables, statuses and
-  /// totals, but no fences, flags or users, and its regions cannot be read.
+  /// totals, but no fences, flags or users, and its regions and changes cannot be read.
   public Manifest outline() {
-    return outline(regions -> regions.getFirst().pieces());
+    return outline(regions -> List.of(regions.getFirst().pieces().getFirst()), Tracking::total);
   }
 
   /// @param pieces returns the chunks to retain of a table's regions
-  Manifest outline(Function<List<Region>, List<Piece>> pieces) {
-    List<TableBackup> outlines = tables.stream().map(table -> table.outline(pieces)).toList();
+  /// @param changes returns the changes to retain
+  Manifest outline(
+      Function<List<Region>, List<Piece>> pieces,
+      Function<Tracking, List<Tracking.Changes>> changes) {
+    List<TableBackup> outlines =
+        tables.stream().map(table -> table.outline(pieces, changes)).toList();
     return new Manifest(
         lineage,
         release,

@@ -5,6 +5,7 @@ import dev.gamut.backup.repository.Manifest.Piece;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Concurrently;
+import dev.gamut.backup.storage.Layout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -41,16 +42,24 @@ public final class PieceWriter {
     size
   }
 
+  /// Can stop a backup. Called from several threads.
+  public interface Check {
+    /// @param count the number of new pieces, including this one
+    void require(long count) throws IOException;
+  }
+
   private final BackupStorage storage;
   private final Pieces reader;
   private final Verify verify;
   private final Set<String> condemned;
-  private final Map<String, Long> sizes;
+  private final Map<String, Long> sizes = new ConcurrentHashMap<>();
   private final Map<String, Map<String, Region>> regionsByTable = new HashMap<>();
   private final KnownPartitions partitions;
   private final Set<String> intact = ConcurrentHashMap.newKeySet();
   private final Set<String> damaged = ConcurrentHashMap.newKeySet();
   private final AtomicLong storedBytes = new AtomicLong();
+  private final AtomicLong newPieces = new AtomicLong();
+  private volatile Check newPieceCheck = _ -> {};
 
   /// @param condemned files that a `prune` may delete at any time; see [Lease]
   /// @param earlier backups whose regions can be reused, the newest first
@@ -69,7 +78,13 @@ public final class PieceWriter {
     this.reader = new Pieces(storage);
     this.verify = verify;
     this.condemned = condemned;
-    this.sizes = new ConcurrentHashMap<>(Pieces.sizes(storage));
+    storage.scan(
+        Layout.PIECES, "", BackupStorage.LAST, file -> sizes.put(file.name(), file.bytes()));
+  }
+
+  /// Sets a check that runs before each piece that no earlier backup has is added to this one.
+  public void beforeEachNewPiece(Check check) {
+    newPieceCheck = check;
   }
 
   /// Returns the number of bytes written to the storage.
@@ -219,6 +234,7 @@ public final class PieceWriter {
 
   /// Overwriting a damaged piece of the same name also repairs the earlier backups that use it.
   public Piece write(byte[] bytes) throws IOException {
+    newPieceCheck.require(newPieces.incrementAndGet());
     Piece piece = new Piece(storage.digest(bytes), bytes.length);
     for (int salt = 1; condemned.contains(piece.file()); salt++) {
       // Another modification time in the gzip header gives the same content another name.

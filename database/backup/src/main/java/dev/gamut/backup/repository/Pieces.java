@@ -143,13 +143,6 @@ public final class Pieces {
     return bytes != null && storage.hasDigest(bytes, piece.digest());
   }
 
-  /// Returns the size of each piece in a storage, by file name.
-  static Map<String, Long> sizes(BackupStorage storage) throws IOException {
-    Map<String, Long> sizes = new HashMap<>();
-    storage.list(Layout.PIECES).forEach(each -> sizes.put(each.name(), each.bytes()));
-    return sizes;
-  }
-
   static byte[] join(List<String> lines) {
     ByteBuffer text =
         ByteBuffer.allocate(lines.stream().mapToInt(line -> utf8Length(line) + 1).sum());

@@ -45,8 +45,16 @@ public record Tracking(
         table, reached, readMillis, Stream.concat(changes.stream(), later.stream()).toList());
   }
 
-  Tracking withoutPositions() {
-    return new Tracking(table, Map.of(), readMillis, changes);
+  /// Returns a copy without positions, and with other changes.
+  Tracking outline(List<Changes> retained) {
+    return new Tracking(table, Map.of(), readMillis, retained);
+  }
+
+  /// Returns at most one entry, which has the totals of all changes and cannot be read.
+  List<Changes> total() {
+    return changes.isEmpty()
+        ? changes
+        : List.of(new Changes(changes.getFirst().piece(), count(), bytes()));
   }
 
   Map<String, Object> fields() {

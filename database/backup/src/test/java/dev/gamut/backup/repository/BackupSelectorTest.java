@@ -11,6 +11,7 @@ import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Layout;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,30 @@ final class BackupSelectorTest {
     Manifest outline = repository.backups.outlines().readable().getFirst().manifest();
     assertEquals(BackupText.fields(id, whole), BackupText.fields(id, outline));
     assertEquals(whole, selector(null, Incomplete.ALLOW).forCluster().manifest());
+  }
+
+  @Test
+  void theHistoryOfAnOutageRetainsAtMostTwoCopiesOfEachTable() throws IOException {
+    repository.backUp("stock=0", "orders=0");
+    for (int i = 1; i <= 3; i++) {
+      repository.backUp("stock=" + i, "orders~" + i);
+    }
+    List<Manifest> history =
+        BackupWriter.history(repository.backups, TestRepository.CLUSTER, false);
+    assertEquals(List.of(2L, 0L, 0L, 1L), history.stream().map(Manifest::items).toList());
+    assertEquals(
+        List.of(false, false, false, true), history.stream().map(Manifest::isComplete).toList());
+  }
+
+  @Test
+  void anOutlineHasOneEntryForAllChangesOfATable() throws IOException {
+    Manifest full = repository.backups.read(repository.backUp("stock=1"));
+    Manifest.TableBackup table = full.tables().getFirst();
+    var change = new Tracking.Changes(full.pieces().iterator().next(), 2, 30);
+    Tracking tracking = new Tracking(1, Map.of(), 0, List.of(change, change, change));
+    Manifest whole = full.with(List.of(table.with(table.regions(), List.of(), tracking)));
+    assertEquals(BackupText.fields("id", whole), BackupText.fields("id", whole.outline()));
+    assertEquals(1, whole.outline().tables().getFirst().tracking().changes().size());
   }
 
   @Test

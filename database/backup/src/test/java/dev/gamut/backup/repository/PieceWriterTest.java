@@ -88,6 +88,21 @@ final class PieceWriterTest {
     assertEquals(List.of(), writer.damaged());
   }
 
+  /// A retry would otherwise pass the check with the pieces of the rejected attempt.
+  @Test
+  void newPiecesAreCountedEvenIfTheyAreAlreadyStored() throws IOException {
+    for (int attempt = 0; attempt < 2; attempt++) {
+      PieceWriter writer =
+          new PieceWriter(
+              repository.backups.storage(), PieceWriter.Verify.size, Set.of(), List.of());
+      List<Long> counts = new ArrayList<>();
+      writer.beforeEachNewPiece(counts::add);
+      writer.store("0", List.of("a"), Map.of());
+      writer.store("1", List.of("b"), Map.of());
+      assertEquals(List.of(1L, 2L), counts);
+    }
+  }
+
   @Test
   void bothRandomAndRepetitiveItemsAreCompressed() throws IOException {
     byte[] random = new byte[200_000];

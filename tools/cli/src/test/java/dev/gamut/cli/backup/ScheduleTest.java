@@ -19,6 +19,7 @@ import dev.gamut.model.BackupState;
 import dev.gamut.model.Priority;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -78,6 +79,23 @@ final class ScheduleTest {
                         > now + 2_000)
         .path("lastRestorePoint")
         .asString();
+  }
+
+  @Test
+  void aManifestThatDoesNotFitInTheHeapFailsTheScheduleUntilItIsDeleted() throws Exception {
+    String location = path("backups");
+    try (RestoreFixture fixture = new RestoreFixture(EmbeddedConfig.inMemory().withNodes(1))) {
+      fixture.client().openTable(TableSpec.consensus("a")).put("key", "1");
+      fixture.run("backup", "schedule", "set", "--to", location, "--every", "1h", "--wait");
+      Path manifest = Path.of(location, "backups", "2020-01-01T00-00-00.000Z-000000000000.json");
+      try (RandomAccessFile sparse = new RandomAccessFile(manifest.toFile(), "rw")) {
+        sparse.setLength(Runtime.getRuntime().maxMemory());
+      }
+      var _ =
+          await(fixture, schedule -> schedule.path("error").asString("").contains("MiB of heap"));
+      Files.delete(manifest);
+      var _ = await(fixture, schedule -> schedule.path("state").asString().equals("ok"));
+    }
   }
 
   @Test
