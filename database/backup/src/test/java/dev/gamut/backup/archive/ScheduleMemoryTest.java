@@ -16,7 +16,7 @@ final class ScheduleMemoryTest {
   private final BackupStorage storage = repository.backups.storage();
 
   private static void assertRejected(String work, Executable check) {
-    String message = assertThrows(IOException.class, check).getMessage();
+    String message = String.valueOf(assertThrows(IOException.class, check).getMessage());
     assertTrue(message.startsWith(work + " needs at least 2 MiB of heap"), message);
   }
 
