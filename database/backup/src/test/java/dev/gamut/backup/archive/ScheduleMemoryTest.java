@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.backup.repository.TestRepository;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Layout;
+import dev.gamut.base.Text;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -22,7 +23,7 @@ final class ScheduleMemoryTest {
 
   private void storeChunks(int count) {
     for (int i = 0; i < count; i++) {
-      repository.files.put(Layout.piece("%064x".formatted(i)), new byte[1]);
+      repository.files.put(Layout.piece(Text.format("%064x", i)), new byte[1]);
     }
   }
 
