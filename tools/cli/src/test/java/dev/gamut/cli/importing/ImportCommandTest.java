@@ -1,5 +1,6 @@
 package dev.gamut.cli.importing;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
@@ -24,10 +25,10 @@ final class ImportCommandTest {
       throws IOException {
     Path input = directory.resolve("missing/a.csv");
     Path rejects = ImportCommand.defaultRejects(input);
-    assertEquals(Path.of(System.getProperty("java.io.tmpdir")), rejects.getParent().getParent());
+    Path created = requireNonNull(rejects.getParent());
+    assertEquals(Path.of(System.getProperty("java.io.tmpdir")), created.getParent());
     assertEquals(
-        "rwx------",
-        PosixFilePermissions.toString(Files.getPosixFilePermissions(rejects.getParent())));
+        "rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(created)));
     assertNotEquals(rejects, ImportCommand.defaultRejects(input));
   }
 }
