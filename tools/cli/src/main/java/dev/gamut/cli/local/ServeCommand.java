@@ -1,5 +1,6 @@
 package dev.gamut.cli.local;
 
+import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.LogSetup;
@@ -12,6 +13,7 @@ import dev.gamut.server.config.NodeConfigFile;
 import dev.gamut.server.config.NodeOptions;
 import dev.gamut.server.config.Setting;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,13 +76,19 @@ public final class ServeCommand implements Callable<Integer> {
     try {
       options = NodeOptions.of(settings.flags(), System.getenv());
       config = options.read();
+      if (newCluster) {
+        allowNewCluster(config.dataDirectory());
+      }
     } catch (ConfigException invalid) {
       throw CommandException.usage(
           String.valueOf(invalid.getMessage()),
           "Correct the option, variable or file; see `gamut serve --help`.");
-    }
-    if (newCluster) {
-      allowNewCluster(config.dataDirectory());
+    } catch (AccessDeniedException denied) {
+      throw CommandException.usage(
+          "permission denied: " + denied.getMessage(),
+          Text.format(
+              "Make the node's user (%s) the owner of %s and of the node's other files.",
+              ProcessHandle.current().info().user().orElse("see `id -u`"), denied.getFile()));
     }
     NodeOptions sized =
         options.discoversIdentity() ? options.withMemory(config.memoryMebibytes()) : options;
