@@ -13,6 +13,8 @@ PROGRAMS = Path(sys.argv[1])
 JAVA = sys.argv[2]
 JOBS = 10_000
 CELERY = [sys.executable, "-m", "celery", "--app"]
+# A Celery 5.7 worker can crash like this if its connection is lost while it acknowledges a job.
+CELERY_CRASH = "Unrecoverable error: AttributeError(\"'NoneType' object has no attribute"
 
 
 def run(*command):
@@ -37,17 +39,23 @@ def examples(bed):
     kill(worker)
 
 
-def failover(bed, name, worker_command, producer_command):
+def failover(bed, name, worker_command, producer_command, describe_command=None):
     """Kills each node twice. The producer ends once all its jobs are acknowledged."""
     step(f"{name}: {JOBS} jobs while each node is killed in turn")
     file = bed.directory / f"{name}.processed"
     file.touch()
+    environment = {"PROCESSED": str(file)}
+    workers = [bed.start(f"{name}-worker-1", worker_command, environment)]
 
     def processed():
+        """Also replaces a crashed Celery worker, as a process supervisor would."""
+        if CELERY_CRASH in (bed.directory / f"{name}-worker-{len(workers)}.log").read_text():
+            step(f"{name}: replacing the crashed worker")
+            kill(workers[-1])
+            label = f"{name}-worker-{len(workers) + 1}"
+            workers.append(bed.start(label, worker_command, environment))
         return file.read_text().split()
 
-    environment = {"PROCESSED": str(file)}
-    worker = bed.start(f"{name}-worker", worker_command, environment)
     producer = bed.start(f"{name}-producer", [*producer_command, JOBS], environment)
     for turn in range(6):
         count = len(processed())
@@ -58,8 +66,15 @@ def failover(bed, name, worker_command, producer_command):
         time.sleep(1)
         bed.gamut("start", node)
     expect(producer.wait(300), 0, "the producer's exit code")
-    wait_for("every job", lambda: len(set(processed())) == JOBS, 240)
-    kill(worker)
+    try:
+        wait_for("every job", lambda: len(set(processed())) == JOBS, 240)
+    except AssertionError:
+        missing = sorted(set(range(JOBS)) - set(map(int, processed())))
+        step(f"{name}: {len(missing)} jobs are missing: {missing[:100]}")
+        if describe_command:
+            run(*describe_command)
+        raise
+    kill(workers[-1])
     step(f"{name}: none lost, {len(processed()) - JOBS} delivered again")
 
 
@@ -78,5 +93,6 @@ with Testbed() as bed:
         "Celery",
         [*CELERY, "celery_failover", "worker", "--concurrency", 2],
         [sys.executable, "celery_failover.py"],
+        [sys.executable, "celery_failover.py", "describe"],
     )
     failover(bed, "BullMQ", ["node", "bullmq_failover.js"], ["node", "bullmq_failover.js"])
