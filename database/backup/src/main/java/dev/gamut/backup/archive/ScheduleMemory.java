@@ -8,9 +8,9 @@ import java.io.IOException;
 /// Estimates the heap that the work of a schedule needs, and rejects work that would not fit. A
 /// node exits when its heap is exhausted, and its successor would then attempt the same work.
 ///
-/// The factors are rounded up from the smallest heaps in which manifests of about 10 MB, with one
-/// and with five chunks per region, could be read and written. Reading needs the least, so restore
-/// points usually continue when backups no longer fit. Thread-safe.
+/// The factors for manifests and new chunks are rounded up from the smallest heaps in which
+/// synthetic manifests of about 10 MB could be read and written. The others are estimates. Reading
+/// needs the least, so restore points usually continue when backups no longer fit. Thread-safe.
 final class ScheduleMemory {
   private static final int READ_BYTES_PER_MANIFEST_BYTE = 9;
   private static final int BACKUP_BYTES_PER_MANIFEST_BYTE = 10;
