@@ -36,23 +36,30 @@ final class BackupWorker implements AutoCloseable {
   private @Nullable Future<?> running;
 
   /// The outcome of the last attempts at one kind of work.
-  private static final class Attempts {
+  private final class Attempts {
     volatile String error = "";
     volatile int failures;
     volatile long retryNanos = System.nanoTime();
+
+    /// Whether the last attempt was rejected by [ScheduleMemory].
+    volatile boolean lacksMemory;
 
     boolean mayStart() {
       return System.nanoTime() - retryNanos >= 0;
     }
 
     void ended(String failure) {
-      long pause =
-          failure.isEmpty()
-              ? 0
-              : Math.min(RETRY_MILLIS_MIN << Math.min(failures, 10), RETRY_MILLIS_MAX);
+      long pause = failure.isEmpty() ? 0 : pauseMillis();
       retryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pause);
       failures = failure.isEmpty() ? 0 : failures + 1;
       error = failure;
+    }
+
+    /// A backup may have read most of the cluster before it is rejected, and leaves its chunks.
+    private long pauseMillis() {
+      return lacksMemory
+          ? Math.max(schedule.everyMillis(), RETRY_MILLIS_MAX)
+          : Math.min(RETRY_MILLIS_MIN << Math.min(failures, 10), RETRY_MILLIS_MAX);
     }
   }
 
@@ -90,9 +97,12 @@ final class BackupWorker implements AutoCloseable {
     return hasThrown && backups.failures >= 4;
   }
 
-  /// Lets the next backup start without waiting for the pause after a failure.
+  /// Lets the next backup start without waiting for the pause after a failure, unless it would not
+  /// fit in memory.
   void endPause() {
-    backups.retryNanos = System.nanoTime();
+    if (!backups.lacksMemory) {
+      backups.retryNanos = System.nanoTime();
+    }
   }
 
   /// Starts a backup, unless the worker is busy or waits after a failure.
@@ -135,6 +145,7 @@ final class BackupWorker implements AutoCloseable {
 
   private String runBackup(BackupJob.Owner owner, BackupJob.Options options) {
     hasThrown = true;
+    backups.lacksMemory = false;
     try (ClusterClient client = host.connect(Priority.BATCH);
         Backups repository = ScheduleRepository.reopen(schedule, BackupStorage.Access.BACKUP)) {
       memory.requireForBackup(repository.storage());
@@ -160,6 +171,7 @@ final class BackupWorker implements AutoCloseable {
         | RuntimeException
         | LinkageError
         | OutOfMemoryError e) {
+      backups.lacksMemory = e instanceof ScheduleMemory.ExceededException;
       return "the backup failed: " + ScheduleRun.describe(e);
     }
   }

@@ -18,10 +18,23 @@ final class ScheduleMemory {
   private static final int BYTES_PER_NEW_CHUNK = 2_600;
   private static final int BACKUP_BYTES_PER_CHUNK = 220;
   private static final int PRUNE_BYTES_PER_CHUNK = 550;
+  private static final String CRON = "or replace the schedule with `gamut backup` from cron";
 
   private final long budgetBytes;
   private volatile long manifestBytes;
   private volatile long outlineBytes;
+
+  /// What the current backup needs for the previous manifest and the list of existing chunks.
+  private volatile long backupBytes;
+
+  /// Work was rejected. Repeating it soon would have the same result.
+  static final class ExceededException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    ExceededException(String message) {
+      super(message);
+    }
+  }
 
   /// Allows half of the heap.
   ScheduleMemory() {
@@ -47,18 +60,19 @@ final class ScheduleMemory {
   }
 
   void requireForBackup(BackupStorage storage) throws IOException {
+    backupBytes =
+        manifestBytes * BACKUP_BYTES_PER_MANIFEST_BYTE
+            + countChunks(storage) * BACKUP_BYTES_PER_CHUNK;
     require(
         "a backup",
-        outlineBytes
-            + manifestBytes * BACKUP_BYTES_PER_MANIFEST_BYTE
-            + countChunks(storage) * BACKUP_BYTES_PER_CHUNK,
-        "delete backups with `gamut backup prune`, or run `gamut backup` from cron");
+        outlineBytes + backupBytes,
+        "delete backups with `gamut backup prune`, " + CRON);
   }
 
-  /// No manifest predicts the size of a first backup, or of new tables.
+  /// Adds to the estimate of [#requireForBackup], because no manifest predicts the size of a first
+  /// backup, or of new tables.
   void requireForNewChunks(long count) throws IOException {
-    require(
-        "a backup", outlineBytes + count * BYTES_PER_NEW_CHUNK, "or run `gamut backup` from cron");
+    require("a backup", outlineBytes + backupBytes + count * BYTES_PER_NEW_CHUNK, CRON);
   }
 
   /// A prune reads outlines of its own.
@@ -77,10 +91,10 @@ final class ScheduleMemory {
 
   private void require(String work, long bytes, String alternatives) throws IOException {
     if (bytes > budgetBytes) {
-      throw new IOException(
+      throw new ExceededException(
           Text.format(
               "%s needs at least %,d MiB of heap, but this node allows a schedule %,d MiB."
-                  + " Raise the memory limit of the nodes, %s.",
+                  + " Increase the heap of the nodes (--memory and --loops), %s.",
               work, Math.ceilDiv(bytes, 1 << 20), budgetBytes >> 20, alternatives));
     }
   }

@@ -48,6 +48,15 @@ final class ScheduleMemoryTest {
   }
 
   @Test
+  void newChunksAddToThePreviousManifest() throws IOException {
+    memory.requireForNewChunks(300);
+    memory.requireForReading(60_000, 0);
+    memory.requireForBackup(storage);
+    memory.requireForNewChunks(100);
+    assertRejected("a backup", () -> memory.requireForNewChunks(300));
+  }
+
+  @Test
   void outlinesReduceTheMemoryForOtherWork() throws IOException {
     memory.requireForNewChunks(400);
     memory.requireForReading(0, 1_000);
