@@ -76,7 +76,8 @@ public final class Main {
     String reason =
         cause instanceof AccessDeniedException
             ? Text.format(
-                "permission denied: %s; make the node's user (%s) its owner",
+                "permission denied: %s; the node's user (%s) needs access to it, and must own the"
+                    + " data directory",
                 cause.getMessage(), ProcessHandle.current().info().user().orElse("see `id -u`"))
             : cause.getMessage();
     LOG.error(

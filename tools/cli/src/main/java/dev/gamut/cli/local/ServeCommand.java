@@ -87,7 +87,7 @@ public final class ServeCommand implements Callable<Integer> {
       throw CommandException.usage(
           "permission denied: " + denied.getMessage(),
           Text.format(
-              "Make the node's user (%s) the owner of %s and of the node's other files.",
+              "The node's user (%s) needs access to %s, and must own the data directory.",
               ProcessHandle.current().info().user().orElse("see `id -u`"), denied.getFile()));
     }
     NodeOptions sized =
