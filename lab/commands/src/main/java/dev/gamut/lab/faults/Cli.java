@@ -12,6 +12,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -24,6 +27,11 @@ public final class Cli {
 
   /// The amount of data for which a task gets one more minute.
   private static final int MEBIBYTES_PER_MINUTE = 100;
+
+  private static final Duration LONG_TASK = Duration.ofMinutes(2);
+
+  private static final Set<String> BULK_COMMANDS =
+      Set.of("backup", "restore", "import", "export", "sql");
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -68,6 +76,9 @@ public final class Cli {
   private final Duration commandTimeout;
   private final List<String> jvmOptions;
 
+  /// When each thread began its current task.
+  private final Map<Thread, Long> taskBeganNanos = new ConcurrentHashMap<>();
+
   /// @param directory receives the log
   /// @param taskTimeout how long a command is retried
   /// @param commandTimeout how long one process may run before it is killed
@@ -91,6 +102,17 @@ public final class Cli {
 
   public Duration taskTimeout() {
     return taskTimeout;
+  }
+
+  /// In a cluster with bulk data, waits for the tasks that have run for [#LONG_TASK]. A backup
+  /// loses its snapshot when a node restarts, so it finishes only if faults leave it time to read
+  /// the data.
+  void awaitLongTasks() throws InterruptedException {
+    while (taskTimeout.compareTo(TIMEOUT) > 0
+        && taskBeganNanos.values().stream()
+            .anyMatch(began -> System.nanoTime() - began > LONG_TASK.toNanos())) {
+      Thread.sleep(RETRY_DELAY);
+    }
   }
 
   /// Runs a command until it succeeds, as an operator would after exit code 3 or 4.
@@ -123,13 +145,19 @@ public final class Cli {
   }
 
   private List<Result> retry(String... arguments) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + taskTimeout.toNanos();
-    List<Result> attempts = new ArrayList<>(List.of(run(List.of(arguments))));
-    while (attempts.getLast().isTransient() && System.nanoTime() - deadline < 0) {
-      Thread.sleep(RETRY_DELAY);
-      attempts.add(run(List.of(arguments)));
+    long began = System.nanoTime();
+    taskBeganNanos.put(Thread.currentThread(), began);
+    try {
+      List<Result> attempts = new ArrayList<>(List.of(run(List.of(arguments))));
+      while (attempts.getLast().isTransient()
+          && System.nanoTime() - began < taskTimeout.toNanos()) {
+        Thread.sleep(RETRY_DELAY);
+        attempts.add(run(List.of(arguments)));
+      }
+      return attempts;
+    } finally {
+      taskBeganNanos.remove(Thread.currentThread());
     }
-    return attempts;
   }
 
   /// Runs a command once. It is killed if it exceeds the command timeout.
@@ -180,14 +208,15 @@ public final class Cli {
         StandardOpenOption.APPEND);
   }
 
-  /// The launcher starts this command with the options for short-lived commands, so its children
-  /// inherit them. An agent, such as a debugger, belongs to this process alone.
+  /// Children inherit the JVM options of this process, except for agents such as a debugger. As in
+  /// the launcher, only the commands that process every item use the optimizing compiler.
   private List<String> command(List<String> arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(option -> !option.startsWith("-agent") && !option.startsWith("-javaagent"))
         .forEach(command::add);
+    command.add("-XX:TieredStopAtLevel=" + (BULK_COMMANDS.contains(arguments.getFirst()) ? 4 : 1));
     command.addAll(jvmOptions);
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
     command.addAll(arguments);

@@ -97,6 +97,7 @@ public final class Round {
     while (true) {
       JsonNode health = cli.succeed("status").json().path("health");
       if (health.path("state").asString().equals("healthy")) {
+        cli.awaitLongTasks(); // A task may have become long during this wait.
         return;
       }
       if (System.nanoTime() - deadline >= 0) {
@@ -158,6 +159,7 @@ public final class Round {
     if (action.isFault()) {
       faults++;
       Thread.sleep(faults * CALM_STEP_MILLIS + random.nextInt(CALM_JITTER_MILLIS));
+      cli.awaitLongTasks();
       requireNodesRunning();
     }
     action.perform(this, random);

@@ -29,13 +29,15 @@ public final class TestCluster implements AutoCloseable {
 
   /// Starts the nodes, and returns when they serve.
   ///
-  /// @param sparesFirstNode whether the first node is never restarted, so that a leak accumulates
-  TestCluster(Path directory, int firstPort, List<String> redisDatabases, boolean sparesFirstNode)
+  /// @param isLongRun whether the nodes use the JVM options of production, and the first node is
+  ///   never restarted, so that a leak accumulates
+  TestCluster(Path directory, int firstPort, List<String> redisDatabases, boolean isLongRun)
       throws IOException, InterruptedException {
     this.firstPort = firstPort;
-    this.sparesFirstNode = sparesFirstNode;
+    sparesFirstNode = isLongRun;
     scratch =
-        ScratchCluster.startSites(directory, SITES, firstPort, MEMORY_MEBIBYTES, redisDatabases);
+        ScratchCluster.startSites(
+            directory, SITES, firstPort, MEMORY_MEBIBYTES, redisDatabases, !isLongRun);
   }
 
   public LocalCluster local() {

@@ -81,21 +81,24 @@ public final class ScratchCluster implements AutoCloseable {
   public static ScratchCluster startSites(
       Path folder, List<String> sites, int firstPort, int memoryMebibytes)
       throws IOException, InterruptedException {
-    return startSites(folder, sites, firstPort, memoryMebibytes, List.of());
+    return startSites(folder, sites, firstPort, memoryMebibytes, List.of(), true);
   }
 
   /// Starts one node in each site, and serves Redis clients from `firstPort + 10` upward.
   ///
   /// @param redisDatabases the tables that `SELECT` chooses from; empty for no Redis ports
+  /// @param isBrief whether the nodes run without the optimizing compiler. They then warm up with
+  ///   less CPU time, but encrypt and copy data much more slowly.
   public static ScratchCluster startSites(
       Path folder,
       List<String> sites,
       int firstPort,
       int memoryMebibytes,
-      List<String> redisDatabases)
+      List<String> redisDatabases,
+      boolean isBrief)
       throws IOException, InterruptedException {
     UpCommand.requireOurs(folder);
-    NodeJvm jvm = NodeJvm.ofThisProcess().brief();
+    NodeJvm jvm = isBrief ? NodeJvm.ofThisProcess().brief() : NodeJvm.ofThisProcess();
     LocalCluster cluster;
     if (ClusterFile.isIn(folder)) {
       cluster = LocalCluster.open(folder, jvm);
