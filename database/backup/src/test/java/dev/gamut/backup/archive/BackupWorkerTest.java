@@ -26,7 +26,7 @@ final class BackupWorkerTest {
     try (var worker = new BackupWorker(new UnconnectedHost(), schedule, memory, "")) {
       worker.backUp(owner, false);
       while (!worker.hasEnded()) {
-        Thread.sleep(10);
+        Thread.onSpinWait();
       }
       assertTrue(worker.error().contains("MiB of heap"), worker.error());
       worker.endPause();
