@@ -16,52 +16,21 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the backups of a schedule and deletes the expired ones, on a thread of its own so that
 /// restore points continue. Its methods are called from one thread.
 final class BackupWorker implements AutoCloseable {
-  private static final long RETRY_MILLIS_MIN = 5_000;
-  private static final long RETRY_MILLIS_MAX = 3_600_000;
-
   private final ScheduleHost host;
   private final BackupSchedule schedule;
   private final ScheduleMemory memory;
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("backup-worker").daemon().factory());
-  private final Attempts backups = new Attempts();
-  private final Attempts prunes = new Attempts();
+  private final Attempts backups;
+  private final Attempts prunes = new Attempts(System::nanoTime, "");
   private @Nullable Future<?> running;
-
-  /// The outcome of the last attempts at one kind of work.
-  private final class Attempts {
-    volatile String error = "";
-    volatile int failures;
-    volatile long retryNanos = System.nanoTime();
-
-    /// Whether the last attempt was rejected by [ScheduleMemory].
-    volatile boolean lacksMemory;
-
-    boolean mayStart() {
-      return System.nanoTime() - retryNanos >= 0;
-    }
-
-    void ended(String failure) {
-      long pause = failure.isEmpty() ? 0 : pauseMillis();
-      retryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pause);
-      failures = failure.isEmpty() ? 0 : failures + 1;
-      error = failure;
-    }
-
-    /// A backup may have read most of the cluster before it is rejected, and leaves its chunks.
-    private long pauseMillis() {
-      return lacksMemory
-          ? Math.max(schedule.everyMillis(), RETRY_MILLIS_MAX)
-          : Math.min(RETRY_MILLIS_MIN << Math.min(failures, 10), RETRY_MILLIS_MAX);
-    }
-  }
 
   /// Whether the last backup failed, rather than completed with or without omissions.
   private volatile boolean hasThrown;
@@ -71,7 +40,7 @@ final class BackupWorker implements AutoCloseable {
     this.memory = memory;
     this.host = host;
     this.schedule = schedule;
-    backups.error = error;
+    this.backups = new Attempts(System::nanoTime, error);
   }
 
   boolean isBusy() {
@@ -89,20 +58,18 @@ final class BackupWorker implements AutoCloseable {
 
   /// Returns why the last backup or prune failed; empty if neither did.
   String error() {
-    return backups.error.isEmpty() ? prunes.error : backups.error;
+    return backups.error().isEmpty() ? prunes.error() : backups.error();
   }
 
   /// Returns whether backups keep failing in a way that another node might not.
   boolean isFailing() {
-    return hasThrown && backups.failures >= 4;
+    return hasThrown && backups.failures() >= 4;
   }
 
-  /// Lets the next backup start without waiting for the pause after a failure, unless it would not
-  /// fit in memory.
+  /// Lets the next backup start without waiting for the pause after a failure, unless the last one
+  /// had too many new chunks.
   void endPause() {
-    if (!backups.lacksMemory) {
-      backups.retryNanos = System.nanoTime();
-    }
+    backups.endPause();
   }
 
   /// Starts a backup, unless the worker is busy or waits after a failure.
@@ -114,7 +81,7 @@ final class BackupWorker implements AutoCloseable {
       var options =
           new BackupJob.Options(
               List.of(), false, false, verifiesAll ? PieceWriter.Verify.checksum : null);
-      running = thread.submit(() -> backups.ended(logged(runBackup(owner, options))));
+      running = thread.submit(() -> runBackup(owner, options));
     }
   }
 
@@ -133,7 +100,7 @@ final class BackupWorker implements AutoCloseable {
   }
 
   boolean hasPruneFailed() {
-    return prunes.failures > 0;
+    return prunes.failures() > 0;
   }
 
   private String logged(String error) {
@@ -143,13 +110,15 @@ final class BackupWorker implements AutoCloseable {
     return error;
   }
 
-  private String runBackup(BackupJob.Owner owner, BackupJob.Options options) {
+  private void runBackup(BackupJob.Owner owner, BackupJob.Options options) {
     hasThrown = true;
-    backups.lacksMemory = false;
+    var hasReread = new AtomicBoolean();
+    String omissions;
     try (ClusterClient client = host.connect(Priority.BATCH);
         Backups repository = ScheduleRepository.reopen(schedule, BackupStorage.Access.BACKUP)) {
       memory.requireForBackup(repository.storage());
-      BackupJob.Done done = new BackupJob(client, repository, options, _ -> {}).run(owner);
+      BackupJob.Done done =
+          new BackupJob(client, repository, options, _ -> hasReread.set(true)).run(owner);
       hasThrown = false;
       host.info(
           LogLine.of(
@@ -160,19 +129,32 @@ final class BackupWorker implements AutoCloseable {
               done.readItems(),
               "storedBytes",
               done.storedBytes()));
-      return done.manifest().isComplete()
-          ? ""
-          : "backup "
-              + done.id()
-              + " is incomplete: "
-              + String.join("; ", done.manifest().missing());
+      omissions =
+          done.manifest().isComplete()
+              ? ""
+              : "backup "
+                  + done.id()
+                  + " is incomplete: "
+                  + String.join("; ", done.manifest().missing());
     } catch (IOException
         | InterruptedException
         | RuntimeException
         | LinkageError
         | OutOfMemoryError e) {
-      backups.lacksMemory = e instanceof ScheduleMemory.ExceededException;
-      return "the backup failed: " + ScheduleRun.describe(e);
+      backupFailed(e, hasReread.get());
+      return;
+    }
+    backups.ended(logged(omissions));
+  }
+
+  /// A backup with too many new chunks has read much of the cluster and leaves its chunks, so it is
+  /// not repeated soon. If it read tables twice, it counted their chunks twice and may well fit.
+  void backupFailed(Throwable cause, boolean hasReread) {
+    String error = logged("the backup failed: " + ScheduleRun.describe(cause));
+    if (cause instanceof ScheduleMemory.TooManyChunksException && !hasReread) {
+      backups.postpone(error, schedule.everyMillis());
+    } else {
+      backups.ended(error);
     }
   }
 

@@ -27,11 +27,11 @@ final class ScheduleMemory {
   /// What the current backup needs for the previous manifest and the list of existing chunks.
   private volatile long backupBytes;
 
-  /// Work was rejected. Repeating it soon would have the same result.
-  static final class ExceededException extends IOException {
+  /// A backup was rejected after it had started to write chunks.
+  static final class TooManyChunksException extends IOException {
     private static final long serialVersionUID = 1;
 
-    ExceededException(String message) {
+    TooManyChunksException(String message) {
       super(message);
     }
   }
@@ -72,7 +72,12 @@ final class ScheduleMemory {
   /// Adds to the estimate of [#requireForBackup], because no manifest predicts the size of a first
   /// backup, or of new tables.
   void requireForNewChunks(long count) throws IOException {
-    require("a backup", outlineBytes + backupBytes + count * BYTES_PER_NEW_CHUNK, CRON);
+    long bytes = outlineBytes + backupBytes + count * BYTES_PER_NEW_CHUNK;
+    if (bytes > budgetBytes) {
+      throw new TooManyChunksException(
+          rejection("a backup", bytes, CRON)
+              + " To retry now, repeat `gamut backup schedule set`.");
+    }
   }
 
   /// A prune reads outlines of its own.
@@ -91,11 +96,14 @@ final class ScheduleMemory {
 
   private void require(String work, long bytes, String alternatives) throws IOException {
     if (bytes > budgetBytes) {
-      throw new ExceededException(
-          Text.format(
-              "%s needs at least %,d MiB of heap, but this node allows a schedule %,d MiB."
-                  + " Increase the heap of the nodes (--memory and --loops), %s.",
-              work, Math.ceilDiv(bytes, 1 << 20), budgetBytes >> 20, alternatives));
+      throw new IOException(rejection(work, bytes, alternatives));
     }
+  }
+
+  private String rejection(String work, long bytes, String alternatives) {
+    return Text.format(
+        "%s needs at least %,d MiB of heap, but this node allows a schedule %,d MiB."
+            + " Increase the heap of the nodes (--memory and --loops), %s.",
+        work, Math.ceilDiv(bytes, 1 << 20), budgetBytes >> 20, alternatives);
   }
 }

@@ -1,6 +1,7 @@
 package dev.gamut.backup.archive;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.ClusterClient;
@@ -8,6 +9,7 @@ import dev.gamut.backup.read.BackupJob;
 import dev.gamut.backup.storage.Layout;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.Priority;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -16,22 +18,56 @@ import org.junit.jupiter.api.io.TempDir;
 final class BackupWorkerTest {
   @TempDir private Path repository;
 
-  @Test
-  void aBackupThatDoesNotFitInMemoryIsNotRepeatedForANewTable() throws Exception {
+  private final ScheduleMemory memory = new ScheduleMemory(95);
+
+  private BackupWorker workerWithoutMemory() throws IOException {
     Files.createDirectory(repository.resolve(Layout.MANIFESTS));
-    var memory = new ScheduleMemory(95);
     memory.requireForReading(10, 0);
     var schedule = new BackupSchedule(1, repository.toString(), 10_000, 0, true, "");
-    BackupJob.Owner owner = BackupJob.Owner.NONE;
-    try (var worker = new BackupWorker(new UnconnectedHost(), schedule, memory, "")) {
-      worker.backUp(owner, false);
-      while (!worker.hasEnded()) {
-        Thread.onSpinWait();
+    return new BackupWorker(new UnconnectedHost(), schedule, memory, "");
+  }
+
+  private IOException tooManyChunks() {
+    return assertThrows(IOException.class, () -> memory.requireForNewChunks(1));
+  }
+
+  /// Ends the pause as a new table would, and returns whether a backup ran.
+  private static boolean backsUpAgain(BackupWorker worker) {
+    worker.endPause();
+    worker.backUp(BackupJob.Owner.NONE, false);
+    boolean hasStarted = worker.isBusy();
+    while (hasStarted && !worker.hasEnded()) {
+      Thread.onSpinWait();
+    }
+    return hasStarted;
+  }
+
+  @Test
+  void rejectionsBeforeTheReadPassTheScheduleToAnotherNode() throws IOException {
+    try (BackupWorker worker = workerWithoutMemory()) {
+      for (int i = 0; i < 4; i++) {
+        assertFalse(worker.isFailing());
+        assertTrue(backsUpAgain(worker));
+        assertTrue(worker.error().contains("MiB of heap"), worker.error());
       }
-      assertTrue(worker.error().contains("MiB of heap"), worker.error());
-      worker.endPause();
-      worker.backUp(owner, false);
-      assertFalse(worker.isBusy());
+      assertTrue(worker.isFailing());
+    }
+  }
+
+  @Test
+  void aBackupWithTooManyNewChunksIsNotRepeatedForANewTable() throws IOException {
+    try (BackupWorker worker = workerWithoutMemory()) {
+      worker.backupFailed(tooManyChunks(), false);
+      assertTrue(worker.error().contains("gamut backup schedule set"), worker.error());
+      assertFalse(backsUpAgain(worker));
+    }
+  }
+
+  @Test
+  void aBackupThatCountedItsChunksTwiceIsRepeated() throws IOException {
+    try (BackupWorker worker = workerWithoutMemory()) {
+      worker.backupFailed(tooManyChunks(), true);
+      assertTrue(backsUpAgain(worker));
     }
   }
 
