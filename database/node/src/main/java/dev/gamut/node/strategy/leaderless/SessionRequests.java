@@ -35,7 +35,6 @@ record SessionRequests(
     }
     Level.Kind level = call.request().envelope().level().rungs().getFirst().kind();
     SessionMark mark = need.mark();
-    boolean hasSeenNothing = mark != null && mark.isEmpty();
     boolean isOfSession = level == Level.Kind.SESSION || level == Level.Kind.CAUSAL;
     boolean hasAll = mark == null || has(mark);
     if (mark == null && isOfSession && machine.table().strategy().isOfSites()) {
@@ -46,17 +45,18 @@ record SessionRequests(
               + " regular");
       return true;
     }
-    // A handoff node forgets what it has handed over, and has seen it all the same.
+    // A handoff node holds only undelivered hints. It cannot serve even an empty mark, because
+    // marks omit the writes that every replica has.
     boolean isReplica = machine.rules().replica();
-    if (!isOfSession
-        || hasSeenNothing
-        || (isReplica && hasAll)
-        || Defect.SKIP_SESSION_MARK.isPlanted()) {
+    if (!isOfSession || (isReplica && hasAll) || Defect.SKIP_SESSION_MARK.isPlanted()) {
       return false;
     }
     call.refuseForNow(
         Result.Reason.QUORUM_NOT_REACHED,
-        "this replica is missing writes that the session has seen");
+        isReplica
+            ? "this replica is missing writes that the session has seen"
+            : "a handoff node cannot serve session reads: retry when a replica is reachable, or"
+                + " read at level eventual");
     return true;
   }
 

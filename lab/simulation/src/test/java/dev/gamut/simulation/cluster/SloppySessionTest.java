@@ -1,0 +1,91 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SessionMarks;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.SessionToken;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// A session does not record writes that every replica has. A handoff node lacks these writes, so
+/// it must not serve the session's reads.
+final class SloppySessionTest {
+  private static final Key KEY = Key.of("k");
+  private static final TableSpec SLOPPY =
+      TableSpec.leaderless("t")
+          .withReplicas(2)
+          .withPartitions(1)
+          .with(new Quorums(1, 1, true, ConflictPolicy.SIBLINGS));
+
+  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final SessionMarks session = new SessionMarks(SessionToken.EMPTY);
+
+  private void put(WriteTerms terms) {
+    Reply reply =
+        cluster.call(new Call.Put("t", KEY, Value.text("v"), new Condition.Always(), terms));
+    assertTrue(NodeClient.isApplied(reply), reply::toString);
+  }
+
+  private Reply get(Level level) {
+    return cluster.call(
+        new Call.Get("t", KEY, new ReadTerms(level, true, TIMEOUT_NANOS).in(session)));
+  }
+
+  private void assertFindsTheItem() {
+    assertNotNull(assertInstanceOf(Reply.Read.class, get(Level.session())).item());
+  }
+
+  private void assertSessionReadsNeedAReplica() {
+    List<NodeId> replicas = cluster.table("t").partitions().getFirst().replicas();
+    replicas.forEach(cluster::stop);
+    cluster.world.runFor(10 * SECOND);
+    Reply reply = get(Level.session());
+    assertFalse(reply instanceof Reply.Read, reply::toString);
+
+    Level weaker = Level.session().within(Duration.ofSeconds(1)).orElse(Level.eventual());
+    Reply.Read read = assertInstanceOf(Reply.Read.class, get(weaker));
+    assertEquals(Level.Kind.EVENTUAL, requireNonNull(read.receipt()).level());
+
+    replicas.forEach(node -> cluster.machine(node).restart());
+    cluster.world.runFor(10 * SECOND);
+    assertFindsTheItem();
+  }
+
+  @Test
+  void readsAreMonotonicAfterAnItemThatAllReplicasHave() {
+    cluster.create(SLOPPY);
+    put(WriteTerms.within(TIMEOUT_NANOS));
+    cluster.world.runFor(10 * SECOND);
+    assertFindsTheItem();
+    assertSessionReadsNeedAReplica();
+  }
+
+  @Test
+  void aSessionReadsItsWritesFromBeforeAConversion() {
+    cluster.create(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
+    put(WriteTerms.within(TIMEOUT_NANOS).in(session));
+    cluster.convert(SLOPPY);
+    cluster.world.runFor(10 * SECOND);
+    assertSessionReadsNeedAReplica();
+  }
+}
