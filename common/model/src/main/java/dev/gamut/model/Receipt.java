@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// @param standIns the handoff nodes among those that responded. They substituted for unreachable
 ///   replicas, which makes the quorum sloppy
 /// @param position the position in the partition's log; the response reflects all entries up to it
-/// @param version the version that was read or written, or [Version#NONE]
+/// @param version the version that was read or written, or [Version#NONE]. In a session, a read of
+///   a deleted item of a leaderless or multi-leader table can report the version of the delete
 /// @param via the node that forwarded the request because the client did not reach the serving
 ///   node; null if the request was not forwarded
 /// @param skipped the reason why each earlier rung of the chain was not satisfied

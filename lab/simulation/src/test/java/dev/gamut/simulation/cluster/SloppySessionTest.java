@@ -11,8 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
@@ -23,7 +25,6 @@ import dev.gamut.model.Quorums;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -62,7 +63,7 @@ final class SloppySessionTest {
     Reply reply = get(Level.session());
     assertFalse(reply instanceof Reply.Read, reply::toString);
 
-    Level weaker = Level.session().within(Duration.ofSeconds(1)).orElse(Level.eventual());
+    Level weaker = Level.session().orElse(Level.eventual());
     Reply.Read read = assertInstanceOf(Reply.Read.class, get(weaker));
     assertEquals(Level.Kind.EVENTUAL, requireNonNull(read.receipt()).level());
 
@@ -78,6 +79,25 @@ final class SloppySessionTest {
     cluster.world.runFor(10 * SECOND);
     assertFindsTheItem();
     assertSessionReadsNeedAReplica();
+  }
+
+  @Test
+  void aHandoffNodeForwardsSessionReads() {
+    cluster.create(SLOPPY);
+    put(WriteTerms.within(TIMEOUT_NANOS));
+    List<NodeId> replicas = cluster.table("t").partitions().getFirst().replicas();
+    cluster
+        .world
+        .network()
+        .partition(
+            List.of(cluster.client.machine()), replicas.stream().map(cluster::machine).toList());
+    cluster.world.runFor(10 * SECOND);
+    ReadTerms terms = new ReadTerms(Level.session(), false, TIMEOUT_NANOS).in(session);
+    Reply page =
+        cluster.call(
+            new Call.Scan("t", new ScanRange.All(), new PageRequest(9, 1_000, null), terms));
+    assertEquals(1, assertInstanceOf(Reply.Page.class, page, page::toString).rows().size());
+    assertFindsTheItem();
   }
 
   @Test

@@ -74,11 +74,15 @@ final class LeaderlessCalls {
   private boolean closed;
   private long lastId;
 
-  /// @param sum what a counter came to by it; null where that is not known, or it is none
+  /// @param counter the stored item after an increment; null until it is known, and for other calls
   /// @param copies the number of replicas that must have what an atomic read returns; otherwise 0
   /// @param isDelayedLookup whether this is the lookup of an attempt that was delayed in transit
   private record Asked(
-      NodeCall call, Level.Kind level, @Nullable String sum, int copies, boolean isDelayedLookup) {}
+      NodeCall call,
+      Level.Kind level,
+      @Nullable Item counter,
+      int copies,
+      boolean isDelayedLookup) {}
 
   /// @param common what every replica has seen, as far as is known
   /// @param firstTime carries out a call that nobody knows of although it was sent before, or of
@@ -329,7 +333,7 @@ final class LeaderlessCalls {
       case LeaderlessEffect.Written written
           when call.request().operation() instanceof Operation.Update update -> {
         asked.put(answer.call(), done);
-        if (done.sum() == null) {
+        if (done.counter() == null) {
           // It was added by an earlier attempt.
           items.stored(
               update.encodedKey(),
@@ -403,22 +407,23 @@ final class LeaderlessCalls {
   /// @param item what its key holds since
   void applied(long id, Item item) {
     if (machine.rules().counts()) {
-      List<Item.Sibling> shown = machine.rules().shown(item).siblings();
-      String sum = shown.isEmpty() ? "0" : shown.getFirst().value().asText();
       asked.computeIfPresent(
-          id, (_, of) -> new Asked(of.call(), of.level(), sum, of.copies(), false));
+          id, (_, of) -> new Asked(of.call(), of.level(), item, of.copies(), false));
     }
   }
 
   /// An amount was added. Its caller is told what the counter came to, as this replica knows it.
   private void counted(LeaderlessEffect.Written written) {
     Asked done = asked.remove(written.call());
-    if (done != null && done.sum() != null) {
+    if (done != null && done.counter() != null) {
+      List<Item.Sibling> shown = machine.rules().shown(done.counter()).siblings();
+      String sum = shown.isEmpty() ? "0" : shown.getFirst().value().asText();
       Version version = written.version();
       done.call()
           .answer(
-              new Result.Written(new Outcome.Changed(version, List.of(done.sum()))),
-              receipts.ofWrite(done.call(), done.level(), written.stored(), version));
+              new Result.Written(new Outcome.Changed(version, List.of(sum))),
+              receipts.ofIncrement(
+                  done.call(), done.level(), written.stored(), version, done.counter()));
     }
   }
 

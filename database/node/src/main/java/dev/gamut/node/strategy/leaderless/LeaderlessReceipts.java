@@ -49,28 +49,50 @@ record LeaderlessReceipts(
     return !call.request().envelope().session().isEmpty();
   }
 
-  /// Of a read of an item; deletes are part of what a session has seen.
+  /// Returns the receipt of a read.
+  ///
+  /// @param stored the item as the replicas store it, with its tombstones
   @Nullable Receipt ofRead(
-      NodeCall call, Level.Kind level, List<NodeId> asked, List<NodeId> answered, Item item) {
-    Item shown = item.at(expiry.now()).shown();
-    Receipt receipt = ofFound(call, level, asked, answered, shown);
-    if (receipt == null || !isOfSession(call)) {
-      return receipt;
-    }
-    SessionMark seen = SessionMark.NONE;
-    Frontier everywhere = common.get();
-    for (Item.Sibling sibling : item.siblings()) {
-      Dot dot = sibling.version().dot();
-      seen = dot.sequence() <= everywhere.base(dot.origin()) ? seen : seen.and(dot);
-    }
-    return receipt.seeing(seen);
+      NodeCall call, Level.Kind level, List<NodeId> asked, List<NodeId> answered, Item stored) {
+    return ofFound(call, level, asked, answered, stored.at(expiry.now()).shown(), stored);
   }
 
-  /// Of a read that found something.
-  @Nullable Receipt ofFound(
-      NodeCall call, Level.Kind level, List<NodeId> asked, List<NodeId> answered, Item found) {
-    Receipt receipt = of(call, level, asked, answered, ConditionEvaluator.latest(found.siblings()));
-    return receipt == null ? null : receipt.expiringIn(found.deadlineMillis() - expiry.now());
+  /// If a session finds no value, the receipt has the version of the delete, so that the session's
+  /// next write gets a later timestamp.
+  private @Nullable Receipt ofFound(
+      NodeCall call,
+      Level.Kind level,
+      List<NodeId> asked,
+      List<NodeId> answered,
+      Item found,
+      Item stored) {
+    Item versioned = found.siblings().isEmpty() && isOfSession(call) ? stored : found;
+    Version version = ConditionEvaluator.latest(versioned.siblings());
+    Receipt receipt = of(call, level, asked, answered, version);
+    return receipt == null
+        ? null
+        : receipt.expiringIn(found.deadlineMillis() - expiry.now()).seeing(markOf(call, stored));
+  }
+
+  /// Returns the writes of an item that the caller's session must remember. It takes the stored
+  /// item: callers are not shown tombstones, and the version of a counter is not that of a write.
+  private SessionMark markOf(NodeCall call, Item stored) {
+    SessionMark seen = SessionMark.NONE;
+    if (isOfSession(call)) {
+      Frontier everywhere = common.get();
+      for (Item.Sibling sibling : stored.siblings()) {
+        Dot dot = sibling.version().dot();
+        seen = dot.sequence() <= everywhere.base(dot.origin()) ? seen : seen.and(dot);
+      }
+    }
+    return seen;
+  }
+
+  /// Returns the receipt of an increment, whose result shows the totals of other replicas too.
+  @Nullable Receipt ofIncrement(
+      NodeCall call, Level.Kind level, List<NodeId> stored, Version version, Item counter) {
+    Receipt receipt = ofWrite(call, level, stored, version);
+    return receipt == null ? null : receipt.seeing(receipt.seen().and(markOf(call, counter)));
   }
 
   /// Every replica is asked to keep a write; who else has it was asked too.
@@ -87,12 +109,17 @@ record LeaderlessReceipts(
   /// Of what Paxos decided.
   ///
   /// @param answered the replicas that promised or accepted
-  @Nullable Receipt ofDecision(NodeCall call, Result result, List<NodeId> answered) {
-    if (result instanceof Result.Found(Item item)) {
-      return ofFound(call, Level.Kind.LINEARIZABLE, descriptor.replicas(), answered, item);
-    }
-    Version version =
-        result instanceof Result.Written(Outcome.Applied(Version applied)) ? applied : Version.NONE;
-    return of(call, Level.Kind.LINEARIZABLE, descriptor.replicas(), answered, version);
+  /// @param stored the item on which the decision was based
+  @Nullable Receipt ofDecision(NodeCall call, Result result, List<NodeId> answered, Item stored) {
+    Level.Kind level = Level.Kind.LINEARIZABLE;
+    List<NodeId> asked = descriptor.replicas();
+    return switch (result) {
+      case Result.Found(Item item) -> ofFound(call, level, asked, answered, item, stored);
+      case Result.Missing _, Result.Written(Outcome.Rejected _) ->
+          ofFound(call, level, asked, answered, Item.NOTHING, stored);
+      case Result.Written(Outcome.Applied(Version version)) ->
+          of(call, level, asked, answered, version);
+      default -> of(call, level, asked, answered, Version.NONE);
+    };
   }
 }

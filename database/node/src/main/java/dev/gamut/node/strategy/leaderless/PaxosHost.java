@@ -47,5 +47,6 @@ interface PaxosHost {
   /// Answers a caller with what was decided.
   ///
   /// @param answered the replicas that took part in that
-  void answer(NodeCall call, Result result, List<NodeId> answered);
+  /// @param view the item on which the decision was based
+  void answer(NodeCall call, Result result, List<NodeId> answered, Item view);
 }

@@ -50,6 +50,6 @@ final class PaxosOperation {
     if (patience != null) {
       patience.cancel();
     }
-    host.answer(asked, result, answered);
+    host.answer(asked, result, answered, view);
   }
 }

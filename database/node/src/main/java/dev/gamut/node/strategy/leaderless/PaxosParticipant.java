@@ -367,8 +367,8 @@ final class PaxosParticipant implements PaxosHost {
   }
 
   @Override
-  public void answer(NodeCall call, Result result, List<NodeId> answered) {
-    call.answer(result, replica.calls().receipts().ofDecision(call, result, answered));
+  public void answer(NodeCall call, Result result, List<NodeId> answered, Item view) {
+    call.answer(result, replica.calls().receipts().ofDecision(call, result, answered, view));
   }
 
   void close() {

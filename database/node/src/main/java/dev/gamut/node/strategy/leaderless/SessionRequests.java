@@ -45,19 +45,25 @@ record SessionRequests(
               + " regular");
       return true;
     }
-    // A handoff node holds only undelivered hints. It cannot serve even an empty mark, because
-    // marks omit the writes that every replica has.
-    boolean isReplica = machine.rules().replica();
-    if (!isOfSession || (isReplica && hasAll) || Defect.SKIP_SESSION_MARK.isPlanted()) {
+    if (!isOfSession || Defect.SKIP_SESSION_MARK.isPlanted()) {
       return false;
     }
-    call.refuseForNow(
-        Result.Reason.QUORUM_NOT_REACHED,
-        isReplica
-            ? "this replica is missing writes that the session has seen"
-            : "a handoff node cannot serve session reads: retry when a replica is reachable, or"
-                + " read at level eventual");
-    return true;
+    // A handoff node holds only undelivered hints. It cannot serve even an empty mark, because
+    // marks omit the writes that every replica has.
+    if (!machine.rules().replica()) {
+      LeaderlessScans.sendTo(
+          descriptor.replicas().getFirst(),
+          "a handoff node cannot serve session reads: retry when a replica is reachable, or read at"
+              + " level eventual",
+          call);
+      return true;
+    }
+    if (!hasAll) {
+      call.refuseForNow(
+          Result.Reason.QUORUM_NOT_REACHED,
+          "this replica is missing writes that the session has seen");
+    }
+    return !hasAll;
   }
 
   private boolean isFromTheFuture(NodeCall call, HybridTime stamp) {

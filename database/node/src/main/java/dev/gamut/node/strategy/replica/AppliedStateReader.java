@@ -13,7 +13,9 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
+import dev.gamut.model.SessionNeed;
 import dev.gamut.model.Value;
+import dev.gamut.node.request.Sessions;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.LocalIndexes;
@@ -440,8 +442,16 @@ public final class AppliedStateReader {
             result instanceof Result.Found(Item item) ? item.deadlineMillis() - expiry.now() : 0);
   }
 
+  /// A stale log position must not replace a mark that the token has dropped, which may be later.
+  /// Only partitions without a single log have peer origins.
   private SessionMark seen(NodeCall call, Given given) {
-    return call.request().envelope().session().isEmpty() ? SessionMark.NONE : given.seen().get();
+    SessionNeed need = Sessions.need(call);
+    boolean mayBeStale =
+        descriptor.peers().origins().isEmpty()
+            && (given.level() == Level.Kind.EVENTUAL || given.level() == Level.Kind.BOUNDED);
+    return need == null || (need.mark() == null && mayBeStale)
+        ? SessionMark.NONE
+        : given.seen().get();
   }
 
   private static Version version(Result result) {

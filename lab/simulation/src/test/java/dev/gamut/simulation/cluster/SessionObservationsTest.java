@@ -1,0 +1,193 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SessionMarks;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Change;
+import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.SessionToken;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
+import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.simulation.world.SimulatedMachine;
+import java.util.LinkedHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Whichever response shows a write to a session, no later session read returns older data.
+final class SessionObservationsTest {
+  private static final Key KEY = Key.of("k");
+  private static final Condition ALWAYS = new Condition.Always();
+  private static final WriteTerms TERMS = WriteTerms.within(TIMEOUT_NANOS);
+
+  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final SimulatedMachine client = cluster.client.machine();
+  private SessionMarks session = new SessionMarks(SessionToken.EMPTY);
+  private @Nullable NetworkPartition partition;
+
+  private void create(TableSpec table) {
+    cluster.create(table.withReplicas(3).withPartitions(1));
+    cluster.world.runFor(2 * SECOND);
+  }
+
+  private SimulatedMachine node(int number) {
+    return cluster.machine(new NodeId(number));
+  }
+
+  /// Replaces the current network partition.
+  private void separate(List<SimulatedMachine> left, List<SimulatedMachine> right) {
+    heal();
+    partition = cluster.world.network().partition(left, right);
+    cluster.world.runFor(10 * SECOND);
+  }
+
+  private void heal() {
+    if (partition != null) {
+      cluster.world.network().mend(partition);
+      partition = null;
+    }
+  }
+
+  private void isolateThirdNode() {
+    cluster.world.runFor(2 * SECOND);
+    separate(List.of(node(3)), List.of(node(1), node(2), client));
+  }
+
+  private void reachOnlyThirdNode() {
+    separate(List.of(node(3), client), List.of(node(1), node(2)));
+  }
+
+  private Outcome write(Call call) {
+    return assertInstanceOf(Reply.Written.class, cluster.call(call)).outcome();
+  }
+
+  private void put(String text, WriteTerms terms) {
+    Outcome outcome = write(new Call.Put("t", KEY, Value.text(text), ALWAYS, terms));
+    assertInstanceOf(Outcome.Applied.class, outcome);
+  }
+
+  private void add(long amount, WriteTerms terms) {
+    Outcome outcome = write(new Call.Update("t", KEY, Change.add(amount), ALWAYS, terms));
+    assertInstanceOf(Outcome.Changed.class, outcome);
+  }
+
+  private Reply get(Level level) {
+    return cluster.call(
+        new Call.Get("t", KEY, new ReadTerms(level, true, TIMEOUT_NANOS).in(session)));
+  }
+
+  private @Nullable String read(Level level) {
+    Reply reply = get(level);
+    Item item = assertInstanceOf(Reply.Read.class, reply, reply::toString).item();
+    return item == null ? null : item.single().value().asText();
+  }
+
+  /// The third node has only `stale`, and serves the session once it has caught up.
+  private void assertSessionSkips(@Nullable String stale, @Nullable String current) {
+    reachOnlyThirdNode();
+    assertEquals(stale, read(Level.eventual()));
+    Reply reply = get(Level.session());
+    assertInstanceOf(Reply.Failed.class, reply, reply::toString);
+    heal();
+    cluster.world.runFor(10 * SECOND);
+    assertEquals(current, read(Level.session()));
+  }
+
+  @Test
+  void aLinearizableReadOfACounterLeavesTheSessionUsable() {
+    create(TableSpec.leaderless("t").counters());
+    isolateThirdNode();
+    add(5, TERMS);
+    assertEquals("5", read(Level.linearizable()));
+    assertSessionSkips(null, "5");
+  }
+
+  @Test
+  void aLinearizableReadShowsADelete() {
+    create(TableSpec.leaderless("t").lastWriterWins());
+    put("old", TERMS);
+    isolateThirdNode();
+    write(new Call.Delete("t", KEY, ALWAYS, TERMS));
+    assertNull(read(Level.linearizable()));
+    assertSessionSkips("old", null);
+  }
+
+  @Test
+  void aFailedConditionShowsAWrite() {
+    create(TableSpec.leaderless("t"));
+    isolateThirdNode();
+    put("new", TERMS);
+    Call put = new Call.Put("t", KEY, Value.text("x"), new Condition.Absent(), TERMS.in(session));
+    assertInstanceOf(Outcome.Rejected.class, write(put));
+    assertSessionSkips(null, "new");
+  }
+
+  @Test
+  void anIncrementShowsTheTotalsOfOtherReplicas() {
+    create(TableSpec.leaderless("t").with(new Quorums(1, 1, false, ConflictPolicy.COUNTER)));
+    separate(List.of(node(1), client), List.of(node(2), node(3)));
+    add(10, TERMS);
+    separate(List.of(node(3)), List.of(node(1), node(2)));
+    NetworkPartition onlySecond =
+        cluster.world.network().partition(List.of(client), List.of(node(1), node(3)));
+    cluster.world.runFor(10 * SECOND);
+    add(1, TERMS.in(session));
+    cluster.world.network().mend(onlySecond);
+    assertEquals(2, session.token().marks().firstEntry().getValue().dots().size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void laterWritesAreOrderedAfterADeleteThatWasRead(boolean isLinearizable) {
+    create(TableSpec.leaderless("t").lastWriterWins());
+    put("old", TERMS);
+    isolateThirdNode();
+    Outcome deleted = write(new Call.Delete("t", KEY, ALWAYS, TERMS));
+    assertNull(read(isLinearizable ? Level.linearizable() : Level.session()));
+    assertEquals(requireNonNull(deleted.written()).time(), session.token().stamp());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anItemFromBeforeAConversionLeavesTheSessionUsable(boolean isLinearizable) {
+    create(TableSpec.consensus("t"));
+    put("old", TERMS);
+    cluster.convert(TableSpec.leaderless("t").withReplicas(3).withPartitions(1));
+    assertEquals("old", read(isLinearizable ? Level.linearizable() : Level.session()));
+    assertEquals("old", read(Level.session()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anEventualReadDoesNotReplaceAMarkThatTheTokenDropped(boolean isSingleLeader) {
+    create(isSingleLeader ? TableSpec.singleLeader("t") : TableSpec.consensus("t"));
+    put("old", TERMS);
+    isolateThirdNode();
+    put("new", TERMS.in(session));
+    HybridTime stamp = session.token().stamp();
+    session = new SessionMarks(new SessionToken(stamp, new LinkedHashMap<>(), true, false));
+    assertSessionSkips("old", "new");
+    assertTrue(session.token().isCut());
+  }
+}
