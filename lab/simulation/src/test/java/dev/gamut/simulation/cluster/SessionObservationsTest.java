@@ -11,8 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Change;
@@ -155,6 +157,27 @@ final class SessionObservationsTest {
     add(1, TERMS.in(session));
     cluster.world.network().mend(onlySecond);
     assertEquals(2, session.token().marks().firstEntry().getValue().dots().size());
+  }
+
+  @Test
+  void aScanWithAQuorumWaitsForTheWritesOfTheSession() {
+    create(TableSpec.leaderless("t").with(new Quorums(1, 1, false, ConflictPolicy.SIBLINGS)));
+    reachOnlyThirdNode();
+    put("new", TERMS.in(session));
+    isolateThirdNode();
+    assertTrue(
+        cluster.holdsWithin(() -> scanTwoReplicas(Level.eventual()) instanceof Reply.Page, 60));
+    Reply reply = scanTwoReplicas(Level.session());
+    assertInstanceOf(Reply.Failed.class, reply, reply::toString);
+    heal();
+    cluster.world.runFor(10 * SECOND);
+    assertEquals(
+        1, assertInstanceOf(Reply.Page.class, scanTwoReplicas(Level.session())).rows().size());
+  }
+
+  private Reply scanTwoReplicas(Level level) {
+    ReadTerms terms = new ReadTerms(level, false, 2, TIMEOUT_NANOS, session);
+    return cluster.call(new Call.Scan("t", new ScanRange.All(), PageRequest.first(9), terms));
   }
 
   @ParameterizedTest

@@ -98,6 +98,8 @@ final class SloppySessionTest {
             new Call.Scan("t", new ScanRange.All(), new PageRequest(9, 1_000, null), terms));
     assertEquals(1, assertInstanceOf(Reply.Page.class, page, page::toString).rows().size());
     assertFindsTheItem();
+    cluster.stop(replicas.getFirst());
+    assertFindsTheItem();
   }
 
   @Test

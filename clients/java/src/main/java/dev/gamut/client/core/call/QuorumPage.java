@@ -77,7 +77,7 @@ final class QuorumPage {
     done = whenDone;
     PartitionDescriptor partition = plan.table().table().locate(asked.scan().from());
     List<NodeId> replicas = fit(partition, nearest(partition.sites(plan.table().table().spec())));
-    ReadTerms each = terms(Level.eventual(), 0);
+    ReadTerms each = terms(level() == Level.Kind.SESSION ? Level.session() : Level.eventual(), 0);
     // One that is silent must not use up the time that reading single keys takes.
     long now = dispatcher.now();
     long deadline = now + (asked.deadlineNanos() - now) / 2;
@@ -233,10 +233,15 @@ final class QuorumPage {
     }
   }
 
+  private Level.Kind level() {
+    return asked.terms().level().rungs().getFirst().kind();
+  }
+
   private Level levelOfKeys() {
-    return asked.terms().level().rungs().getFirst().kind() == Level.Kind.ATOMIC
-        ? Level.atomic()
-        : Level.OF_TABLE;
+    if (level() == Level.Kind.SESSION) {
+      return Level.session();
+    }
+    return level() == Level.Kind.ATOMIC ? Level.atomic() : Level.OF_TABLE;
   }
 
   private void read(Bytes key, Reply reply) {

@@ -4,6 +4,8 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.RandomSource;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SessionMark;
@@ -15,6 +17,7 @@ import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import java.util.List;
 
 /// Requests of sessions to a leaderless replica. What a session writes is stamped later than all
 /// that it has seen, in any table; and a replica that lacks something of that turns its reads away:
@@ -52,7 +55,7 @@ record SessionRequests(
     // marks omit the writes that every replica has.
     if (!machine.rules().replica()) {
       LeaderlessScans.sendTo(
-          descriptor.replicas().getFirst(),
+          anyReplica(),
           "a handoff node cannot serve session reads: retry when a replica is reachable, or read at"
               + " level eventual",
           call);
@@ -64,6 +67,12 @@ record SessionRequests(
           "this replica is missing writes that the session has seen");
     }
     return !hasAll;
+  }
+
+  /// Varies between attempts, because a forwarded request goes only to the replica that is named.
+  private NodeId anyReplica() {
+    List<NodeId> replicas = descriptor.replicas();
+    return replicas.get(RandomSource.seeded(host.monotonicNanos()).below(replicas.size()));
   }
 
   private boolean isFromTheFuture(NodeCall call, HybridTime stamp) {
