@@ -6,7 +6,6 @@ import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
-import dev.gamut.node.request.Sessions;
 import dev.gamut.node.strategy.replica.NodeCall;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +73,7 @@ final class ReplicaReads {
     boolean isGiven =
         switch (asked.kind()) {
           case EVENTUAL -> true;
-          case SESSION -> hasSeen(Sessions.need(call), applied);
+          case SESSION -> hasSeen(call.sessionNeed(), applied);
           case BOUNDED -> {
             advance(applied);
             boolean isNew =

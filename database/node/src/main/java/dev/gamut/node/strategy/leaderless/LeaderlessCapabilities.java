@@ -7,7 +7,6 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.TableSpec;
-import dev.gamut.node.request.Sessions;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.RequestRules;
@@ -37,7 +36,7 @@ record LeaderlessCapabilities(TableSpec table, PartitionDescriptor descriptor, N
     Quorums quorums = table.quorums();
     Level.Kind kind = asked.level().rungs().getFirst().kind();
     // A session that does not know any more what it has seen here has to see everything.
-    SessionNeed session = Sessions.need(call);
+    SessionNeed session = call.sessionNeed();
     boolean isForgotten = kind == Level.Kind.SESSION && session != null && session.mark() == null;
     boolean isOfOne = kind == Level.Kind.EVENTUAL || kind == Level.Kind.SESSION;
     boolean isOfTable = kind == Level.Kind.OF_TABLE || isOfOne;

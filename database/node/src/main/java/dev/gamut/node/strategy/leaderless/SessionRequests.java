@@ -10,7 +10,6 @@ import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
-import dev.gamut.node.request.Sessions;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -29,7 +28,7 @@ record SessionRequests(
     Leaderless core) {
   /// Answers what cannot be carried out here now; false for what can.
   boolean turnAway(NodeCall call) {
-    SessionNeed need = Sessions.need(call);
+    SessionNeed need = call.sessionNeed();
     if (need == null) {
       return false;
     }

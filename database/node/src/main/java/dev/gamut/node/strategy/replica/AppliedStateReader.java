@@ -15,7 +15,6 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.Value;
-import dev.gamut.node.request.Sessions;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.LocalIndexes;
@@ -445,7 +444,7 @@ public final class AppliedStateReader {
   /// A stale log position must not replace a mark that the token has dropped, which may be later.
   /// Only partitions without a single log have peer origins.
   private SessionMark seen(NodeCall call, Given given) {
-    SessionNeed need = Sessions.need(call);
+    SessionNeed need = call.sessionNeed();
     boolean mayBeStale =
         descriptor.peers().origins().isEmpty()
             && (given.level() == Level.Kind.EVENTUAL || given.level() == Level.Kind.BOUNDED);

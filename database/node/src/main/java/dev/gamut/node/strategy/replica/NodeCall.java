@@ -1,6 +1,9 @@
 package dev.gamut.node.strategy.replica;
 
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
 import dev.gamut.model.Receipt;
+import dev.gamut.model.SessionNeed;
 import dev.gamut.wire.Attempts;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
@@ -27,6 +30,16 @@ public interface NodeCall {
   default long ageNanos(long nowNanos) {
     long sentAge = Math.min(request().envelope().attempts().ageNanos(), Attempts.AGE_UNKNOWN);
     return sentAge == 0 ? 0 : sentAge + Math.max(0, nowNanos - arrivedNanos());
+  }
+
+  /// Returns what the request's session has seen; null for a request without a session.
+  default @Nullable SessionNeed sessionNeed() {
+    Bytes session = request().envelope().session();
+    try {
+      return session.isEmpty() ? null : SessionNeed.decode(session);
+    } catch (MalformedException e) {
+      throw new IllegalStateException("a session that was not checked on arrival", e);
+    }
   }
 
   void answer(Result result, @Nullable Receipt receipt);
