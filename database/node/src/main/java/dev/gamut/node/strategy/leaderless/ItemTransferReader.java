@@ -73,8 +73,22 @@ final class ItemTransferReader {
             machine.dotLog().find(wanted, host.limits().page(KEYS_MAX)),
             Map.of(),
             missed.bytesMax(),
-            answer)
+            items -> answer.accept(machine.rules().replica() ? items : stillHeld(items, wanted)))
         .run();
+  }
+
+  /// Restricts a handoff node's response to the writes that its items contain or supersede. Its dot
+  /// log can also list discarded writes: those that the journal replayed at a restart, or that were
+  /// discarded during the read. The receiver would take them for superseded.
+  private static List<TransferredItem> stillHeld(List<TransferredItem> items, Frontier wanted) {
+    List<TransferredItem> held = new ArrayList<>(items.size());
+    for (TransferredItem each : items) {
+      Frontier dots = each.dots().meet(each.item().seen());
+      if (dots.intersects(wanted)) {
+        held.add(new TransferredItem(each.encodedKey(), each.item(), dots));
+      }
+    }
+    return held;
   }
 
   /// Reads items in key order, up to a byte limit. As in [#item], an item that changes during the
