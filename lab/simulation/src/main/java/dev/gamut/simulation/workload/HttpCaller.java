@@ -152,6 +152,10 @@ final class HttpCaller extends LogicalProcess {
     if (write != null && reply instanceof Reply.Written(Outcome outcome, _)) {
       write.cameTo(outcome);
     }
+    if (write != null && numbered != null && !inDoubt && reply instanceof Reply.Failed) {
+      // The history records it as not applied, which a repetition could make untrue.
+      numbered.remove(write);
+    }
     if (inDoubt && reply instanceof Reply.Failed) {
       history.finish(open, IN_DOUBT);
     } else if (inDoubt && load.mayRevoke()) {
