@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
@@ -173,6 +174,21 @@ final class SessionObservationsTest {
     cluster.world.runFor(10 * SECOND);
     assertEquals(
         1, assertInstanceOf(Reply.Page.class, scanTwoReplicas(Level.session())).rows().size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aScanDoesNotWaitForAReplicaThatIsBehindTheSession(int quorum) {
+    create(TableSpec.leaderless("t"));
+    isolateThirdNode();
+    put("new", TERMS.in(session));
+    separate(List.of(node(3)), List.of(node(1), node(2)));
+    ReadTerms terms = new ReadTerms(Level.session(), false, quorum, TIMEOUT_NANOS, session);
+    ScanRange others = new ScanRange.Within(Bytes.utf8("other"), Bytes.EMPTY);
+    long start = cluster.world.nowNanos();
+    Reply reply = cluster.call(new Call.Scan("t", others, PageRequest.first(9), terms));
+    assertInstanceOf(Reply.Page.class, reply, reply::toString);
+    assertTrue(cluster.world.nowNanos() - start < TIMEOUT_NANOS / 4);
   }
 
   private Reply scanTwoReplicas(Level level) {

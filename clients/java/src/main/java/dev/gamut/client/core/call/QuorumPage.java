@@ -52,6 +52,7 @@ final class QuorumPage {
   private @Nullable Reply failure;
   private @Nullable Bytes end;
   private int waiting;
+  private boolean checksSession;
   private boolean isDone;
 
   /// What the page is asked with.
@@ -77,7 +78,8 @@ final class QuorumPage {
     done = whenDone;
     PartitionDescriptor partition = plan.table().table().locate(asked.scan().from());
     List<NodeId> replicas = fit(partition, nearest(partition.sites(plan.table().table().spec())));
-    ReadTerms each = terms(level() == Level.Kind.SESSION ? Level.session() : Level.eventual(), 0);
+    checksSession = level() == Level.Kind.SESSION && !readsEveryCopy(partition);
+    ReadTerms each = terms(checksSession ? Level.session() : Level.eventual(), 0);
     // One that is silent must not use up the time that reading single keys takes.
     long now = dispatcher.now();
     long deadline = now + (asked.deadlineNanos() - now) / 2;
@@ -92,6 +94,12 @@ final class QuorumPage {
     }
     waiting = pending.size();
     List.copyOf(pending).forEach(dispatcher::submit);
+  }
+
+  /// Whether the quorum includes every node that can have a write that the session has seen.
+  private boolean readsEveryCopy(PartitionDescriptor partition) {
+    return readers >= partition.replicas().size()
+        && !plan.table().table().spec().quorums().sloppy();
   }
 
   /// A defect ends this call and no other.
@@ -147,6 +155,11 @@ final class QuorumPage {
       end = ScanPlan.earlier(end, endOf(pending.get(index), page));
     } else {
       failure = reply;
+    }
+    if (checksSession && pages.size() >= readers) {
+      // A replica that is behind the session rejects every attempt until it has caught up.
+      pending.forEach(dispatcher::cancel);
+      waiting = 0;
     }
     if (waiting > 0) {
       return;
