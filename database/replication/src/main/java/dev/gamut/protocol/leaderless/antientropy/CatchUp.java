@@ -248,7 +248,9 @@ public final class CatchUp {
     if (present != 0 || knowing != 0) {
       return present != 0 ? present : knowing;
     }
-    return Long.compare(of.missingThere().dotCount(), than.missingThere().dotCount());
+    int more = Long.compare(of.missingThere().dotCount(), than.missingThere().dotCount());
+    // A full sync from a handoff node copies only its hints, not the partition.
+    return more == 0 && of.isForgotten() ? Boolean.compare(than.replica, of.replica) : more;
   }
 
   private void fetch(NodeId from, Frontier wanted) {

@@ -113,6 +113,15 @@ final class CatchUpTest {
   }
 
   @Test
+  void aFullSyncPrefersAHandoffNodeThatHasAllMissingWrites() {
+    peers.put(FALLBACK, peers.remove(FALLBACK));
+    peer(HOME).contacted(SOME, now);
+    tells(HOME, ALL, SOME);
+    tells(FALLBACK, ALL, SOME);
+    assertEquals(List.of(FALLBACK), asksForAWalk(SOME));
+  }
+
+  @Test
   void everyHomeThatIsHeardComesFirst() {
     tells(FALLBACK, ALL, Frontier.EMPTY);
     tells(HOME, SOME, SOME);
