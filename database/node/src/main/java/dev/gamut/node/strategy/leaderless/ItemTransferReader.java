@@ -77,13 +77,13 @@ final class ItemTransferReader {
         .run();
   }
 
-  /// Restricts a handoff node's response to the writes that its items contain or supersede. Its dot
-  /// log can also list discarded writes: those that the journal replayed at a restart, or that were
-  /// discarded during the read. The receiver would take them for superseded.
-  private static List<TransferredItem> stillHeld(List<TransferredItem> items, Frontier wanted) {
+  /// Restricts a handoff node's response to the writes that it refused, or that its items contain
+  /// or supersede. Its dot log can also list discarded writes: those that the journal replayed at a
+  /// restart, or that were discarded during the read. The receiver would take them for superseded.
+  private List<TransferredItem> stillHeld(List<TransferredItem> items, Frontier wanted) {
     List<TransferredItem> held = new ArrayList<>(items.size());
     for (TransferredItem each : items) {
-      Frontier dots = each.dots().meet(each.item().seen());
+      Frontier dots = each.dots().meet(each.item().seen().join(machine.refused().all()));
       if (dots.intersects(wanted)) {
         held.add(new TransferredItem(each.encodedKey(), each.item(), dots));
       }

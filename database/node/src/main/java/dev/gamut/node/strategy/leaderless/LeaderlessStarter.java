@@ -113,6 +113,9 @@ public final class LeaderlessStarter {
   }
 
   private void startOwn(Consumer<@Nullable Replica> done) {
+    if (group != null) {
+      machine.resumeRole(group.state());
+    }
     host.logState(machine.identity().mark(descriptor));
     long last = group == null ? 0 : group.lastIndex();
     long first = group == null ? 1 : group.firstIndex();

@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.leaderless;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
@@ -10,6 +11,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
+import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableId;
@@ -35,19 +37,25 @@ final class HandoffTransferTest {
   private static final TableSpec TABLE =
       LoneHome.table(2, 1).with(new Quorums(1, 1, true, ConflictPolicy.SIBLINGS));
   private static final PartitionDescriptor PARTITION =
-      new PartitionDescriptor(
-          LoneHome.ID,
-          new TableId(1),
-          PartitionDescriptor.FIRST_EPOCH,
-          1,
-          Bytes.EMPTY,
-          null,
-          List.of(new NodeId(1), new NodeId(2)),
-          new PartitionDescriptor.Peers(List.of(HANDOFF), List.of(1L, 2L, 3L)));
+      partition(1, new PartitionDescriptor.Peers(List.of(HANDOFF), List.of(1L, 2L, 3L)));
 
-  private final LoneHome node = new LoneHome(HANDOFF, PARTITION, TABLE);
+  private LoneHome node = new LoneHome(HANDOFF, PARTITION, TABLE);
   private final List<TransferredItem> page = new ArrayList<>();
   private long index;
+
+  private static PartitionDescriptor partition(long epoch, PartitionDescriptor.Peers peers) {
+    List<NodeId> replicas = List.of(new NodeId(1), new NodeId(2));
+    return new PartitionDescriptor(
+        LoneHome.ID, new TableId(1), epoch, 1, Bytes.EMPTY, null, replicas, peers);
+  }
+
+  /// Returns the partition while the third node, with its origin, is the guest of a move.
+  private static PartitionDescriptor moving(long epoch, Move.Stage stage) {
+    Move move = new Move(new NodeId(1), HANDOFF, 3, false, stage);
+    return partition(
+        epoch,
+        new PartitionDescriptor.Peers(List.of(), List.of(1L, 2L), List.of(), move, List.of()));
+  }
 
   private static Frontier dots(int first, int last) {
     return Frontier.ofRange(2, first, last);
@@ -133,5 +141,37 @@ final class HandoffTransferTest {
     apply(write(A, 2, dots(1, 1)));
     fetch(dots(1, 1));
     assertEquals(dots(1, 2), TransferredItem.dotsOf(page));
+  }
+
+  @Test
+  void aRefusedWriteIsReported() {
+    for (int i = 1; i <= Item.SIBLING_COUNT_MAX; i++) {
+      apply(write(A, i, Frontier.EMPTY));
+    }
+    Dot dot = new Dot(3, 1);
+    Version version = new Version(new HybridTime(100), dot);
+    apply(new LogRecord.CoordinatedWrite(A, new Item.Sibling(version, Value.bytes(A)), null));
+    assertTrue(node.machine.refused().contains(dot));
+    fetch(Frontier.EMPTY.with(dot));
+    assertTrue(TransferredItem.dotsOf(page).covers(dot));
+  }
+
+  @Test
+  void aHandoffNodeThatRestartsWhileItWithdrawsDoesNotSupersedeDiscardedWrites() {
+    for (int restarts = 0; restarts < 2; restarts++) {
+      node = new LoneHome(moving(2, Move.Stage.WITHDRAWING), TABLE, node);
+    }
+    apply(write(A, 1, Frontier.EMPTY));
+    discard(A, dots(1, 1));
+    apply(write(A, 2, Frontier.EMPTY));
+    fetch(dots(2, 2));
+    assertEquals(dots(2, 2), page.getFirst().item().seen());
+  }
+
+  @Test
+  void aReplicaWhoseMoveIsCanceledRestartsAsAReplica() {
+    LoneHome joining = new LoneHome(HANDOFF, moving(2, Move.Stage.JOINING), TABLE);
+    node = new LoneHome(moving(3, Move.Stage.WITHDRAWING), TABLE, joining);
+    assertTrue(node.machine.rules().replica());
   }
 }

@@ -106,7 +106,8 @@ public final class LeaderlessRoles {
     return move == null || !move.guest().equals(node) || move.stage() == Move.Stage.LEAVING;
   }
 
-  /// Whether a node keeps everything, or did.
+  /// Whether a node keeps everything, or did. For a node that withdraws, the description cannot
+  /// tell; see [ReplicaIdentity#resumeRole].
   static boolean isReplica(PartitionDescriptor partition, NodeId node) {
     Move move = partition.peers().move();
     if (move != null && move.guest().equals(node)) {

@@ -43,13 +43,11 @@ public final class LeaderlessStateMachine implements StateMachine {
 
   private final Store store;
   private final TableSpec table;
-  private final MergeRules rules;
   private final Bytes seenKey;
   private final Bytes syncKey;
   private final ItemStore held;
   private final LocalIndexes indexes;
   private final DotLog dotLog = new DotLog();
-  private final DotLogWriter notes;
   private final Acceptor acceptor;
   private final ChangeFeed feed;
   private final ShownChanges changes;
@@ -65,6 +63,8 @@ public final class LeaderlessStateMachine implements StateMachine {
 
   private final PendingItemReads looks = new PendingItemReads();
   private final MerkleTree tree;
+  private MergeRules rules;
+  private DotLogWriter notes;
   private Frontier seen = Frontier.EMPTY;
   private Frontier written = Frontier.EMPTY;
   private SyncState sync = SyncState.NONE;
@@ -86,7 +86,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     this.indexes = indexes;
     this.table = table;
     this.identity = new ReplicaIdentity(store, descriptor, self);
-    boolean home = LeaderlessRoles.isReplica(descriptor, self);
+    boolean home = !identity.isHandoffNode();
     this.rules = new MergeRules(table.quorums().conflict(), Item.SIBLING_COUNT_MAX, home);
     this.notes = new DotLogWriter(dotLog, home);
     this.tree =
@@ -104,6 +104,13 @@ public final class LeaderlessStateMachine implements StateMachine {
     this.records = new LogRecordCache(descriptor.id());
     this.copying = new CopyRecords(store, descriptor, held, tree);
     feed.beginBehind(copying.marks()::openedAt);
+  }
+
+  /// Takes the role that the log's marker records. Call it before any entry is replayed.
+  public void resumeRole(Bytes mark) {
+    identity.resumeRole(mark);
+    rules = new MergeRules(rules.conflict(), rules.siblingsMax(), !identity.isHandoffNode());
+    notes = new DotLogWriter(dotLog, rules.replica());
   }
 
   /// Where a replica keeps what it has seen.

@@ -32,6 +32,10 @@ public final class RefusedDots {
     }
   }
 
+  public Frontier all() {
+    return dots;
+  }
+
   public boolean contains(Dot dot) {
     return dots.covers(dot);
   }

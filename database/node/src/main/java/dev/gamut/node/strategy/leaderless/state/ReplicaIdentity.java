@@ -25,6 +25,7 @@ public final class ReplicaIdentity {
   private final NodeId self;
   private final long origin;
   private final PartitionDescriptor partition;
+  private boolean isHandoffNode;
   private boolean saved;
   private Standing stored = Standing.OWN;
 
@@ -44,6 +45,7 @@ public final class ReplicaIdentity {
     this.self = self;
     this.origin = partition.originOf(self);
     this.partition = partition;
+    this.isHandoffNode = !LeaderlessRoles.isReplica(partition, self);
   }
 
   void save(Store.Batch batch) {
@@ -70,7 +72,20 @@ public final class ReplicaIdentity {
 
   /// The marker beside the log of this replica while it is in an epoch.
   public Bytes mark(PartitionDescriptor in) {
-    return new ReplicaMarker(in.originOf(self), in.epoch()).encode();
+    return new ReplicaMarker(in.originOf(self), in.epoch(), isHandoffNode).encode();
+  }
+
+  boolean isHandoffNode() {
+    return isHandoffNode;
+  }
+
+  /// Keeps the role that this origin had in the last process. The catalog does not tell a handoff
+  /// node that withdraws from a replica whose move was canceled.
+  void resumeRole(Bytes mark) {
+    if (!mark.isEmpty()) {
+      ReplicaMarker marker = ReplicaMarker.decode(mark);
+      isHandoffNode |= marker.origin() == origin && marker.isHandoffNode();
+    }
   }
 
   /// Of what lies beside a log. Before replicas moved nothing did.
@@ -105,19 +120,25 @@ public final class ReplicaIdentity {
   /// restarted with an older catalog that still gives the partition a replica there, and with
   /// nothing else to tell that others have counted on its having left.
   ///
-  /// `origin varint · epoch varint`; nothing before replicas moved.
-  public record ReplicaMarker(long origin, long epoch) {
+  /// `origin varint · epoch varint`, then `u8 = 1` on a handoff node; nothing before replicas
+  /// moved.
+  public record ReplicaMarker(long origin, long epoch, boolean isHandoffNode) {
+    public ReplicaMarker(long origin, long epoch) {
+      this(origin, epoch, false);
+    }
+
     static ReplicaMarker decode(Bytes mark) {
       try {
         ByteReader in = new ByteReader(mark);
-        return new ReplicaMarker(in.varint(), in.varint());
+        return new ReplicaMarker(in.varint(), in.varint(), in.remaining() > 0 && in.bool());
       } catch (MalformedException e) {
         throw new IllegalStateException("the mark of a replica cannot be read", e);
       }
     }
 
     public Bytes encode() {
-      return new ByteWriter(18).varint(origin).varint(epoch).take();
+      ByteWriter out = new ByteWriter(19).varint(origin).varint(epoch);
+      return (isHandoffNode ? out.u8(1) : out).take();
     }
 
     /// Whether what lies beside a log is of a later epoch than one.
