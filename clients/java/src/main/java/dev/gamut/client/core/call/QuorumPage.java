@@ -99,6 +99,7 @@ final class QuorumPage {
   /// Whether the quorum includes every node that can have a write that the session has seen.
   private boolean readsEveryCopy(PartitionDescriptor partition) {
     return readers >= partition.replicas().size()
+        && partition.peers().move() == null
         && !plan.table().table().spec().quorums().sloppy();
   }
 
