@@ -42,6 +42,23 @@ public final class RebuildSafety {
     return unacknowledged(spec, partition, gone);
   }
 
+  /// Like [#risk], but also counts a handoff node that is handing off its writes in a move. The
+  /// catalog checks only [#risk], because nodes of all releases must reach the same decision.
+  public static @Nullable String riskWithHints(
+      TableSpec spec, PartitionDescriptor partition, NodeId node) {
+    String risk = risk(spec, partition, node);
+    boolean handsOff =
+        spec.quorums().sloppy()
+            && partition.isGuest(node)
+            && partition.hintHolders().contains(node);
+    if (risk != null || !handsOff) {
+      return risk;
+    }
+    List<NodeId> gone = with(partition, node);
+    gone.add(node);
+    return unacknowledged(spec, partition, gone);
+  }
+
   private static @Nullable String unacknowledged(
       TableSpec spec, PartitionDescriptor partition, List<NodeId> gone) {
     return gone.size() < spec.quorums().write() || spec.quorums().conditionalOnly()

@@ -302,10 +302,8 @@ public final class Rebalancing {
       if (!move.lost()) {
         changes.add(new CatalogChange.MoveReplica(partition.id(), lost, move.to(), true));
       }
-    } else if (move.to().equals(lost)) {
-      if (isGivenUp(move)) {
-        giveUp(partition);
-      }
+    } else if (move.to().equals(lost) && isGivenUp(move)) {
+      giveUp(partition);
     } else if (isAwaited(partition, lost)) {
       changes.add(
           new CatalogChange.RebuildReplica(partition.id(), lost, partition.originOf(lost), true));

@@ -16,6 +16,7 @@ import dev.gamut.model.Move;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
+import dev.gamut.model.RebuildSafety;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.CatalogChange;
@@ -218,6 +219,45 @@ final class RebalancingTest extends RebalancingScenario {
   }
 
   @Test
+  void aLeavingReplicaDoesNotWaitForItsLostSuccessor() {
+    create("a", StrategyKind.LEADERLESS, 4);
+    NodeId next = add("n4:1");
+    Rebalancing.next(catalog).forEach(this::make);
+    PartitionDescriptor joining = movingPartition();
+    assertNull(make(new CatalogChange.AdvanceMove(joining.id(), joining.stage(), false)));
+    assertEquals(Move.Stage.LEAVING, onlyMove().stage());
+    assertNull(make(new CatalogChange.SetMemberState(next, Member.State.LOST)));
+    Rebalancing.next(catalog).forEach(this::make);
+    assertTrue(movingPartition().isRebuilding(next));
+    arrive();
+    settle();
+    assertEquals(0, replicasOf(next));
+  }
+
+  @Test
+  void aDrainedHandoffNodeMayHaveTheOnlyCopyOfAWrite() {
+    NodeId fourth = add("n4:1");
+    assertNull(make(new CatalogChange.MemberJoined(fourth)));
+    TableSpec spec = TableSpec.leaderless("a").withPartitions(1).withReplicas(3);
+    TableSpec one = spec.with(new Quorums(1, 1, true, ConflictPolicy.SIBLINGS));
+    TableSpec two = spec.with(new Quorums(2, 2, true, ConflictPolicy.SIBLINGS));
+    assertNull(make(new CatalogChange.CreateTable(one)));
+    NodeId handoff = catalog.partitions().values().iterator().next().hintHolders().getFirst();
+    assertNull(make(new CatalogChange.SetMemberState(handoff, Member.State.DRAINING)));
+    Rebalancing.next(catalog).forEach(this::make);
+    assertEquals(Move.Stage.WITHDRAWING, onlyMove().stage());
+    assertNotNull(RebuildSafety.riskWithHints(one, movingPartition(), handoff));
+    assertNull(RebuildSafety.riskWithHints(two, movingPartition(), handoff));
+  }
+
+  private PartitionDescriptor movingPartition() {
+    return catalog.partitions().values().stream()
+        .filter(partition -> partition.peers().move() != null)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
   void aMoveBetweenOthersDoesNotWaitForALostReplica() {
     create("b", StrategyKind.LEADERLESS, 2);
     add("n4:1");
@@ -231,12 +271,8 @@ final class RebalancingTest extends RebalancingScenario {
             .orElseThrow();
     assertNull(make(new CatalogChange.SetMemberState(lost, Member.State.LOST)));
     Rebalancing.next(catalog).forEach(this::make);
-    PartitionDescriptor moving =
-        catalog.partitions().values().stream()
-            .filter(partition -> begun.equals(partition.peers().move()))
-            .findFirst()
-            .orElseThrow();
-    assertTrue(moving.isRebuilding(lost));
+    assertEquals(begun, onlyMove());
+    assertTrue(movingPartition().isRebuilding(lost));
     arrive();
     settle();
     assertEquals(0, replicasOf(lost));

@@ -238,7 +238,7 @@ public final class RepairCommand extends DataCommand.OfTable {
     }
 
     private String damage(Table table, PartitionDescriptor partition) {
-      String risk = RebuildSafety.risk(table.spec(), partition, node);
+      String risk = RebuildSafety.riskWithHints(table.spec(), partition, node);
       return risk == null
           ? partition.id() + " is corrupt on this node and will be rebuilt"
           : partition.id()

@@ -13,8 +13,10 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Member;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.RebuildSafety;
 import dev.gamut.model.Table;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -193,6 +195,9 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
                 + " replicas in place.");
       }
       List<PartitionDescriptor> chosen = chosen(table, from, to);
+      if (cancel && table.spec().quorums().sloppy()) {
+        requireNoHandoff(chosen, catalog.member(to));
+      }
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("table", tableName);
       fields.put("from", from.toString());
@@ -203,6 +208,25 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
           one -> cancel ? cancel(client, one) : move(client, one, from, to),
           fields,
           isDone -> words(chosen.size(), isDone, from, to));
+    }
+
+    /// A drained handoff node starts in the stage that a cancellation ends without waiting.
+    private static void requireNoHandoff(List<PartitionDescriptor> chosen, @Nullable Member to) {
+      if (to == null || to.state() != Member.State.DRAINING) {
+        return;
+      }
+      for (PartitionDescriptor partition : chosen) {
+        Move move = partition.peers().move();
+        if (move != null && move.stage() == Move.Stage.WITHDRAWING) {
+          throw CommandException.refused(
+              Text.format(
+                  "%s is being drained and may have the only copy of writes to %s",
+                  to.id(), partition.id()),
+              Text.format(
+                  "Wait until it has delivered them, or discard them: gamut node drain %s --lost",
+                  to.id()));
+        }
+      }
     }
 
     private String words(int count, boolean done, NodeId from, NodeId to) {
@@ -319,6 +343,9 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
             + " out."
       })
   static final class RebuildCommand extends ReplicaCommand {
+    private static final String FORCE =
+        "To accept the loss of data that only this node had, add --force.";
+
     @Option(
         names = "--node",
         required = true,
@@ -350,7 +377,7 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
       String more = ": still in progress; `gamut repair " + tableName + "` shows the status";
       return each(
           chosen,
-          one -> rebuild(client, one, node),
+          one -> rebuild(client, table, one, node),
           fields,
           isDone -> isDone ? "rebuilt " + what : "rebuilding " + what + more);
     }
@@ -372,8 +399,15 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
     }
 
     /// Whether it has ended.
-    private boolean rebuild(TcpClient client, PartitionDescriptor partition, NodeId node)
+    private boolean rebuild(
+        TcpClient client, Table table, PartitionDescriptor partition, NodeId node)
         throws InterruptedException {
+      if (!force && partition.isGuest(node)) {
+        String risk = RebuildSafety.riskWithHints(table.spec(), partition, node);
+        if (risk != null) {
+          throw CommandException.refused(risk, FORCE);
+        }
+      }
       Reply reply =
           client.ask(
               new Call.RebuildReplica(
@@ -386,9 +420,7 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
           && reason == Failure.Reason.BAD_REQUEST) {
         throw CommandException.refused(
             message,
-            force
-                ? "Restore a backup, or move the remaining data to another node."
-                : "To accept the loss of data that only this node had, add --force.");
+            force ? "Restore a backup, or move the remaining data to another node." : FORCE);
       }
       if (!(reply instanceof Reply.Changed)) {
         throw Replies.unexpected(reply);

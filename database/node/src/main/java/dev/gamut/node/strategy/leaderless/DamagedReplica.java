@@ -54,7 +54,7 @@ public final class DamagedReplica extends SilentReplica {
     }
     return lost
         ? RebuildSafety.nothingLeft(descriptor(), host.self())
-        : RebuildSafety.risk(table, descriptor(), host.self());
+        : RebuildSafety.riskWithHints(table, descriptor(), host.self());
   }
 
   @Override
