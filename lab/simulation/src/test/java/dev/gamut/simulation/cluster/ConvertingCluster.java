@@ -50,7 +50,7 @@ final class ConvertingCluster {
   BiFunction<Call, Reply, Reply> workerReplies = (_, reply) -> reply;
 
   ConvertingCluster(int nodes) {
-    RunParameters shape =
+    this(
         new RunParameters(
             nodes,
             1,
@@ -64,7 +64,10 @@ final class ConvertingCluster {
             PartitionBy.HASH,
             Quorums.NONE,
             false,
-            true);
+            true));
+  }
+
+  ConvertingCluster(RunParameters shape) {
     cluster = new SimulatedCluster(world, shape, (_, _, _) -> {});
     cluster.start();
     client = new ProgramClient(world, "client", ClientConfig.of(cluster.addresses()), _ -> {});

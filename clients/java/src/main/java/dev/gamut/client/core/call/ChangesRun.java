@@ -6,6 +6,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
+import dev.gamut.channel.RequestChannel;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
@@ -186,8 +187,9 @@ final class ChangesRun {
     }
   }
 
-  /// The replica that was read before; null where it does not matter, and for one that is gone or
-  /// in another site.
+  /// The replica that was read before; null where it does not matter, and for one that is gone. One
+  /// in another site is kept while it responds and none in the client's site does: each switch
+  /// repeats some changes, so a reader that took turns among replicas might never advance.
   private @Nullable NodeId lastRead() {
     Bytes after = call.after();
     CatalogView view = dispatcher.catalog().view();
@@ -200,14 +202,29 @@ final class ChangesRun {
     try {
       long origin = PartitionPosition.read(after).origin();
       for (NodeId replica : partition.replicas()) {
-        if (partition.originOf(replica) == origin && view.isNear(replica)) {
-          return replica;
+        if (partition.originOf(replica) == origin) {
+          return staysWith(replica, view) ? replica : null;
         }
       }
     } catch (MalformedException unused) {
       // A node will say so.
     }
     return null;
+  }
+
+  private boolean staysWith(NodeId last, CatalogView view) {
+    return view.isNear(last)
+        || (canServe(last, view)
+            && partition.replicas().stream()
+                .noneMatch(replica -> view.isNear(replica) && canServe(replica, view)));
+  }
+
+  private boolean canServe(NodeId replica, CatalogView view) {
+    RequestChannel channel = view.nodeOrNull(replica);
+    return channel != null
+        && !partition.isRebuilding(replica)
+        && channel.isInReach(dispatcher.now())
+        && channel.isFit(dispatcher.now());
   }
 
   private static @Nullable PartitionDescriptor partition(Table table, PartitionId id) {
