@@ -5,6 +5,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.node.NodeRemovedException;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
+import dev.gamut.simulation.world.StorageImage;
 import dev.gamut.storage.disk.DiskFault;
 import dev.gamut.storage.journal.segment.JournalReadException;
 import dev.gamut.world.Disk;
@@ -82,7 +83,12 @@ final class NodeExits {
       // A node does not start with an unreadable sector, so its operator makes a rescue copy.
       process.machine().hardware().zeroUnreadable();
     }
+    boolean wasAlive = process.isAlive();
     process.exit(cause.toString());
+    if (wasAlive && String.valueOf(cause.getMessage()).contains("journal cannot be identified")) {
+      // No restart helps once every segment header is corrupt, so its operator replaces the disk.
+      process.machine().restore(StorageImage.EMPTY);
+    }
   }
 
   private boolean explainsFailedStart(SimulatedProcess process, Exception cause) {
