@@ -83,8 +83,7 @@ public final class Route {
       Nearness nearness) {
     this.descriptor = descriptor;
     this.replicas = List.copyOf(replicas);
-    int wholeCount = descriptor == null ? replicas.size() : descriptor.replicas().size();
-    this.whole = this.replicas.subList(0, Math.min(wholeCount, replicas.size()));
+    this.whole = descriptor == null ? this.replicas : whole(descriptor, this.replicas);
     this.members = List.copyOf(members);
     List<RequestChannel> inSite =
         this.replicas.stream().filter(nearness.nodes()::contains).toList();
@@ -95,6 +94,18 @@ public final class Route {
     this.wholeNear = whole.stream().filter(near::contains).toList();
     this.preferred = home.getFirst();
     this.relay = (int) (partition().value() % members.size());
+  }
+
+  /// @param participants the channels in the order of the descriptor, replicas first
+  private static List<RequestChannel> whole(
+      PartitionDescriptor descriptor, List<RequestChannel> participants) {
+    List<RequestChannel> whole = new ArrayList<>();
+    for (int i = 0; i < Math.min(descriptor.replicas().size(), participants.size()); i++) {
+      if (!descriptor.isRebuilding(descriptor.replicas().get(i))) {
+        whole.add(participants.get(i));
+      }
+    }
+    return whole;
   }
 
   PartitionId partition() {
