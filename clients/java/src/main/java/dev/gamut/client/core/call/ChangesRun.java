@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// Where each replica has changes of its own, the one that was read before is asked first, because
 /// another one repeats some. And another one may still have what this one has no more, or never
 /// had: all are asked before a position is given up.
+///
+/// A reader that switched replicas with every page might never advance. It therefore returns from
+/// another site to its own only after it has read all changes there.
 final class ChangesRun {
   private final OperationDispatcher dispatcher;
   private final CatalogRefresh newerCatalog;
@@ -103,12 +106,15 @@ final class ChangesRun {
   }
 
   private PendingOperation.Spec spec(long deadlineNanos) {
+    return spec(call.after(), call.waitMillis(), deadlineNanos);
+  }
+
+  private PendingOperation.Spec spec(Bytes after, int waitMillis, long deadlineNanos) {
     // From now on means: after all that anybody was told of before. Where no log has it all, each
     // replica says it for itself: what it lacks comes later.
-    boolean isFromNow = call.after().equals(ReadChanges.FROM_NOW) && !partition.isLeaderless();
+    boolean isFromNow = after.equals(ReadChanges.FROM_NOW) && !partition.isLeaderless();
     Level level = isFromNow ? Level.linearizable() : Level.eventual();
-    Operation operation =
-        new ReadChanges(call.after(), Limits.PAGE_COUNT_MAX, call.sizeMax(), call.waitMillis());
+    Operation operation = new ReadChanges(after, Limits.PAGE_COUNT_MAX, call.sizeMax(), waitMillis);
     ReadTerms terms = new ReadTerms(level, false, call.timeoutNanos());
     return table.spec(partition.from(), operation, terms, deadlineNanos);
   }
@@ -122,7 +128,12 @@ final class ChangesRun {
       case Reply.Part(Result.ChangesResult page) -> {
         var changes = new Reply.PartitionChanges(page.records(), page.next(), page.isGone(), "");
         if (!page.isGone() || !partition.isLeaderless()) {
-          asked.answer(changes);
+          NodeId nearer = page.records().isEmpty() ? nearerReplica() : null;
+          if (nearer == null) {
+            asked.answer(changes);
+          } else {
+            moveTo(nearer, changes);
+          }
           return;
         }
         if (gone == null) {
@@ -187,9 +198,8 @@ final class ChangesRun {
     }
   }
 
-  /// The replica that was read before; null where it does not matter, and for one that is gone. One
-  /// in another site is kept while it responds and none in the client's site does: each switch
-  /// repeats some changes, so a reader that took turns among replicas might never advance.
+  /// The replica that was read before; null where it does not matter, for one that is gone, and for
+  /// one in another site that does not respond.
   private @Nullable NodeId lastRead() {
     Bytes after = call.after();
     CatalogView view = dispatcher.catalog().view();
@@ -203,7 +213,7 @@ final class ChangesRun {
       long origin = PartitionPosition.read(after).origin();
       for (NodeId replica : partition.replicas()) {
         if (partition.originOf(replica) == origin) {
-          return staysWith(replica, view) ? replica : null;
+          return view.isNear(replica) || canServe(replica, view) ? replica : null;
         }
       }
     } catch (MalformedException unused) {
@@ -212,19 +222,38 @@ final class ChangesRun {
     return null;
   }
 
-  private boolean staysWith(NodeId last, CatalogView view) {
-    return view.isNear(last)
-        || (canServe(last, view)
-            && partition.replicas().stream()
-                .noneMatch(replica -> view.isNear(replica) && canServe(replica, view)));
-  }
-
   private boolean canServe(NodeId replica, CatalogView view) {
     RequestChannel channel = view.nodeOrNull(replica);
     return channel != null
         && !partition.isRebuilding(replica)
-        && channel.isInReach(dispatcher.now())
-        && channel.isFit(dispatcher.now());
+        && channel.isInReach(dispatcher.now());
+  }
+
+  /// Returns a replica in the client's site if the one that was read before is in another site.
+  private @Nullable NodeId nearerReplica() {
+    CatalogView view = dispatcher.catalog().view();
+    NodeId last = isAtLastRead && gone == null ? lastRead() : null;
+    if (view == null || last == null || view.isNear(last)) {
+      return null;
+    }
+    return partition.replicas().stream()
+        .filter(replica -> view.isNear(replica) && canServe(replica, view))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// Moves a reader that has no more changes to read to another replica, if that can serve it.
+  private void moveTo(NodeId replica, Reply.PartitionChanges end) {
+    long until = Math.min(asked.deadlineNanos(), dispatcher.now() + LAST_READ_NANOS);
+    PendingOperation.Spec spec = spec(end.next(), 0, until).at(replica);
+    dispatcher.submit(
+        dispatcher.prepare(
+            spec,
+            reply ->
+                asked.answer(
+                    reply instanceof Reply.Part(Result.ChangesResult page) && !page.isGone()
+                        ? new Reply.PartitionChanges(page.records(), page.next(), false, "")
+                        : end)));
   }
 
   private static @Nullable PartitionDescriptor partition(Table table, PartitionId id) {

@@ -1,0 +1,141 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.PartitionPosition;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.workload.RunParameters;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.Operation.ReadChanges;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/// Reads that another site must serve. Each replica of a leaderless partition has its own change
+/// feed, and a switch repeats changes, so a reader that switches with every page might not advance.
+final class RemoteReadsTest {
+  private static final int WRITES = 12;
+  private static final TableSpec MULTI_LEADER = TableSpec.multiLeader("t").withReplicas(3);
+
+  private final ConvertingCluster cluster =
+      new ConvertingCluster(
+          RunParameters.toMeasureSites(3, new Quorums(2, 2, false, ConflictPolicy.SIBLINGS)));
+  private Bytes position = ReadChanges.FROM_FIRST;
+
+  private void fill(TableSpec table) {
+    cluster.create(table.withPartitions(1).withChanges(Duration.ofHours(1)));
+    cluster.world.runFor(2 * SECOND);
+    for (int i = 0; i < WRITES; i++) {
+      Call put = ConvertingCluster.put("t", "k" + i, "v", new Condition.Always());
+      assertTrue(NodeClient.isApplied(cluster.call(put)));
+    }
+    cluster.world.runFor(2 * SECOND);
+  }
+
+  private PartitionDescriptor partition() {
+    return cluster.table("t").partitions().getFirst();
+  }
+
+  private String siteOf(NodeId node) {
+    return requireNonNull(cluster.catalog().member(node)).site();
+  }
+
+  private ProgramClient clientIn(String site) {
+    ClientConfig config = ClientConfig.of(cluster.cluster.addresses()).withSite(site);
+    return new ProgramClient(cluster.world, "reader-" + site, config, _ -> {});
+  }
+
+  /// Reads one change, and returns the replica that served it.
+  private NodeId readOne(ProgramClient reader) throws MalformedException {
+    PartitionDescriptor partition = partition();
+    PartitionId id = partition.id();
+    Reply reply = reader.await(new Call.ReadChanges("t", id, position, 1, 0, TIMEOUT_NANOS));
+    position = assertInstanceOf(Reply.PartitionChanges.class, reply, reply::toString).next();
+    long origin = PartitionPosition.read(position).origin();
+    return partition.replicas().stream()
+        .filter(replica -> partition.originOf(replica) == origin)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  void aReaderThatCannotReachItsSiteStaysWithOneReplica() throws MalformedException {
+    fill(MULTI_LEADER);
+    ProgramClient reader = clientIn("s0");
+    List<SimulatedMachine> site =
+        cluster.catalog().members().stream()
+            .filter(member -> member.site().equals("s0"))
+            .map(member -> cluster.machine(member.id()))
+            .toList();
+    cluster.world.network().partition(List.of(reader.machine()), site);
+    cluster.world.runFor(10 * SECOND);
+    Set<NodeId> replicas = new TreeSet<>();
+    for (int i = 0; i < WRITES; i++) {
+      replicas.add(readOne(reader));
+    }
+    assertEquals(1, replicas.size(), replicas::toString);
+  }
+
+  /// HTTP requests do this behind a load balancer.
+  @Test
+  void requestsFromAlternatingSitesStayWithOneReplicaUntilItsEnd() throws MalformedException {
+    fill(MULTI_LEADER);
+    List<ProgramClient> gateways = List.of(clientIn("s0"), clientIn("s1"));
+    Set<NodeId> replicas = new TreeSet<>();
+    // The first page only finds the start of the feed.
+    for (int i = 0; i <= WRITES; i++) {
+      replicas.add(readOne(gateways.get(i % 2)));
+    }
+    assertEquals(List.of("s0"), replicas.stream().map(this::siteOf).toList());
+    assertEquals("s1", siteOf(readOne(gateways.getLast())));
+  }
+
+  @Test
+  void anotherSiteServesWhileTheOnlyLocalReplicaIsRebuilt() throws MalformedException {
+    fill(
+        TableSpec.leaderless("t")
+            .withReplicas(2)
+            .with(new Quorums(1, 2, false, ConflictPolicy.SIBLINGS)));
+    PartitionDescriptor partition = partition();
+    NodeId local = partition.replicas().getFirst();
+    NodeId remote = partition.replicas().getLast();
+    cluster
+        .world
+        .network()
+        .partition(List.of(cluster.machine(local)), List.of(cluster.machine(remote)));
+    cluster.world.runFor(5 * SECOND);
+    cluster.change(
+        new CatalogChange.RebuildReplica(partition.id(), local, partition.originOf(local), false));
+    cluster.world.runFor(5 * SECOND);
+
+    ProgramClient reader = clientIn(siteOf(local));
+    ReadTerms terms = new ReadTerms(Level.eventual(), false, TIMEOUT_NANOS);
+    Reply reply = reader.await(new Call.Get("t", Key.of("k0"), terms));
+    assertNotNull(assertInstanceOf(Reply.Read.class, reply, reply::toString).item());
+    assertEquals(remote, readOne(reader));
+    assertTrue(partition().isRebuilding(local));
+  }
+}
