@@ -130,6 +130,10 @@ public final class LocalReplica implements Replica {
   }
 
   private void admit(NodeCall call) {
+    if (closed) {
+      call.refuse(Result.Reason.DRAINING, "the replica is stopping");
+      return;
+    }
     arrived.add(call);
     host.touch();
   }
@@ -265,6 +269,7 @@ public final class LocalReplica implements Replica {
     items.close();
     locks.endAll(Result.Refused.forNow(Result.Reason.DRAINING, "the replica is stopping"));
     arrived.forEach(call -> call.refuse(Result.Reason.DRAINING, "the replica is stopping"));
+    arrived.clear();
     earlyReads.forEach(call -> call.refuse(Result.Reason.DRAINING, "the replica is stopping"));
     // They are in the journal: a replica that is only restarted applies them.
     unanswered

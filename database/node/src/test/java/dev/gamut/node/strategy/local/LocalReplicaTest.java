@@ -70,6 +70,25 @@ final class LocalReplicaTest {
     assertInstanceOf(Result.Found.class, answers.getFirst());
   }
 
+  /// Its log may be gone, and its callers were told that nothing was written.
+  @Test
+  void aStoppedReplicaLogsNoRejectedWrite() {
+    LocalReplica replica =
+        new LocalReplica(
+            new LoneReplicaHost(SELF, loop, store),
+            DESCRIPTOR,
+            new TableStateMachine(store, DESCRIPTOR, new LocalIndexes(DESCRIPTOR, List.of(), 0)),
+            AppliedPosition.START,
+            List.of());
+    replica.handle(new Asked(Requests.to(ID).asks(Requests.put(PLACE, "before")), answers));
+    replica.close();
+    replica.handle(new Asked(Requests.to(ID).asks(Requests.put(PLACE, "after")), answers));
+    replica.endTurn();
+    assertEquals(0, replica.status().last());
+    assertEquals(2, answers.size());
+    answers.forEach(answer -> assertInstanceOf(Result.Refused.class, answer));
+  }
+
   @Test
   void aReadThatDoesNotWaitIsDetected() {
     assertDetected(
