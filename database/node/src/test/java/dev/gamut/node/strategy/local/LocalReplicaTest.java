@@ -41,18 +41,21 @@ final class LocalReplicaTest {
       new MemoryStore(loop, MemoryStore.Options.of(MemoryStore.Flushing.NEXT_TURN));
   private final List<Result> answers = new ArrayList<>();
 
+  private LocalReplica start(List<LogEntry> recovered) {
+    return new LocalReplica(
+        new LoneReplicaHost(SELF, loop, store),
+        DESCRIPTOR,
+        new TableStateMachine(store, DESCRIPTOR, new LocalIndexes(DESCRIPTOR, List.of(), 0)),
+        AppliedPosition.START,
+        recovered);
+  }
+
   /// A read that comes while the store takes nothing.
   private void readEarly() {
     store.stall(true);
     Bytes command = new Command(1, OperationId.NONE, Requests.put(PLACE, "v")).encode();
     LogEntry acknowledged = new LogEntry(1, 1, HybridTime.ofMillis(1), command);
-    LocalReplica replica =
-        new LocalReplica(
-            new LoneReplicaHost(SELF, loop, store),
-            DESCRIPTOR,
-            new TableStateMachine(store, DESCRIPTOR, new LocalIndexes(DESCRIPTOR, List.of(), 0)),
-            AppliedPosition.START,
-            List.of(acknowledged));
+    LocalReplica replica = start(List.of(acknowledged));
     replica.handle(new Asked(Requests.to(ID).asks(new Operation.Get(PLACE)), answers));
     loop.settle();
   }
@@ -73,13 +76,7 @@ final class LocalReplicaTest {
   /// Its log may be gone, and its callers were told that nothing was written.
   @Test
   void aStoppedReplicaLogsNoRejectedWrite() {
-    LocalReplica replica =
-        new LocalReplica(
-            new LoneReplicaHost(SELF, loop, store),
-            DESCRIPTOR,
-            new TableStateMachine(store, DESCRIPTOR, new LocalIndexes(DESCRIPTOR, List.of(), 0)),
-            AppliedPosition.START,
-            List.of());
+    LocalReplica replica = start(List.of());
     replica.handle(new Asked(Requests.to(ID).asks(Requests.put(PLACE, "before")), answers));
     replica.close();
     replica.handle(new Asked(Requests.to(ID).asks(Requests.put(PLACE, "after")), answers));
