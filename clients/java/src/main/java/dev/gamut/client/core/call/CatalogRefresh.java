@@ -40,17 +40,29 @@ public final class CatalogRefresh {
     long timeouts =
         Math.min(
             dispatcher.config().attemptTimeoutNanos() / 2 * 3, (asked.deadlineNanos() - now) / 2);
-    dispatcher.askCatalog(
-        new Operation.NewestCatalog(view.catalog().version()),
+    askLeader(
+        dispatcher,
         now + timeouts,
-        reply -> {
-          if (reply instanceof Reply.Part(Result.CatalogResult(var encoded))
-              && dispatcher.catalog().take(encoded)) {
+        isNewest -> {
+          if (isNewest) {
             found.accept(Knowledge.NEWEST);
           } else {
             await(asked, () -> found.accept(Knowledge.HEARD), asked.done());
           }
         });
+  }
+
+  /// Updates the client's catalog from the catalog leader, and reports whether that succeeded.
+  static void askLeader(
+      OperationDispatcher dispatcher, long deadlineNanos, Consumer<Boolean> succeeded) {
+    CatalogView view = dispatcher.catalog().view();
+    dispatcher.askCatalog(
+        new Operation.NewestCatalog(view == null ? 0 : view.catalog().version()),
+        deadlineNanos,
+        reply ->
+            succeeded.accept(
+                reply instanceof Reply.Part(Result.CatalogResult(var encoded))
+                    && dispatcher.catalog().take(encoded)));
   }
 
   /// Waits for the catalog of any node, since this moment.

@@ -17,6 +17,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
+import dev.gamut.wire.Intent;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.RequestShape;
@@ -51,7 +52,12 @@ final class QuorumPage {
   private Consumer<Reply> done = unused -> {};
   private @Nullable Reply failure;
   private @Nullable Bytes end;
+  private EpochCheck epoch;
   private int waiting;
+
+  /// The number of pages from replicas that remain replicas in the next epoch.
+  private int lasting;
+
   private boolean checksSession;
   private boolean isDone;
 
@@ -63,20 +69,33 @@ final class QuorumPage {
     this.plan = plan;
     this.asked = asked;
     this.readers = readers;
+    this.epoch = new EpochCheck(dispatcher, plan.table().table().locate(asked.scan().from()));
   }
 
   /// How many replicas have to answer a scan whose level says so; 0 where a replica by itself
   /// answers it or refuses it. With one, too, it is the client that knows that one is enough.
   static int readers(Table table, ReadTerms terms) {
     Level.Kind level = terms.level().rungs().getFirst().kind();
-    return Defect.SCAN_ONE_REPLICA.isPlanted()
-        ? 0
-        : RequestRules.scanReaders(table.spec(), level, terms.quorum());
+    int readers = RequestRules.scanReaders(table.spec(), level, terms.quorum());
+    // A single replica has every acknowledged write only while its epoch is current.
+    boolean readsAll = terms.intent() == Intent.ALL_ACKNOWLEDGED && terms.quorum() == 1;
+    return Defect.SCAN_ONE_REPLICA.isPlanted() ? 0 : Math.max(readers, readsAll ? 1 : 0);
   }
 
   void start(Consumer<Reply> whenDone) {
     done = whenDone;
-    PartitionDescriptor partition = plan.table().table().locate(asked.scan().from());
+    ask();
+  }
+
+  /// Requests the page from the replicas of the latest known epoch, discarding earlier responses.
+  private void ask() {
+    PartitionDescriptor partition = epoch.latest();
+    epoch = new EpochCheck(dispatcher, partition);
+    pending.clear();
+    pages.clear();
+    lasting = 0;
+    end = null;
+    failure = null;
     List<NodeId> replicas = fit(partition, nearest(partition.sites(plan.table().table().spec())));
     checksSession = level() == Level.Kind.SESSION && !readsEveryCopy(partition);
     ReadTerms each = terms(checksSession ? Level.session() : Level.eventual(), 0);
@@ -90,7 +109,7 @@ final class QuorumPage {
               .at(replica)
               .statedAs(asked.stated());
       int index = pending.size();
-      pending.add(dispatcher.prepare(spec, reply -> step(() -> answered(index, reply))));
+      pending.add(dispatcher.prepare(spec, reply -> step(() -> answered(index, replica, reply))));
     }
     waiting = pending.size();
     List.copyOf(pending).forEach(dispatcher::submit);
@@ -146,13 +165,14 @@ final class QuorumPage {
     return reached;
   }
 
-  private void answered(int index, Reply reply) {
+  private void answered(int index, NodeId replica, Reply reply) {
     if (isDone) {
       return;
     }
     waiting--;
     if (reply instanceof Reply.Part(Result.Page page)) {
       pages.add(page);
+      lasting += replica.equals(epoch.replaced()) ? 0 : 1;
       end = ScanPlan.earlier(end, endOf(pending.get(index), page));
     } else {
       failure = reply;
@@ -165,10 +185,24 @@ final class QuorumPage {
     if (waiting > 0) {
       return;
     }
-    if (pages.size() >= readers) {
+    if (epoch.hasChanged()) {
+      ask();
+    } else if (lasting >= readers) {
       compare();
+    } else if (pages.size() >= readers) {
+      epoch.confirm(
+          asked.deadlineNanos(),
+          () -> unlessDone(this::compare),
+          () -> unlessDone(this::ask),
+          failed -> unlessDone(() -> end(failed)));
     } else {
       end(failure == null ? reply : unavailable(failure));
+    }
+  }
+
+  private void unlessDone(Runnable step) {
+    if (!isDone) {
+      step(step);
     }
   }
 

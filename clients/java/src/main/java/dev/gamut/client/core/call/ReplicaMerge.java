@@ -44,6 +44,7 @@ final class ReplicaMerge {
   private final TableView table;
   private final TableSpec spec;
   private final PartitionDescriptor partition;
+  private final EpochCheck epoch;
   private final List<Result.ReplicaPage> pages = new ArrayList<>();
   private final List<NodeId> unread = new ArrayList<>();
   private final Set<NodeId> settled = new TreeSet<>();
@@ -57,6 +58,7 @@ final class ReplicaMerge {
     this.table = table;
     this.spec = table.table().spec();
     this.partition = table.table().locate(call.from());
+    this.epoch = new EpochCheck(dispatcher, partition);
     settled.addAll(call.settled());
   }
 
@@ -69,8 +71,37 @@ final class ReplicaMerge {
     if (table != null) {
       ReplicaMerge merge = new ReplicaMerge(dispatcher, call, table);
       long start = dispatcher.now();
-      dispatcher.steps().start(() -> merge.read(start, asked.deadlineNanos()), asked.done());
+      dispatcher
+          .steps()
+          .start(
+              () -> merge.read(start, asked.deadlineNanos()), reply -> merge.answer(asked, reply));
     }
+  }
+
+  private void answer(ClientCore.Asked asked, Reply reply) {
+    CatalogView view = dispatcher.catalog().view();
+    if (view != null && epoch.hasChanged()) {
+      // A node that was asked as a replica may have responded as an empty handoff node.
+      start(dispatcher, asked, call, view);
+    } else if (reply instanceof Reply.MergedPage page && dependsOnReplaced(page)) {
+      epoch.confirm(
+          asked.deadlineNanos(),
+          () -> asked.answer(reply),
+          () -> answer(asked, reply),
+          asked.done());
+    } else {
+      asked.answer(reply);
+    }
+  }
+
+  private boolean dependsOnReplaced(Reply.MergedPage page) {
+    NodeId replaced = epoch.replaced();
+    if (replaced == null || !page.isComplete()) {
+      return false;
+    }
+    List<NodeId> excluded = new ArrayList<>(unread);
+    excluded.add(replaced);
+    return !new ReplicaCoverage(spec, partition).isComplete(excluded, settled);
   }
 
   static void listChangedKeys(
@@ -110,7 +141,8 @@ final class ReplicaMerge {
     if (!Defect.BACKUP_WITHOUT_HINTS.isPlanted()) {
       ask(coverage.handoffNodes(), startNanos + (deadlineNanos - startNanos) / 2);
     }
-    ask(partition.replicas(), deadlineNanos);
+    long confirmationNanos = epoch.replaced() == null ? 0 : (deadlineNanos - startNanos) / 4;
+    ask(partition.replicas(), deadlineNanos - confirmationNanos);
     if (pages.isEmpty()) {
       return failure;
     }

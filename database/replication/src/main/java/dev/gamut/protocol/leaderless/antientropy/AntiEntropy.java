@@ -293,13 +293,15 @@ public final class AntiEntropy {
       state.add(new LeaderlessEffect.TombstonesCollectable(early ? seen : all));
       return;
     }
-    if (!all.equals(common)) {
-      common = all;
-      state.add(new LeaderlessEffect.SeenByAll(all));
-    }
+    // Until a leaving replica responds in this epoch, it may still serve reads of the previous one,
+    // so sessions must remember the writes that it lacks.
     PeerState leaver = replicaSet.leaver() == null ? null : peers.get(replicaSet.leaver());
     if (leaver != null && !leaver.isResponsive()) {
       return;
+    }
+    if (!all.equals(common)) {
+      common = all;
+      state.add(new LeaderlessEffect.SeenByAll(all));
     }
     if (horizon.pass(common, everything(), clock.last())) {
       state.add(new LeaderlessEffect.TombstonesCollectable(horizon.passed()));

@@ -1,0 +1,155 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.BackupCall;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.SessionMarks;
+import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Level;
+import dev.gamut.model.Member;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.SessionToken;
+import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.wire.CatalogChange;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// A quorum scan returns every acknowledged write while a leaderless replica moves.
+final class ScanDuringMoveTest {
+  private static final Call SCAN = scan(new ReadTerms(Level.regular(), false, TIMEOUT_NANOS));
+
+  private final ConvertingCluster cluster = new ConvertingCluster(7);
+
+  private static Call scan(ReadTerms terms) {
+    return new Call.Scan("t", new ScanRange.All(), PageRequest.first(1_000), terms);
+  }
+
+  private Call mergedScan() {
+    return new BackupCall.ScanReplicas(
+        partition().table(), Bytes.EMPTY, List.of(), List.of(), 1_000, 1 << 20, TIMEOUT_NANOS);
+  }
+
+  private PartitionDescriptor create(int replicas, int read, int write) {
+    cluster.create(
+        TableSpec.leaderless("t")
+            .withReplicas(replicas)
+            .withPartitions(1)
+            .with(new Quorums(read, write, false, ConflictPolicy.SIBLINGS)));
+    cluster.world.runFor(2 * SECOND);
+    return partition();
+  }
+
+  private PartitionDescriptor partition() {
+    return cluster.table("t").partitions().getFirst();
+  }
+
+  /// Starts to move the first replica. A held move cannot complete, because the two nodes are cut
+  /// off from each other.
+  private void startMove(PartitionDescriptor partition, boolean isHeld) {
+    NodeId source = partition.replicas().getFirst();
+    NodeId target =
+        cluster.catalog().members().stream()
+            .map(Member::id)
+            .filter(node -> !partition.participants().contains(node))
+            .toList()
+            .getLast();
+    if (isHeld) {
+      cut(List.of(cluster.machine(source)), List.of(cluster.machine(target)));
+    }
+    cluster.change(new CatalogChange.MoveReplica(partition.id(), source, target, false));
+  }
+
+  private void cut(List<SimulatedMachine> left, List<SimulatedMachine> right) {
+    cluster.world.network().partition(left, right);
+  }
+
+  private void put(String key) {
+    Reply reply = cluster.call(ConvertingCluster.put("t", key, "v", new Condition.Always()));
+    assertTrue(NodeClient.isApplied(reply), reply::toString);
+  }
+
+  private ProgramClient reader() {
+    ClientConfig config = ClientConfig.of(cluster.cluster.addresses());
+    return new ProgramClient(cluster.world, "reader", config, _ -> {});
+  }
+
+  /// Returns a client that, like `read` of the replicas, has not learned that the new replica has
+  /// joined. The other replicas have acknowledged a write since then.
+  private ProgramClient staleReader(int replicas, int read, int write) {
+    PartitionDescriptor before = create(replicas, read, write);
+    startMove(before, true);
+    cluster.world.runFor(3 * SECOND);
+    ProgramClient reader = reader();
+    assertInstanceOf(Reply.CatalogIs.class, reader.await(new Call.GetCatalog(TIMEOUT_NANOS)));
+
+    List<SimulatedMachine> stale = new ArrayList<>(List.of(reader.machine()));
+    before.replicas().subList(0, read).forEach(node -> stale.add(cluster.machine(node)));
+    List<SimulatedMachine> others = new ArrayList<>(cluster.world.machines());
+    others.removeAll(stale);
+    cut(stale, others);
+    cluster.world.runFor(10 * SECOND);
+    // The table is empty, so the new replica has nothing to copy.
+    cluster.change(new CatalogChange.AdvanceMove(before.id(), partition().stage(), false));
+    put("k");
+    return reader;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1, 1", "3, 2, 2", "2, 2, 1"})
+  void staleReplicasServeNoCompleteRead(int replicas, int read, int write) {
+    ProgramClient reader = staleReader(replicas, read, write);
+    Call export = scan(ReadTerms.allAcknowledged(TIMEOUT_NANOS));
+    assertAll(
+        () -> assertInstanceOf(Reply.Failed.class, reader.await(SCAN), "regular scan"),
+        () -> assertInstanceOf(Reply.Failed.class, reader.await(export), "export"),
+        () -> assertInstanceOf(Reply.Failed.class, reader.await(mergedScan()), "backup"));
+  }
+
+  @Test
+  void aStaleReplicaDoesNotHideAWriteThatASessionHasRead() {
+    ProgramClient reader = staleReader(1, 1, 1);
+    cluster.world.runFor(5 * SECOND);
+    Call scan = scan(ReadTerms.within(TIMEOUT_NANOS).in(new SessionMarks(SessionToken.EMPTY)));
+    assertEquals(1, assertInstanceOf(Reply.Page.class, cluster.call(scan)).rows().size());
+    assertInstanceOf(Reply.Failed.class, reader.await(scan));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1, 1", "3, 2, 2", "3, 3, 1"})
+  void scansSucceedThroughoutAMove(int replicas, int read, int write) {
+    PartitionDescriptor before = create(replicas, read, write);
+    ProgramClient reader = reader();
+    cluster.setRoundTrip(SECOND / 50);
+    startMove(before, false);
+    int written = 0;
+    do {
+      put("k" + written++);
+      Reply reply = reader.await(SCAN);
+      assertEquals(
+          written, assertInstanceOf(Reply.Page.class, reply, reply::toString).rows().size());
+      Reply merged = reader.await(mergedScan());
+      Reply.MergedPage page = assertInstanceOf(Reply.MergedPage.class, merged, merged::toString);
+      assertEquals(written, page.page().rows().size());
+    } while (partition().peers().move() != null && written < 200);
+    assertTrue(written > 1 && written < 200, "scans during the move: " + written);
+  }
+}
