@@ -25,6 +25,7 @@ import dev.gamut.model.PartitionPosition;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.workload.RunParameters;
+import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation.ReadChanges;
@@ -136,6 +137,55 @@ final class RemoteReadsTest {
     Reply reply = reader.await(new Call.Get("t", Key.of("k0"), terms));
     assertNotNull(assertInstanceOf(Reply.Read.class, reply, reply::toString).item());
     assertEquals(remote, readOne(reader));
+    assertTrue(partition().isRebuilding(local));
+  }
+
+  @Test
+  void aReaderReturnsToItsSiteWhenItIsReachableAgain() throws MalformedException {
+    fill(MULTI_LEADER);
+    ProgramClient reader = clientIn("s0");
+    readOne(reader);
+    List<NodeId> local =
+        partition().replicas().stream().filter(node -> siteOf(node).equals("s0")).toList();
+    List<SimulatedMachine> site = local.stream().map(cluster::machine).toList();
+    NetworkPartition cut = cluster.world.network().partition(List.of(reader.machine()), site);
+    for (int i = 0; i < 3 * WRITES; i++) {
+      cluster.world.runFor(SECOND);
+      readOne(reader);
+    }
+    cluster.world.network().mend(cut);
+    NodeId last = readOne(reader);
+    for (int i = 0; i < 3 * WRITES; i++) {
+      cluster.world.runFor(SECOND);
+      last = readOne(reader);
+    }
+    assertEquals("s0", siteOf(last));
+  }
+
+  @Test
+  void anotherSiteCoordinatesWhileTheOnlyLocalReplicaIsRebuilt() {
+    fill(TableSpec.leaderless("t").withReplicas(3));
+    PartitionDescriptor partition = partition();
+    List<NodeId> replicas = partition.replicas();
+    NodeId local =
+        replicas.stream()
+            .filter(
+                node ->
+                    replicas.stream().filter(each -> siteOf(each).equals(siteOf(node))).count()
+                        == 1)
+            .findFirst()
+            .orElseThrow();
+    List<SimulatedMachine> remote =
+        replicas.stream().filter(node -> !node.equals(local)).map(cluster::machine).toList();
+    cluster.world.network().partition(List.of(cluster.machine(local)), remote);
+    cluster.world.runFor(5 * SECOND);
+    cluster.change(
+        new CatalogChange.RebuildReplica(partition.id(), local, partition.originOf(local), false));
+    cluster.world.runFor(5 * SECOND);
+
+    Reply reply =
+        clientIn(siteOf(local)).await(ConvertingCluster.put("t", "k", "v", new Condition.Always()));
+    assertTrue(NodeClient.isApplied(reply), reply::toString);
     assertTrue(partition().isRebuilding(local));
   }
 }

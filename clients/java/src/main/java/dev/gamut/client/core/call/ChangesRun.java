@@ -236,10 +236,17 @@ final class ChangesRun {
     if (view == null || last == null || view.isNear(last)) {
       return null;
     }
-    return partition.replicas().stream()
-        .filter(replica -> view.isNear(replica) && canServe(replica, view))
-        .findFirst()
-        .orElse(null);
+    for (NodeId replica : partition.replicas()) {
+      RequestChannel channel = view.isNear(replica) ? view.nodeOrNull(replica) : null;
+      if (channel != null && canServe(replica, view)) {
+        return replica;
+      }
+      if (channel != null) {
+        // A client that only reads the feed has no other reason to reconnect.
+        dispatcher.tryAgain(channel, dispatcher.now());
+      }
+    }
+    return null;
   }
 
   /// Moves a reader that has no more changes to read to another replica, if that can serve it.

@@ -252,7 +252,7 @@ public final class OperationDispatcher {
 
   /// Asks a node that was out of reach something that it answers by itself: once it is heard, what
   /// was passed on to it by others goes there again.
-  private void tryAgain(RequestChannel missed, long nowNanos) {
+  public void tryAgain(RequestChannel missed, long nowNanos) {
     if (missed.isToBeTried(nowNanos)) {
       CatalogView view = catalog.view();
       long known = view == null ? 0 : view.catalog().version();

@@ -1,6 +1,7 @@
 package dev.gamut.client.core.operation;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.model.PartitionDescriptor;
@@ -86,7 +87,9 @@ public final class Route {
     this.whole = descriptor == null ? this.replicas : whole(descriptor, this.replicas);
     this.members = List.copyOf(members);
     List<RequestChannel> inSite =
-        this.replicas.stream().filter(nearness.nodes()::contains).toList();
+        coordinators(descriptor, this.replicas, nearness).stream()
+            .filter(nearness.nodes()::contains)
+            .toList();
     this.near = inSite.isEmpty() ? this.replicas : inSite;
     this.far = this.replicas.stream().filter(peer -> !near.contains(peer)).toList();
     this.home = isLeaderless() && !Defect.ASK_ANOTHER_SITE.isPlanted() ? near : this.replicas;
@@ -106,6 +109,25 @@ public final class Route {
       }
     }
     return whole;
+  }
+
+  /// Returns the participants that accept requests. A multi-leader client stays in its site even if
+  /// none there does.
+  private static List<RequestChannel> coordinators(
+      @Nullable PartitionDescriptor descriptor,
+      List<RequestChannel> participants,
+      Nearness nearness) {
+    if (descriptor == null || !descriptor.isLeaderless() || nearness.isOfSites()) {
+      return participants;
+    }
+    List<NodeId> nodes = descriptor.participants();
+    List<RequestChannel> accepting = new ArrayList<>();
+    for (int i = 0; i < Math.min(nodes.size(), participants.size()); i++) {
+      if (!descriptor.isRebuilding(nodes.get(i)) && !descriptor.isGuest(nodes.get(i))) {
+        accepting.add(participants.get(i));
+      }
+    }
+    return accepting;
   }
 
   PartitionId partition() {
