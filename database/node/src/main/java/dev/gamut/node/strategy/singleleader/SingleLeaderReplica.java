@@ -390,6 +390,9 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
 
   @Override
   public void close() {
+    while (!reads.isEmpty()) {
+      reads.remove().call().refuseForNow(Result.Reason.RECOVERING, "the replica has stopped");
+    }
     log.close();
     endLeading();
   }
