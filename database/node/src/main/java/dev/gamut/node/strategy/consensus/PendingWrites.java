@@ -169,10 +169,8 @@ final class PendingWrites {
 
   /// A command that every replica of the log can apply.
   private Command known(Command command) {
-    // A restart forgets the releases of the other nodes, but the catalog records their support.
     if (command.operation() instanceof CatalogChange
-        && (host.allKnowCommandFormat(Command.FORMAT_PENDING_REPLICAS)
-            || host.catalog().pending().isTracked())) {
+        && host.allKnowCommandFormat(Command.FORMAT_PENDING_REPLICAS)) {
       return command.trackingPending();
     }
     Transactions transactions = machine.transactions();
