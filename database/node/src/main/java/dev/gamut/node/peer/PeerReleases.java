@@ -105,6 +105,12 @@ public final class PeerReleases {
   /// Returns whether every other member has reported that it supports a [Command] format. A member
   /// that has not reported since this node started may return with an earlier release.
   public boolean allKnowCommandFormat(int format) {
+    // A restart forgets the releases of the other nodes, but the catalog records their support.
+    if (format <= Command.FORMAT_PENDING_REPLICAS
+        && catalog != null
+        && catalog.pending().isTracked()) {
+      return true;
+    }
     for (NodeId other : others) {
       Release release = releases.get(other);
       if (release == null || release.command < format) {

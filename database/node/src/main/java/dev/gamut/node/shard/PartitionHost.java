@@ -11,7 +11,6 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableId;
 import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.environment.NodeSettings;
-import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.node.strategy.replica.OtherPartitions;
@@ -309,9 +308,7 @@ public final class PartitionHost implements ReplicaHost {
 
   @Override
   public boolean allKnowCommandFormat(int format) {
-    // A restart forgets the releases of the other nodes, but the catalog records their support.
-    return (format <= Command.FORMAT_PENDING_REPLICAS && catalog().pending().isTracked())
-        || shard.releases().allKnowCommandFormat(format);
+    return shard.releases().allKnowCommandFormat(format);
   }
 
   @Override
