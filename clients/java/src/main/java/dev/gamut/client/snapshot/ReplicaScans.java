@@ -142,7 +142,9 @@ public final class ReplicaScans implements AutoCloseable {
         && failure.reason() == Failure.Reason.OVERLOADED) {
       return retries;
     }
-    return givenUp.containsAll(unread) && down.containsAll(unread) ? 0 : RETRIES_FOR_NODE;
+    boolean isHopeless =
+        !unread.isEmpty() && givenUp.containsAll(unread) && down.containsAll(unread);
+    return isHopeless ? 0 : RETRIES_FOR_NODE;
   }
 
   private void giveUp(
@@ -160,6 +162,13 @@ public final class ReplicaScans implements AutoCloseable {
           "acknowledged conditional writes may be missing, because "
               + Omissions.names(unsettled.stream().sorted().toList())
               + " could not complete them in time with a majority of the replicas");
+    }
+    if (unread.isEmpty() && unsettled.isEmpty()) {
+      omissions.add(
+          table.name(),
+          partition.id(),
+          "acknowledged writes may be missing, because a replica is being moved and the catalog"
+              + " leader could not be reached");
     }
     if (unread.isEmpty()) {
       return;

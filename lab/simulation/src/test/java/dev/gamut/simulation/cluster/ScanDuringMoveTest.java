@@ -4,6 +4,7 @@ import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -121,7 +122,10 @@ final class ScanDuringMoveTest {
     assertAll(
         () -> assertInstanceOf(Reply.Failed.class, reader.await(SCAN), "regular scan"),
         () -> assertInstanceOf(Reply.Failed.class, reader.await(export), "export"),
-        () -> assertInstanceOf(Reply.Failed.class, reader.await(mergedScan()), "backup"));
+        () ->
+            assertFalse(
+                assertInstanceOf(Reply.MergedPage.class, reader.await(mergedScan())).isComplete(),
+                "backup"));
   }
 
   @Test
@@ -148,6 +152,7 @@ final class ScanDuringMoveTest {
           written, assertInstanceOf(Reply.Page.class, reply, reply::toString).rows().size());
       Reply merged = reader.await(mergedScan());
       Reply.MergedPage page = assertInstanceOf(Reply.MergedPage.class, merged, merged::toString);
+      assertTrue(page.isComplete());
       assertEquals(written, page.page().rows().size());
     } while (partition().peers().move() != null && written < 200);
     assertTrue(written > 1 && written < 200, "scans during the move: " + written);

@@ -17,7 +17,6 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.wire.Intent;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.RequestShape;
@@ -76,10 +75,9 @@ final class QuorumPage {
   /// answers it or refuses it. With one, too, it is the client that knows that one is enough.
   static int readers(Table table, ReadTerms terms) {
     Level.Kind level = terms.level().rungs().getFirst().kind();
-    int readers = RequestRules.scanReaders(table.spec(), level, terms.quorum());
-    // A single replica has every acknowledged write only while its epoch is current.
-    boolean readsAll = terms.intent() == Intent.ALL_ACKNOWLEDGED && terms.quorum() == 1;
-    return Defect.SCAN_ONE_REPLICA.isPlanted() ? 0 : Math.max(readers, readsAll ? 1 : 0);
+    return Defect.SCAN_ONE_REPLICA.isPlanted()
+        ? 0
+        : RequestRules.scanReaders(table.spec(), level, terms.quorum());
   }
 
   void start(Consumer<Reply> whenDone) {

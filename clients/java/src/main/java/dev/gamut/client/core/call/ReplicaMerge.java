@@ -88,7 +88,7 @@ final class ReplicaMerge {
           asked.deadlineNanos(),
           () -> asked.answer(reply),
           () -> answer(asked, reply),
-          asked.done());
+          unused -> asked.answer(new Reply.MergedPage(page.page(), unread, page.settled(), false)));
     } else {
       asked.answer(reply);
     }
@@ -141,8 +141,8 @@ final class ReplicaMerge {
     if (!Defect.BACKUP_WITHOUT_HINTS.isPlanted()) {
       ask(coverage.handoffNodes(), startNanos + (deadlineNanos - startNanos) / 2);
     }
-    long confirmationNanos = epoch.replaced() == null ? 0 : (deadlineNanos - startNanos) / 4;
-    ask(partition.replicas(), deadlineNanos - confirmationNanos);
+    // The remaining time is for confirming the epoch, or for reading again in a later one.
+    ask(partition.replicas(), deadlineNanos - (deadlineNanos - startNanos) / 4);
     if (pages.isEmpty()) {
       return failure;
     }

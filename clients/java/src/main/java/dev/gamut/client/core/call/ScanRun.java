@@ -13,6 +13,7 @@ import dev.gamut.client.core.operation.PendingOperation;
 import dev.gamut.client.core.operation.Route;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.wire.Intent;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RequestShape;
 import dev.gamut.wire.Result;
@@ -165,9 +166,35 @@ final class ScanRun {
         new PendingOperation.Spec(scan, terms, deadlineNanos, where).statedAs(stated);
     PendingOperation pending =
         dispatcher.prepare(
-            spec, reply -> dispatcher.steps().run(done, () -> answered(step, reply)));
+            spec, reply -> dispatcher.steps().run(done, () -> checkEpoch(step, reply)));
     step.asking = pending;
     dispatcher.submit(pending);
+  }
+
+  /// With W = N, a single replica has every acknowledged write, but only in the current epoch.
+  private void checkEpoch(Step step, Reply reply) {
+    Route by = step.asking == null ? null : step.asking.answeredBy;
+    PartitionDescriptor partition = by == null ? null : by.descriptor();
+    boolean readsAll = terms.intent() == Intent.ALL_ACKNOWLEDGED && reply instanceof Reply.Part;
+    EpochCheck epoch =
+        readsAll && partition != null && partition.isLeaderless()
+            ? new EpochCheck(dispatcher, partition)
+            : null;
+    if (epoch == null || epoch.replaced() == null) {
+      answered(step, reply);
+      return;
+    }
+    epoch.confirm(
+        deadlineNanos,
+        () -> unlessDone(() -> answered(step, reply)),
+        () -> unlessDone(() -> ask(step)),
+        failed -> unlessDone(() -> answered(step, failed)));
+  }
+
+  private void unlessDone(Runnable work) {
+    if (!isDone) {
+      dispatcher.steps().run(done, work);
+    }
   }
 
   private void answered(Step step, Reply reply) {
