@@ -74,6 +74,7 @@ final class LeaderRebalancing {
   /// nodes do not remember it across restarts, and must not disagree.
   void choose(NodeId leader, long nowNanos) {
     if (!leader.equals(chosen)) {
+      pauseNanos = PAUSE_NANOS_MIN;
       notBeforeNanos = Long.MIN_VALUE;
     }
     chosen = leader;
@@ -99,7 +100,8 @@ final class LeaderRebalancing {
       resignPauseNanos = RESIGN_PAUSE_NANOS_MIN;
       resignNotBeforeNanos = Long.MIN_VALUE;
     }
-    if (preferred.equals(leader)) {
+    // Its election after a failed handover to the chosen replica must not end the backoff.
+    if (preferred.equals(leader) && preferred.equals(preferred(nowNanos))) {
       pauseNanos = PAUSE_NANOS_MIN;
       notBeforeNanos = Long.MIN_VALUE;
     }

@@ -73,17 +73,38 @@ final class LeaderRebalancingTest {
     assertEquals(List.of(new RaftEvent.TransferLeadership(PREFERRED)), rebalance(REBUILT));
   }
 
+  @Test
+  void aFailedHandoverToAChosenReplicaIsRetriedWithBackoff() {
+    step(new RaftEvent.Campaign());
+    receive(REBUILT, new RaftMessage.PreVoteResponse(1, true));
+    receive(REBUILT, new RaftMessage.RequestVoteResponse(1, true));
+    receive(REBUILT, new RaftMessage.AppendEntriesAccepted(1, 1, 0));
+    LeaderRebalancing rebalancing = rebalancing(List.of(SELF, PREFERRED, REBUILT));
+    rebalancing.choose(REBUILT, 0);
+    List<RaftEvent> events = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      rebalancing.runMaintenance(raft, i, events::add);
+      rebalancing.leaderChanged(null, i);
+      rebalancing.leaderChanged(SELF, i);
+    }
+    assertEquals(List.of(new RaftEvent.TransferLeadership(REBUILT)), events);
+  }
+
   private List<RaftEvent> rebalance(NodeId... stopping) {
+    List<RaftEvent> events = new ArrayList<>();
+    rebalancing(REPLICAS, stopping).runMaintenance(raft, 0, events::add);
+    return events;
+  }
+
+  private static LeaderRebalancing rebalancing(List<NodeId> replicas, NodeId... stopping) {
     StepLoop loop = new StepLoop();
     MemoryStore store = new MemoryStore(loop, MemoryStore.Options.of(MemoryStore.Flushing.AT_ONCE));
     LoneReplicaHost host = new LoneReplicaHost(SELF, loop, store);
     PartitionDescriptor descriptor =
         new PartitionDescriptor(
-            new PartitionId(1), new TableId(1), 1, 1, Bytes.EMPTY, null, REPLICAS);
+            new PartitionId(1), new TableId(1), 1, 1, Bytes.EMPTY, null, replicas);
     List.of(stopping).forEach(host.backpressure().pressure()::reportedStopping);
-    List<RaftEvent> events = new ArrayList<>();
-    new LeaderRebalancing(host, descriptor).runMaintenance(raft, 0, events::add);
-    return events;
+    return new LeaderRebalancing(host, descriptor);
   }
 
   private void receive(NodeId from, RaftMessage message) {
