@@ -195,6 +195,10 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
       attempt.earlier = took;
       nothing(id, attempt);
     } else if (took != null) {
+      if (given != null && merged.seen().covers(given.dot())) {
+        // The only replica that has applied it may lose its data, which would leave a gap.
+        home.settle(attempt.encodedKey, given.dot(), known);
+      }
       attempt.answer(home, new Result.Written(new Outcome.Applied(took)), shown);
       finish(id, attempt);
     } else if (call != null && ConditionEvaluator.isWanted(call, rules.shown(visible))) {
@@ -282,7 +286,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     attempt.done.run();
     Version given = attempt.version;
     if (given != null) {
-      home.settle(attempt.encodedKey, given.dot());
+      home.settle(attempt.encodedKey, given.dot(), Item.NOTHING);
     }
     Version earlier = attempt.earlier;
     attempt.answer(

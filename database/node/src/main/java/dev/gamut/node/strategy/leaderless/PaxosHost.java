@@ -38,8 +38,11 @@ interface PaxosHost {
   /// Whether the id of a write is another one's, as far as this replica knows.
   boolean isIdReused(NodeCall call);
 
-  /// Logs that a dot is seen whose write was never decided.
-  void settle(Bytes encodedKey, Dot dot);
+  /// Logs that a dot of this replica is seen, unless it already is.
+  ///
+  /// @param known an item that contains or supersedes the write; [Item#NOTHING] if the write was
+  ///   never decided
+  void settle(Bytes encodedKey, Dot dot, Item known);
 
   /// Notes what is lost of all that is known of a key, because it is about to be superseded.
   void keep(Bytes encodedKey, Item known);

@@ -349,10 +349,10 @@ final class PaxosParticipant implements PaxosHost {
   }
 
   @Override
-  public void settle(Bytes encodedKey, Dot dot) {
-    TransferredItem nothing = new TransferredItem(encodedKey, Item.NOTHING, Frontier.of(dot));
-    LogRecord.Merge record = new LogRecord.Merge(List.of(nothing));
-    replica.log().append(record, _ -> replica.seenMore().run());
+  public void settle(Bytes encodedKey, Dot dot, Item known) {
+    if (!replica.machine().seen().covers(dot)) {
+      merge(new TransferredItem(encodedKey, known, Frontier.of(dot)));
+    }
   }
 
   @Override
@@ -361,7 +361,11 @@ final class PaxosParticipant implements PaxosHost {
         || Defect.DECIDE_WITHOUT_LEDGER.isPlanted()) {
       return;
     }
-    LogRecord.Merge record = new LogRecord.Merge(List.of(TransferredItem.of(encodedKey, known)));
+    merge(TransferredItem.of(encodedKey, known));
+  }
+
+  private void merge(TransferredItem item) {
+    LogRecord.Merge record = new LogRecord.Merge(List.of(item));
     replica.core().clock().adopt(record.time());
     replica.log().append(record, _ -> replica.seenMore().run());
   }
