@@ -7,6 +7,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Key;
@@ -110,7 +111,10 @@ record CutoverContents(StoredReplicas replicas) {
     Bytes from = StoreKeys.itemsFrom(partition);
     for (Store.Entry entry : StoredReplicas.entries(store, from, StoreKeys.itemsTo(partition))) {
       Key key = Key.atPlace(table.spec().partitionBy(), StoreKeys.encodedKeyOf(entry.key()));
-      items.put(key, Item.decode(entry.value()));
+      Item item = Item.decode(entry.value());
+      // An add-wins table stores concurrent values, but only the latest is visible and is copied.
+      ConflictPolicy policy = table.spec().quorums().conflict();
+      items.put(key, policy == ConflictPolicy.ADD_WINS ? policy.shown(item) : item);
     }
     return items;
   }
