@@ -55,6 +55,10 @@ record CutoverContents(StoredReplicas replicas) {
         }
         expected.putAll(items(source, partition, store));
       }
+      // An add-wins table stores concurrent values, but only the latest is visible and is copied.
+      if (source.spec().quorums().conflict() == ConflictPolicy.ADD_WINS) {
+        expected.replaceAll((_, item) -> ConflictPolicy.ADD_WINS.shown(item));
+      }
       for (PartitionDescriptor partition : target.partitions()) {
         for (NodeId node : partition.replicas()) {
           MemoryStore store = intactStore(node, partition);
@@ -111,10 +115,7 @@ record CutoverContents(StoredReplicas replicas) {
     Bytes from = StoreKeys.itemsFrom(partition);
     for (Store.Entry entry : StoredReplicas.entries(store, from, StoreKeys.itemsTo(partition))) {
       Key key = Key.atPlace(table.spec().partitionBy(), StoreKeys.encodedKeyOf(entry.key()));
-      Item item = Item.decode(entry.value());
-      // An add-wins table stores concurrent values, but only the latest is visible and is copied.
-      ConflictPolicy policy = table.spec().quorums().conflict();
-      items.put(key, policy == ConflictPolicy.ADD_WINS ? policy.shown(item) : item);
+      items.put(key, Item.decode(entry.value()));
     }
     return items;
   }
