@@ -52,10 +52,7 @@ final class LeaderRebalancingTest {
 
   @Test
   void leadershipReturnsOnlyAfterTheSnapshotHasBeenSent() {
-    step(new RaftEvent.Campaign());
-    receive(PREFERRED, new RaftMessage.PreVoteResponse(1, true));
-    receive(PREFERRED, new RaftMessage.RequestVoteResponse(1, true));
-    receive(PREFERRED, new RaftMessage.AppendEntriesAccepted(1, 1, 0));
+    winElection(PREFERRED);
     receive(REBUILT, new RaftMessage.AppendEntriesRejected(1, 0, 0, 0, true, 0));
     assertEquals(List.of(), rebalance());
 
@@ -65,20 +62,14 @@ final class LeaderRebalancingTest {
 
   @Test
   void leadershipDoesNotReturnToANodeThatIsShuttingDown() {
-    step(new RaftEvent.Campaign());
-    receive(PREFERRED, new RaftMessage.PreVoteResponse(1, true));
-    receive(PREFERRED, new RaftMessage.RequestVoteResponse(1, true));
-    receive(PREFERRED, new RaftMessage.AppendEntriesAccepted(1, 1, 0));
+    winElection(PREFERRED);
     assertEquals(List.of(), rebalance(PREFERRED));
     assertEquals(List.of(new RaftEvent.TransferLeadership(PREFERRED)), rebalance(REBUILT));
   }
 
   @Test
   void aFailedHandoverToAChosenReplicaIsRetriedWithBackoff() {
-    step(new RaftEvent.Campaign());
-    receive(REBUILT, new RaftMessage.PreVoteResponse(1, true));
-    receive(REBUILT, new RaftMessage.RequestVoteResponse(1, true));
-    receive(REBUILT, new RaftMessage.AppendEntriesAccepted(1, 1, 0));
+    winElection(REBUILT);
     LeaderRebalancing rebalancing = rebalancing(List.of(SELF, PREFERRED, REBUILT));
     rebalancing.choose(REBUILT, 0);
     List<RaftEvent> events = new ArrayList<>();
@@ -88,6 +79,13 @@ final class LeaderRebalancingTest {
       rebalancing.leaderChanged(SELF, i);
     }
     assertEquals(List.of(new RaftEvent.TransferLeadership(REBUILT)), events);
+  }
+
+  private void winElection(NodeId voter) {
+    step(new RaftEvent.Campaign());
+    receive(voter, new RaftMessage.PreVoteResponse(1, true));
+    receive(voter, new RaftMessage.RequestVoteResponse(1, true));
+    receive(voter, new RaftMessage.AppendEntriesAccepted(1, 1, 0));
   }
 
   private List<RaftEvent> rebalance(NodeId... stopping) {
