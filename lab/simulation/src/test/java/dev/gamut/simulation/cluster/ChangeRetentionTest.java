@@ -8,11 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Condition;
 import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.event.FaultKind;
+import dev.gamut.simulation.world.Fault;
 import dev.gamut.wire.Operation;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A consumer resumes after its next change has passed the retention period.
+/// A consumer receives every change after its position, or learns that some have expired.
 final class ChangeRetentionTest {
   private static final long SECOND = ConvertingCluster.SECOND;
 
@@ -48,6 +51,33 @@ final class ChangeRetentionTest {
     assertFalse(readChanges(first.next()).isGone());
     put("later");
     assertEquals(1, readChanges(first.next()).records().size());
+  }
+
+  @ParameterizedTest
+  @MethodSource("singleReplicas")
+  void theCurrentPositionPrecedesAWriteThatTheStoreHasNotAccepted(TableSpec spec) {
+    cluster.create(spec.withPartitions(1).withChanges(Duration.ofMinutes(10)));
+    cluster.world.runFor(2 * SECOND);
+    put("first");
+    stallStores(cluster.world.fault(FaultKind.STORE_STALLED));
+    Call put = ConvertingCluster.put("t", "k", "v".repeat(500), new Condition.Always());
+    for (int i = 0; NodeClient.isApplied(cluster.call(put)); i++) {
+      assertTrue(i < 1_000, "the write buffer fills up");
+    }
+    Bytes position = readChanges(Operation.ReadChanges.FROM_NOW).next();
+    stallStores(null);
+    cluster.world.runFor(5 * SECOND);
+    assertFalse(readChanges(position).records().isEmpty());
+  }
+
+  static List<TableSpec> singleReplicas() {
+    return List.of(TableSpec.local("t"), TableSpec.leaderless("t").withReplicas(1).forNodes(3));
+  }
+
+  private void stallStores(Fault fault) {
+    for (NodeId node : cluster.table("t").partitions().getFirst().replicas()) {
+      cluster.machine(node).process().stores().forEach(store -> store.stall(fault));
+    }
   }
 
   static List<TableSpec> strategies() {

@@ -82,7 +82,9 @@ public final class ChangeFeedReader {
 
   /// @param deadlineNanos of the caller
   public void read(ReadChanges asked, long deadlineNanos, Consumer<Result> answer) {
-    if (!feed.isKept()) {
+    // The state of the feed includes the batch that is being applied. No position may be past the
+    // store, or a reader would find a write neither in the table nor in the changes after it.
+    if (!feed.isKept() || feed.from() > progress.index()) {
       answer.accept(NOT_YET);
     } else if (asked.after().equals(ReadChanges.FROM_START)) {
       // Others are to be asked for older ones.
@@ -90,7 +92,7 @@ public final class ChangeFeedReader {
     } else if (asked.after().equals(ReadChanges.FROM_NOW)) {
       // Not behind entries without changes: who waits until a position is reached waits for
       // nothing.
-      long index = Math.max(feed.from(), feed.last());
+      long index = Math.clamp(feed.last(), feed.from(), progress.index());
       answer.accept(nothingBehind(at(index, 0, progress.seen()), false));
     } else {
       readBehind(asked, deadlineNanos, answer);
