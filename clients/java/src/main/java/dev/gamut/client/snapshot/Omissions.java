@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The reasons why tables were not read completely. Thread-safe.
 public final class Omissions {
+  public static final String UNCONFIRMED_MOVE =
+      "acknowledged writes may be missing, because a replica is being moved and the catalog leader"
+          + " could not be reached";
+
   /// The partitions of each reason, by the name of the table.
   private final Map<String, Map<String, Set<PartitionId>>> tables = new TreeMap<>();
 

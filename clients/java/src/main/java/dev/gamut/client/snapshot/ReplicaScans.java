@@ -164,11 +164,7 @@ public final class ReplicaScans implements AutoCloseable {
               + " could not complete them in time with a majority of the replicas");
     }
     if (unread.isEmpty() && unsettled.isEmpty()) {
-      omissions.add(
-          table.name(),
-          partition.id(),
-          "acknowledged writes may be missing, because a replica is being moved and the catalog"
-              + " leader could not be reached");
+      omissions.add(table.name(), partition.id(), Omissions.UNCONFIRMED_MOVE);
     }
     if (unread.isEmpty()) {
       return;

@@ -65,6 +65,7 @@ final class ReplicaCapture implements PartitionCapture {
   private Phase phase = Phase.START;
   private boolean hasDiverged;
   private boolean hasBacklog;
+  private boolean hasIncompleteMerge;
 
   ReplicaCapture(
       ChangeCapture capture,
@@ -178,7 +179,9 @@ final class ReplicaCapture implements PartitionCapture {
 
   private void acceptKeys(NodeId node, Reply reply) {
     reading.remove(node);
-    if (!(reply instanceof Reply.Part(TrackedChanges changes))) {
+    // A former replica that has become a handoff node responds without a position.
+    if (!(reply instanceof Reply.Part(TrackedChanges changes))
+        || (phase != Phase.HANDOFF_NODES && changes.position().isEmpty())) {
       unread.add(node);
       return;
     }
@@ -208,6 +211,7 @@ final class ReplicaCapture implements PartitionCapture {
         reply instanceof Reply.MergedPage page ? page.unread() : partition.participants());
     if (!(reply instanceof Reply.MergedPage merged)
         || !(merged.isComplete() || Defect.ARCHIVE_PARTIAL_MERGE.isPlanted())) {
+      hasIncompleteMerge = true;
       ended.clear();
       keys.clear();
       reading.clear();
@@ -231,12 +235,13 @@ final class ReplicaCapture implements PartitionCapture {
 
   /// Returns whether every write that was acknowledged before the read has been returned.
   private boolean isComplete() {
-    return coverage.isComplete(missing(), settled);
+    return !hasIncompleteMerge && coverage.isComplete(missing(), settled);
   }
 
   /// Returns whether changes are lost, rather than on nodes that may return.
   private boolean isBroken() {
-    return hasDiverged || (!isComplete() && coverage.isComplete(unread, settled));
+    return hasDiverged
+        || (!coverage.isComplete(missing(), settled) && coverage.isComplete(unread, settled));
   }
 
   private Set<NodeId> missing() {
@@ -268,6 +273,9 @@ final class ReplicaCapture implements PartitionCapture {
 
   private String reason() {
     Set<NodeId> missing = missing();
+    if (coverage.isComplete(missing, settled)) {
+      return Omissions.UNCONFIRMED_MOVE;
+    }
     return missing.isEmpty()
         ? "its conditional writes could not be completed in time"
         : "acknowledged writes may be stored only on "

@@ -52,6 +52,7 @@ final class ChangeCaptureTest {
     Map<String, Bytes> positions = Map.of();
     int largeFirstPages;
     long mergesPerRoundMax;
+    boolean isEpochUnconfirmed;
 
     Follower(TableSpec table, boolean isTracked) {
       this(table, isTracked, 0);
@@ -72,9 +73,13 @@ final class ChangeCaptureTest {
 
     @Override
     public Reply ask(Call call) {
-      return call instanceof BackupCall.ReadChangedItems read
-          ? readSmallPage(read)
-          : cluster.call(call);
+      Reply reply =
+          call instanceof BackupCall.ReadChangedItems read
+              ? readSmallPage(read)
+              : cluster.call(call);
+      return isEpochUnconfirmed && reply instanceof Reply.MergedPage merged
+          ? new Reply.MergedPage(merged.page(), merged.unread(), merged.settled(), false)
+          : reply;
     }
 
     private Reply readSmallPage(BackupCall.ReadChangedItems read) {
@@ -307,5 +312,17 @@ final class ChangeCaptureTest {
           assertFalse(follower.capture(ALL.get(0), ALL.get(1)).reasons().isEmpty());
           assertEquals(Map.of("k", "new"), follower.copy, REGRESSED);
         });
+  }
+
+  @Test
+  void anIncompleteMergeIsReportedEvenIfEveryReplicaResponded() {
+    Follower follower = new Follower(TableSpec.leaderless("t").lastWriterWins().forNodes(3), true);
+    follower.put("k", "v");
+    follower.isEpochUnconfirmed = true;
+    Captured captured = follower.capture();
+    assertFalse(captured.isBroken());
+    assertEquals(1, captured.reasons().size());
+    follower.isEpochUnconfirmed = false;
+    follower.assertContinues(Map.of("k", "v"));
   }
 }

@@ -28,6 +28,7 @@ import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.ReadChangedKeys;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,7 @@ final class ScanDuringMoveTest {
   private static final Call SCAN = scan(new ReadTerms(Level.regular(), false, TIMEOUT_NANOS));
 
   private final ConvertingCluster cluster = new ConvertingCluster(7);
+  private NodeId source;
 
   private static Call scan(ReadTerms terms) {
     return new Call.Scan("t", new ScanRange.All(), PageRequest.first(1_000), terms);
@@ -66,7 +68,7 @@ final class ScanDuringMoveTest {
   /// Starts to move the first replica. A held move cannot complete, because the two nodes are cut
   /// off from each other.
   private void startMove(PartitionDescriptor partition, boolean isHeld) {
-    NodeId source = partition.replicas().getFirst();
+    source = partition.replicas().getFirst();
     NodeId target =
         cluster.catalog().members().stream()
             .map(Member::id)
@@ -119,7 +121,15 @@ final class ScanDuringMoveTest {
   void staleReplicasServeNoCompleteRead(int replicas, int read, int write) {
     ProgramClient reader = staleReader(replicas, read, write);
     Call export = scan(ReadTerms.allAcknowledged(TIMEOUT_NANOS));
+    Call changedKeys =
+        new BackupCall.ListChangedKeys(
+            partition().table(),
+            Bytes.EMPTY,
+            source,
+            new ReadChangedKeys(Bytes.EMPTY, 1_000, 1 << 20, false),
+            TIMEOUT_NANOS);
     assertAll(
+        () -> assertInstanceOf(Reply.Failed.class, reader.await(changedKeys), "archiving"),
         () -> assertInstanceOf(Reply.Failed.class, reader.await(SCAN), "regular scan"),
         () -> assertInstanceOf(Reply.Failed.class, reader.await(export), "export"),
         () ->

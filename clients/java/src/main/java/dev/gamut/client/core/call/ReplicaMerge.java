@@ -110,12 +110,22 @@ final class ReplicaMerge {
       BackupCall.ListChangedKeys call,
       CatalogView view) {
     TableView table = find(asked, call.table(), view);
-    if (table != null) {
-      ReadTerms terms = new ReadTerms(Level.eventual(), false, call.timeoutNanos());
-      dispatcher.submit(
-          table.spec(call.from(), call.read(), terms, asked.deadlineNanos()).at(call.node()),
-          asked.done());
+    if (table == null) {
+      return;
     }
+    EpochCheck epoch = new EpochCheck(dispatcher, table.table().locate(call.from()));
+    Reply moved = Reply.Failed.of(Failure.Reason.UNAVAILABLE, "the replica has been moved");
+    ReadTerms terms = new ReadTerms(Level.eventual(), false, call.timeoutNanos());
+    dispatcher.submit(
+        table.spec(call.from(), call.read(), terms, asked.deadlineNanos()).at(call.node()),
+        reply -> {
+          Runnable answer = () -> asked.answer(epoch.isCurrent(call.node()) ? reply : moved);
+          if (reply instanceof Reply.Part && call.node().equals(epoch.replaced())) {
+            epoch.confirm(asked.deadlineNanos(), answer, answer, asked::answer);
+          } else {
+            answer.run();
+          }
+        });
   }
 
   /// Returns a leaderless table, or null after rejecting the call.
