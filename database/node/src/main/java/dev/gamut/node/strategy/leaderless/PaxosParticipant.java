@@ -350,7 +350,9 @@ final class PaxosParticipant implements PaxosHost {
 
   @Override
   public void settle(Bytes encodedKey, Dot dot, Item known) {
-    if (!replica.machine().seen().covers(dot)) {
+    // An item from the future is left to anti-entropy, which takes it once its time has come.
+    if (!replica.machine().seen().covers(dot)
+        && replica.core().clock().aheadMillis(known.time(), now()) <= 0) {
       merge(new TransferredItem(encodedKey, known, Frontier.of(dot)));
     }
   }

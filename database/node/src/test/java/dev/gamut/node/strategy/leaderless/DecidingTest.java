@@ -2,7 +2,9 @@ package dev.gamut.node.strategy.leaderless;
 
 import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
@@ -165,6 +167,47 @@ final class DecidingTest {
     promises(home, D, written.encode());
     Result.Found found = assertInstanceOf(Result.Found.class, read.answers().getFirst());
     assertEquals(written.siblings(), found.item().siblings());
+  }
+
+  /// Proposes a write, and learns from the promises of the next ballot that another proposer has
+  /// decided it. Returns whether the replica then has that write.
+  ///
+  /// @param aheadMillis how far ahead of this node's clock the other replicas' next write is
+  private static boolean learnsOwnWriteFromPromises(long aheadMillis) throws MalformedException {
+    LoneHome home = new LoneHome(SELF, DESCRIPTOR, TABLE);
+    Reading call = asks(home, 1, new Operation.Put(PLACE, new Condition.Absent(), Value.text("v")));
+    promises(home, C, Item.NOTHING.encode());
+    promises(home, D, Item.NOTHING.encode());
+    home.pass();
+    PaxosMessage.Accept accept = assertInstanceOf(PaxosMessage.Accept.class, asked(home, C));
+    Ballot decided = new Ballot(accept.ballot().round() + 1, 2L << 32);
+    for (NodeId node : List.of(C, D)) {
+      answers(home, node, new PaxosMessage.Refused(accept.id(), accept.ballot(), decided));
+    }
+    home.pass();
+    Dot own = new Dot(1, 1);
+    Item later = held(2, home.host.wallMillis() + aheadMillis).fill(Frontier.of(own));
+    PaxosMessage.Prepare again = assertInstanceOf(PaxosMessage.Prepare.class, asked(home, C));
+    AcceptorState state = new AcceptorState(again.ballot(), Ballot.NONE, Bytes.EMPTY, decided);
+    for (NodeId node : List.of(C, D)) {
+      answers(
+          home,
+          node,
+          new PaxosMessage.Promise(again.id(), again.ballot(), state, 0, later.encode()));
+    }
+    home.pass();
+    assertInstanceOf(Outcome.Applied.class, outcome(call));
+    return home.machine.seen().covers(own);
+  }
+
+  @Test
+  void aProposerStoresItsWriteThatAnotherProposerDecided() throws MalformedException {
+    assertTrue(learnsOwnWriteFromPromises(0));
+  }
+
+  @Test
+  void aProposerDoesNotStoreAnItemFromTheFuture() throws MalformedException {
+    assertFalse(learnsOwnWriteFromPromises(3_600_000));
   }
 
   /// A caller's write, numbered, as it comes over HTTP: it does not say whether it repeats one.
