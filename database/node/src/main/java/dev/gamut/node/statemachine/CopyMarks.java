@@ -40,6 +40,7 @@ public final class CopyMarks {
   /// The last one for which the copy had everything.
   private long openedFor;
 
+  private long writtenOpenedFor;
   private long openedAt;
   private long token;
   private long step;
@@ -74,6 +75,15 @@ public final class CopyMarks {
 
   public long openedFor() {
     return openedFor;
+  }
+
+  /// Returns [#openedFor] as of the last batch that the store has accepted.
+  long writtenOpenedFor() {
+    return writtenOpenedFor;
+  }
+
+  void written() {
+    writtenOpenedFor = openedFor;
   }
 
   /// The entry before which no change is one of callers; 0 where all are.
@@ -176,6 +186,7 @@ public final class CopyMarks {
           } catch (MalformedException e) {
             throw new IllegalStateException("the state of a table's copy cannot be read", e);
           }
+          written();
           done.run();
         });
   }

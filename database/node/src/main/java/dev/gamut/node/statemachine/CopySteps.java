@@ -84,7 +84,7 @@ public final class CopySteps {
 
   /// Whether the state is what callers may see: a copy that is filled has only a part.
   public boolean isWhole() {
-    return marks.openedFor() >= wholeFrom || Defect.READ_HALF_COPY.isPlanted();
+    return marks.writtenOpenedFor() >= wholeFrom || Defect.READ_HALF_COPY.isPlanted();
   }
 
   /// Whether any replica may answer a read. Changes behind a position need no whole state, and the

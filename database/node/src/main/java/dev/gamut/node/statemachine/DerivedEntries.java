@@ -41,6 +41,9 @@ public final class DerivedEntries {
 
   private long itemCount;
 
+  /// Whether the entries of the last page that was built have yet to reach the store.
+  private boolean hasUnwrittenPage;
+
   private DerivedEntries(@Nullable IndexSpec spec, @Nullable Bytes builtTo) {
     this.spec = spec;
     this.builtTo = builtTo;
@@ -71,8 +74,13 @@ public final class DerivedEntries {
     return spec;
   }
 
+  /// Returns whether the entries of all items are in the store.
   public boolean isBuilt() {
-    return builtTo == null;
+    return builtTo == null && !hasUnwrittenPage;
+  }
+
+  void setHasUnwrittenPage(boolean isUnwritten) {
+    hasUnwrittenPage = isUnwritten;
   }
 
   /// Items that were looked at to build it.
@@ -88,6 +96,7 @@ public final class DerivedEntries {
   void builtTo(@Nullable Bytes place, long items) {
     builtTo = place;
     itemCount = items;
+    hasUnwrittenPage = false;
   }
 
   Bytes key(PartitionDescriptor partition, Bytes entry, Bytes encodedKey) {

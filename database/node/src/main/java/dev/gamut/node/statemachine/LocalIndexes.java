@@ -263,7 +263,15 @@ public final class LocalIndexes {
     Bytes place =
         next == null || Defect.INDEX_FIRST_PAGE.isPlanted() ? null : StoreKeys.encodedKeyOf(next);
     index.builtTo(place, index.itemCount() + items.size());
+    index.setHasUnwrittenPage(true);
     index.putProgress(partition, batch);
+  }
+
+  /// Records that the store has accepted the batch of the last [#build].
+  public void pageWritten() {
+    if (building != null) {
+      building.setHasUnwrittenPage(false);
+    }
   }
 
   /// Reads how far each is built, at the start and after a snapshot.

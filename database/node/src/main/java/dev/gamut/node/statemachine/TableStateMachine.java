@@ -231,6 +231,7 @@ public final class TableStateMachine implements StateMachine {
   public void written() {
     items.written();
     transactions.locks().written();
+    copying.marks().written();
   }
 
   @Override

@@ -86,6 +86,12 @@ final class CopyStepsTest {
     }
 
     Result apply(OperationId id, Operation operation) {
+      Result result = applyToBatch(id, operation);
+      writeBatch();
+      return result;
+    }
+
+    Result applyToBatch(OperationId id, Operation operation) {
       index++;
       List<Result> results = new ArrayList<>();
       machine.apply(
@@ -95,12 +101,15 @@ final class CopyStepsTest {
           results::add);
       loop.settle();
       assertEquals(1, results.size());
+      return results.getFirst();
+    }
+
+    void writeBatch() {
       machine.save(batch);
       store.write(batch);
       batch = new Store.Batch();
       loop.settle();
       machine.written();
-      return results.getFirst();
     }
 
     Result apply(CopyRequest request) {
@@ -302,7 +311,10 @@ final class CopyStepsTest {
           Partition lagging = new Partition(4, TableCopy.inPlaceOf(replaced, copy.table, 1, 5));
           Operation.Read read = new Operation.Get(place("a"));
           assertFalse(lagging.machine.copying().answers(read), "serves reads from a partial copy");
-          lagging.apply(new CopyRequest.Open(COPIER, 30));
+          lagging.applyToBatch(
+              OperationId.NONE, new Operation.OfCopy(new CopyRequest.Open(COPIER, 30)));
+          assertFalse(lagging.machine.copying().answers(read), "the store lacks the last batch");
+          lagging.writeBatch();
           assertTrue(lagging.machine.copying().answers(read));
         });
   }

@@ -36,6 +36,17 @@ final class LocalIndexesTest {
     assertEquals(from, indexes.nextToBuild());
     assertFalse(indexes.all().getFirst().isBuilt());
     indexes.build(List.of(), null, new Store.Batch());
+    indexes.pageWritten();
+    assertTrue(indexes.all().getFirst().isBuilt());
+  }
+
+  @Test
+  void anIndexIsNotBuiltBeforeTheStoreHasItsLastPage() {
+    LocalIndexes indexes = new LocalIndexes(PARTITION, List.of(FIRST), 5);
+    indexes.nextToBuild();
+    indexes.build(List.of(), null, new Store.Batch());
+    assertFalse(indexes.all().getFirst().isBuilt());
+    indexes.pageWritten();
     assertTrue(indexes.all().getFirst().isBuilt());
   }
 

@@ -88,7 +88,7 @@ public final class ChangeFeedReader {
       answer.accept(NOT_YET);
     } else if (asked.after().equals(ReadChanges.FROM_START)) {
       // Others are to be asked for older ones.
-      atStart(start -> answer.accept(nothingBehind(start, feed.isYoung())));
+      answerWithStart(answer, feed.isYoung());
     } else if (asked.after().equals(ReadChanges.FROM_NOW)) {
       // Not behind entries without changes: who waits until a position is reached waits for
       // nothing.
@@ -155,7 +155,15 @@ public final class ChangeFeedReader {
   }
 
   private void gone(Waiting reader) {
-    atStart(start -> reader.answer().accept(nothingBehind(start, true)));
+    answerWithStart(reader.answer(), true);
+  }
+
+  private void answerWithStart(Consumer<Result> answer, boolean isGone) {
+    if (feed.start() > progress.index()) {
+      answer.accept(NOT_YET);
+    } else {
+      atStart(start -> answer.accept(nothingBehind(start, isGone)));
+    }
   }
 
   /// Before the first change that is kept.
@@ -183,7 +191,7 @@ public final class ChangeFeedReader {
       return;
     }
     PartitionPosition reached = progress.position();
-    if (feed.last() <= after) {
+    if (Math.min(feed.last(), reached.index()) <= after) {
       nothing(reader, reached);
       return;
     }

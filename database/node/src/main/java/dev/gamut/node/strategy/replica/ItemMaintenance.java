@@ -172,6 +172,7 @@ public final class ItemMaintenance {
         host.store().onWritable(() -> write(then));
         return;
       }
+      indexes.pageWritten();
       working = null;
       done.run();
       then.run();
