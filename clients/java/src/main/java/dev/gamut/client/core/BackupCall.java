@@ -108,8 +108,9 @@ public sealed interface BackupCall extends Call {
   /// a [Reply.Part] with [TrackedChanges].
   ///
   /// @param from an encoded key that selects the partition
+  /// @param epoch the partition's epoch; the call fails if another one has begun
   record ListChangedKeys(
-      TableId table, Bytes from, NodeId node, ReadChangedKeys read, long timeoutNanos)
+      TableId table, Bytes from, long epoch, NodeId node, ReadChangedKeys read, long timeoutNanos)
       implements BackupCall {}
 
   /// Reads the backup schedule and its status. The reply is a catalog that contains them.

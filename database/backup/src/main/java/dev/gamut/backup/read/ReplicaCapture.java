@@ -111,7 +111,12 @@ final class ReplicaCapture implements PartitionCapture {
                   after, capture.pageCount(), keyPageBytes(), !settled.contains(node));
           calls.add(
               new BackupCall.ListChangedKeys(
-                  table.id(), partition.from(), node, read, capture.calls().timeoutNanos()));
+                  table.id(),
+                  partition.from(),
+                  partition.epoch(),
+                  node,
+                  read,
+                  capture.calls().timeoutNanos()));
         });
     return calls;
   }
@@ -179,9 +184,7 @@ final class ReplicaCapture implements PartitionCapture {
 
   private void acceptKeys(NodeId node, Reply reply) {
     reading.remove(node);
-    // A former replica that has become a handoff node responds without a position.
-    if (!(reply instanceof Reply.Part(TrackedChanges changes))
-        || (phase != Phase.HANDOFF_NODES && changes.position().isEmpty())) {
+    if (!(reply instanceof Reply.Part(TrackedChanges changes))) {
       unread.add(node);
       return;
     }

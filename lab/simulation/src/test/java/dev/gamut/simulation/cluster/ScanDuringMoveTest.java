@@ -41,6 +41,7 @@ final class ScanDuringMoveTest {
 
   private final ConvertingCluster cluster = new ConvertingCluster(7);
   private NodeId source;
+  private long staleEpoch;
 
   private static Call scan(ReadTerms terms) {
     return new Call.Scan("t", new ScanRange.All(), PageRequest.first(1_000), terms);
@@ -49,6 +50,12 @@ final class ScanDuringMoveTest {
   private Call mergedScan() {
     return new BackupCall.ScanReplicas(
         partition().table(), Bytes.EMPTY, List.of(), List.of(), 1_000, 1 << 20, TIMEOUT_NANOS);
+  }
+
+  private Call changedKeys(long epoch, NodeId node) {
+    ReadChangedKeys read = new ReadChangedKeys(Bytes.EMPTY, 1_000, 1 << 20, false);
+    return new BackupCall.ListChangedKeys(
+        partition().table(), Bytes.EMPTY, epoch, node, read, TIMEOUT_NANOS);
   }
 
   private PartitionDescriptor create(int replicas, int read, int write) {
@@ -101,6 +108,7 @@ final class ScanDuringMoveTest {
     PartitionDescriptor before = create(replicas, read, write);
     startMove(before, true);
     cluster.world.runFor(3 * SECOND);
+    staleEpoch = partition().epoch();
     ProgramClient reader = reader();
     assertInstanceOf(Reply.CatalogIs.class, reader.await(new Call.GetCatalog(TIMEOUT_NANOS)));
 
@@ -121,13 +129,7 @@ final class ScanDuringMoveTest {
   void staleReplicasServeNoCompleteRead(int replicas, int read, int write) {
     ProgramClient reader = staleReader(replicas, read, write);
     Call export = scan(ReadTerms.allAcknowledged(TIMEOUT_NANOS));
-    Call changedKeys =
-        new BackupCall.ListChangedKeys(
-            partition().table(),
-            Bytes.EMPTY,
-            source,
-            new ReadChangedKeys(Bytes.EMPTY, 1_000, 1 << 20, false),
-            TIMEOUT_NANOS);
+    Call changedKeys = changedKeys(staleEpoch, source);
     assertAll(
         () -> assertInstanceOf(Reply.Failed.class, reader.await(changedKeys), "archiving"),
         () -> assertInstanceOf(Reply.Failed.class, reader.await(SCAN), "regular scan"),
@@ -136,6 +138,16 @@ final class ScanDuringMoveTest {
             assertFalse(
                 assertInstanceOf(Reply.MergedPage.class, reader.await(mergedScan())).isComplete(),
                 "backup"));
+  }
+
+  @Test
+  void changedKeysAreListedOnlyInTheEpochOfTheSnapshot() {
+    PartitionDescriptor before = create(3, 2, 2);
+    NodeId staying = before.replicas().getLast();
+    startMove(before, false);
+    cluster.world.runFor(10 * SECOND);
+    assertInstanceOf(Reply.Failed.class, cluster.call(changedKeys(before.epoch(), staying)));
+    assertInstanceOf(Reply.Part.class, cluster.call(changedKeys(partition().epoch(), staying)));
   }
 
   @Test

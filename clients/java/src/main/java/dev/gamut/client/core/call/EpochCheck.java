@@ -34,12 +34,6 @@ record EpochCheck(OperationDispatcher dispatcher, PartitionDescriptor partition)
     return known.epoch() > partition.epoch() ? known : partition;
   }
 
-  /// Returns whether a node is a replica or a handoff node in the latest known epoch.
-  boolean isCurrent(NodeId node) {
-    PartitionDescriptor latest = latest();
-    return latest.replicas().contains(node) || latest.hintHolders().contains(node);
-  }
-
   boolean hasChanged() {
     return latest().epoch() != partition.epoch();
   }

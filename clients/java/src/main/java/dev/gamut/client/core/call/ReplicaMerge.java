@@ -114,12 +114,14 @@ final class ReplicaMerge {
       return;
     }
     EpochCheck epoch = new EpochCheck(dispatcher, table.table().locate(call.from()));
-    Reply moved = Reply.Failed.of(Failure.Reason.UNAVAILABLE, "the replica has been moved");
+    Reply moved =
+        Reply.Failed.of(Failure.Reason.UNAVAILABLE, "the partition's replicas have changed");
     ReadTerms terms = new ReadTerms(Level.eventual(), false, call.timeoutNanos());
     dispatcher.submit(
         table.spec(call.from(), call.read(), terms, asked.deadlineNanos()).at(call.node()),
         reply -> {
-          Runnable answer = () -> asked.answer(epoch.isCurrent(call.node()) ? reply : moved);
+          Runnable answer =
+              () -> asked.answer(epoch.latest().epoch() == call.epoch() ? reply : moved);
           if (reply instanceof Reply.Part && call.node().equals(epoch.replaced())) {
             epoch.confirm(asked.deadlineNanos(), answer, answer, asked::answer);
           } else {
