@@ -1,6 +1,7 @@
 package dev.gamut.simulation.cluster;
 
 import static dev.gamut.testing.InjectedBug.assertDetected;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -19,6 +20,7 @@ import dev.gamut.simulation.world.Fault;
 import dev.gamut.wire.Operation;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -74,9 +76,9 @@ final class ChangeRetentionTest {
     return List.of(TableSpec.local("t"), TableSpec.leaderless("t").withReplicas(1).forNodes(3));
   }
 
-  private void stallStores(Fault fault) {
+  private void stallStores(@Nullable Fault fault) {
     for (NodeId node : cluster.table("t").partitions().getFirst().replicas()) {
-      cluster.machine(node).process().stores().forEach(store -> store.stall(fault));
+      requireNonNull(cluster.machine(node).process()).stores().forEach(store -> store.stall(fault));
     }
   }
 

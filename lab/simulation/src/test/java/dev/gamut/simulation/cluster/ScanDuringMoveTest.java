@@ -2,6 +2,7 @@ package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -31,6 +32,7 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.ReadChangedKeys;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,8 +42,9 @@ final class ScanDuringMoveTest {
   private static final Call SCAN = scan(new ReadTerms(Level.regular(), false, TIMEOUT_NANOS));
 
   private final ConvertingCluster cluster = new ConvertingCluster(7);
-  private NodeId source;
-  private long staleEpoch;
+
+  /// The request for the changed keys of the outgoing replica, as [#staleReader] would send it.
+  private @Nullable Call staleChangedKeys;
 
   private static Call scan(ReadTerms terms) {
     return new Call.Scan("t", new ScanRange.All(), PageRequest.first(1_000), terms);
@@ -75,7 +78,7 @@ final class ScanDuringMoveTest {
   /// Starts to move the first replica. A held move cannot complete, because the two nodes are cut
   /// off from each other.
   private void startMove(PartitionDescriptor partition, boolean isHeld) {
-    source = partition.replicas().getFirst();
+    NodeId source = partition.replicas().getFirst();
     NodeId target =
         cluster.catalog().members().stream()
             .map(Member::id)
@@ -108,7 +111,7 @@ final class ScanDuringMoveTest {
     PartitionDescriptor before = create(replicas, read, write);
     startMove(before, true);
     cluster.world.runFor(3 * SECOND);
-    staleEpoch = partition().epoch();
+    staleChangedKeys = changedKeys(partition().epoch(), before.replicas().getFirst());
     ProgramClient reader = reader();
     assertInstanceOf(Reply.CatalogIs.class, reader.await(new Call.GetCatalog(TIMEOUT_NANOS)));
 
@@ -129,7 +132,7 @@ final class ScanDuringMoveTest {
   void staleReplicasServeNoCompleteRead(int replicas, int read, int write) {
     ProgramClient reader = staleReader(replicas, read, write);
     Call export = scan(ReadTerms.allAcknowledged(TIMEOUT_NANOS));
-    Call changedKeys = changedKeys(staleEpoch, source);
+    Call changedKeys = requireNonNull(staleChangedKeys);
     assertAll(
         () -> assertInstanceOf(Reply.Failed.class, reader.await(changedKeys), "archiving"),
         () -> assertInstanceOf(Reply.Failed.class, reader.await(SCAN), "regular scan"),
