@@ -90,12 +90,12 @@ final class CatalogCalls {
             : () -> newerCatalog.await(asked, atOnce, unused -> atOnce.run());
     switch (change) {
       case CatalogChange.DropTable unused -> afterAllNodes.run();
+      case CatalogChange.DropIndex unused -> afterAllNodes.run();
       case CatalogChange.RenameTable unused -> afterAllNodes.run();
       case CatalogChange.OfRestore unused -> afterAllNodes.run();
       case CatalogChange.SetUser unused -> afterAllNodes.run();
       case CatalogChange.ChangeRights unused -> afterAllNodes.run();
       case CatalogChange.RemoveUser unused -> afterAllNodes.run();
-      case CatalogChange.DropIndex unused -> afterRefresh.run();
       case CatalogChange.AlterTable unused -> afterRefresh.run();
       case CatalogChange.CopyTable unused -> afterRefresh.run();
       case CatalogChange.SetFlag unused -> afterRefresh.run();

@@ -12,9 +12,8 @@ import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Waits until the nodes know that a table was dropped or renamed, before that is acknowledged:
-/// from then on none of them serves it any more, so that every later request, through whichever
-/// node, finds that it is gone. So no request has to ask whether its table is still there.
+/// Delays the acknowledgment of a drop or rename until all nodes know of it. No node then serves
+/// the old table or index, so requests need not check with the catalog leader that it still exists.
 ///
 /// The nodes hear of it within milliseconds. One that cannot be reached is not waited for, and one
 /// that is silent no longer than an attempt may take: until they hear of it, they may serve what
