@@ -248,7 +248,7 @@ public final class ChangeFeedReader {
 
   private void nothing(Waiting reader, PartitionPosition reached) {
     if (host.monotonicNanos() >= reader.untilNanos()) {
-      boolean isBehind = reached.index() < reader.after();
+      boolean isBehind = reached.index() < reader.position().lastRead();
       reader.answer().accept(nothingBehind(isBehind ? reader.position() : reached, false));
       return;
     }
