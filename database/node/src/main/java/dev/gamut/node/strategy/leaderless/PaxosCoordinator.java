@@ -19,6 +19,7 @@ import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.protocol.leaderless.message.TransferredItem;
 import dev.gamut.protocol.leaderless.message.Write;
 import dev.gamut.protocol.paxos.Acceptors;
+import dev.gamut.protocol.paxos.Ballot;
 import dev.gamut.protocol.paxos.PaxosConfig;
 import dev.gamut.protocol.paxos.PaxosEffect;
 import dev.gamut.protocol.paxos.PaxosEvent;
@@ -28,6 +29,7 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.world.Loop;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,11 +39,18 @@ import org.jspecify.annotations.Nullable;
 /// (`docs/internals/protocols/paxos.md`). The proposer is this replica; what it proposes supersedes
 /// exactly what the promising quorum showed.
 final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
+  private static final long MILLI = 1_000_000;
+  private static final long SETTLE_RETRY_MILLIS_MAX = 10_000;
+
   private final ReplicaHost host;
   private final PaxosHost home;
   private final MergeRules rules;
   private final Proposer proposer;
   private final Map<Long, PaxosOperation> attempts = new LinkedHashMap<>();
+
+  /// For each key that has a [#complete] operation, the ballot that this replica's acceptor has yet
+  /// to see committed; [Ballot#NONE] once it has.
+  private final Map<Bytes, Ballot> completing = new HashMap<>();
 
   private Loop.@Nullable Timer timer;
   private long lastId;
@@ -83,6 +92,35 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     PaxosOperation attempt = new PaxosOperation(encodedKey, null);
     attempt.done = done;
     begin(++lastId, attempt);
+  }
+
+  /// Runs rounds for a key until this replica's acceptor has committed `accepted` or a later
+  /// ballot.
+  ///
+  /// Callers share one operation per key, which proposes nothing once that is so. Every proposal
+  /// leaves other acceptors in doubt for a round trip, and would make their callers start more.
+  void complete(Bytes encodedKey, Ballot accepted) {
+    Ballot awaited = completing.get(encodedKey);
+    if (awaited == null || awaited.compareTo(accepted) < 0) {
+      completing.put(encodedKey, accepted);
+    }
+    if (awaited == null) {
+      beginCompletion(encodedKey);
+    }
+  }
+
+  private void beginCompletion(Bytes encodedKey) {
+    PaxosOperation attempt = new PaxosOperation(encodedKey, null);
+    attempt.isCompletion = true;
+    // An acceptor that has meanwhile accepted a higher ballot is still in doubt afterward.
+    attempt.done = () -> beginCompletion(encodedKey);
+    begin(++lastId, attempt);
+  }
+
+  /// Called when this replica's acceptor has applied a commit.
+  void committed(Bytes encodedKey, Ballot ballot) {
+    completing.computeIfPresent(
+        encodedKey, (_, awaited) -> awaited.compareTo(ballot) <= 0 ? Ballot.NONE : awaited);
   }
 
   boolean isIdle() {
@@ -172,6 +210,10 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
       step(new PaxosEvent.Finish(id));
       return;
     }
+    if (attempt.isCompletion && completing.remove(attempt.encodedKey, Ballot.NONE)) {
+      finish(id, attempt);
+      return;
+    }
     attempt.view = known;
     Item visible = merged.at(host.wallMillis());
     if (proposer.isVoid(id)) {
@@ -196,8 +238,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
       nothing(id, attempt);
     } else if (took != null) {
       if (given != null && merged.seen().covers(given.dot())) {
-        // The only replica that has applied it may lose its data, which would leave a gap.
-        home.settle(attempt.encodedKey, given.dot(), known);
+        settle(attempt.encodedKey, given, known);
       }
       attempt.answer(home, new Result.Written(new Outcome.Applied(took)), shown);
       finish(id, attempt);
@@ -209,6 +250,18 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     } else {
       attempt.answer(home, ConditionEvaluator.seen(call, rules.shown(visible)), shown);
       finish(id, attempt);
+    }
+  }
+
+  /// Stores a write of this replica that another proposer has decided. The only replica that has
+  /// applied it may lose its data, which would leave a gap. An item from the future must wait.
+  private void settle(Bytes encodedKey, Version given, Item known) {
+    long waitMillis = Math.min(home.aheadMillis(known.time()), SETTLE_RETRY_MILLIS_MAX);
+    if (waitMillis <= 0) {
+      home.settle(encodedKey, given.dot(), known);
+    } else {
+      long atNanos = host.monotonicNanos() + waitMillis * MILLI;
+      var _ = host.loop().schedule(atNanos, () -> resume(encodedKey, given));
     }
   }
 
@@ -245,6 +298,12 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
 
   private void propose(long id, PaxosOperation attempt, NodeCall call, Item merged) {
     Version given = attempt.version;
+    if (given != null && home.aheadMillis(merged.time()) > 0) {
+      // Adopting that timestamp would block this replica's writes to all keys.
+      giveUp(attempt);
+      nothing(id, attempt);
+      return;
+    }
     Version version =
         given == null
             ? home.give(merged.time())

@@ -32,6 +32,9 @@ interface PaxosHost {
 
   HybridTime timestamp(HybridTime after);
 
+  /// Returns how long it is until this replica may adopt a timestamp; not positive if it may now.
+  long aheadMillis(HybridTime timestamp);
+
   /// The version of an attempt's write, if this replica has applied it of late.
   @Nullable Version decided(PaxosOperation attempt);
 

@@ -33,6 +33,9 @@ final class PaxosOperation {
   /// Hears that it is decided that the key stays as it is.
   Runnable done = () -> {};
 
+  /// Whether it only serves [PaxosCoordinator#complete], and can end without a proposal.
+  boolean isCompletion;
+
   PaxosOperation(Bytes encodedKey, @Nullable NodeCall call) {
     this.encodedKey = encodedKey;
     this.call = call;

@@ -206,7 +206,7 @@ final class PaxosParticipant implements PaxosHost {
   /// the room is for what frees some. The same holds for what is stamped too far ahead: were it
   /// adopted, one wrong clock would stop all replicas from writing until its time comes.
   private void hear(NodeId from, PaxosMessage question) {
-    long ahead = replica.core().clock().aheadMillis(timestamp(question), now());
+    long ahead = aheadMillis(timestamp(question));
     if (ahead > 0 && !Defect.ACCEPT_ANY_STAMP.isPlanted()) {
       refuse(from, ahead);
     } else if (host.hasDiskSpace()) {
@@ -246,6 +246,9 @@ final class PaxosParticipant implements PaxosHost {
             index -> {
               PaxosMessage answer = replica.machine().acceptor().take(index);
               replica.seenMore().run();
+              if (question instanceof PaxosMessage.Commit commit) {
+                conditional.committed(commit.key(), commit.ballot());
+              }
               if (answer != null) {
                 observe(question, answer);
                 send(from, answer);
@@ -328,6 +331,11 @@ final class PaxosParticipant implements PaxosHost {
   }
 
   @Override
+  public long aheadMillis(HybridTime timestamp) {
+    return replica.core().clock().aheadMillis(timestamp, now());
+  }
+
+  @Override
   public @Nullable Version decided(PaxosOperation attempt) {
     NodeCall call = attempt.call;
     return call == null
@@ -350,9 +358,7 @@ final class PaxosParticipant implements PaxosHost {
 
   @Override
   public void settle(Bytes encodedKey, Dot dot, Item known) {
-    // An item from the future is left to anti-entropy, which takes it once its time has come.
-    if (!replica.machine().seen().covers(dot)
-        && replica.core().clock().aheadMillis(known.time(), now()) <= 0) {
+    if (!replica.machine().seen().covers(dot)) {
       merge(new TransferredItem(encodedKey, known, Frontier.of(dot)));
     }
   }

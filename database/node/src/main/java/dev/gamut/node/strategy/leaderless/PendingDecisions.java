@@ -52,7 +52,7 @@ final class PendingDecisions {
           for (Held each : page.entries()) {
             if (each.state().isInDoubt()) {
               accepted.put(each.key(), each.state().accepted());
-              coordinator.decide(each.key(), () -> {});
+              coordinator.complete(each.key(), each.state().accepted());
             }
           }
           await(from, page.next(), accepted, page);

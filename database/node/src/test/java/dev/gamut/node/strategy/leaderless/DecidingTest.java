@@ -33,6 +33,8 @@ import dev.gamut.model.Value;
 import dev.gamut.node.Requests;
 import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.protocol.leaderless.message.TransferredItem;
 import dev.gamut.protocol.paxos.AcceptorState;
 import dev.gamut.protocol.paxos.Ballot;
 import dev.gamut.protocol.paxos.PaxosCodec;
@@ -41,7 +43,9 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +56,9 @@ final class DecidingTest {
   private static final NodeId D = new NodeId(3);
   private static final PartitionId ID = new PartitionId(7);
   private static final Bytes PLACE = Key.of("k").place(PartitionBy.RANGE);
+
+  /// The dot of this replica's first write.
+  private static final Dot OWN = new Dot(1, 1);
 
   private static final PartitionDescriptor DESCRIPTOR =
       new PartitionDescriptor(
@@ -169,15 +176,13 @@ final class DecidingTest {
     assertEquals(written.siblings(), found.item().siblings());
   }
 
-  /// Proposes a write, and learns from the promises of the next ballot that another proposer has
-  /// decided it. Returns whether the replica then has that write.
-  ///
-  /// @param aheadMillis how far ahead of this node's clock the other replicas' next write is
-  private static boolean learnsOwnWriteFromPromises(long aheadMillis) throws MalformedException {
-    LoneHome home = new LoneHome(SELF, DESCRIPTOR, TABLE);
-    Reading call = asks(home, 1, new Operation.Put(PLACE, new Condition.Absent(), Value.text("v")));
-    promises(home, C, Item.NOTHING.encode());
-    promises(home, D, Item.NOTHING.encode());
+  /// Proposes a write, which is preempted by another proposer's ballot. The promises of the next
+  /// ballot show `view`.
+  private static Reading preempt(LoneHome home, Item view) throws MalformedException {
+    Reading call =
+        asks(home, 1, new Operation.Put(PLACE, new Condition.Present(), Value.text("v")));
+    promises(home, C, held(3, 1).encode());
+    promises(home, D, held(3, 1).encode());
     home.pass();
     PaxosMessage.Accept accept = assertInstanceOf(PaxosMessage.Accept.class, asked(home, C));
     Ballot decided = new Ballot(accept.ballot().round() + 1, 2L << 32);
@@ -185,29 +190,82 @@ final class DecidingTest {
       answers(home, node, new PaxosMessage.Refused(accept.id(), accept.ballot(), decided));
     }
     home.pass();
-    Dot own = new Dot(1, 1);
-    Item later = held(2, home.host.wallMillis() + aheadMillis).fill(Frontier.of(own));
-    PaxosMessage.Prepare again = assertInstanceOf(PaxosMessage.Prepare.class, asked(home, C));
-    AcceptorState state = new AcceptorState(again.ballot(), Ballot.NONE, Bytes.EMPTY, decided);
+    promiseAfterDecision(home, view);
+    return call;
+  }
+
+  private static void promiseAfterDecision(LoneHome home, Item view) throws MalformedException {
+    PaxosMessage.Prepare prepare = assertInstanceOf(PaxosMessage.Prepare.class, asked(home, C));
+    Ballot ballot = prepare.ballot();
+    Ballot decided = new Ballot(ballot.round() - 1, 2L << 32);
+    AcceptorState state = new AcceptorState(ballot, Ballot.NONE, Bytes.EMPTY, decided);
     for (NodeId node : List.of(C, D)) {
-      answers(
-          home,
-          node,
-          new PaxosMessage.Promise(again.id(), again.ballot(), state, 0, later.encode()));
+      answers(home, node, new PaxosMessage.Promise(prepare.id(), ballot, state, 0, view.encode()));
     }
     home.pass();
-    assertInstanceOf(Outcome.Applied.class, outcome(call));
-    return home.machine.seen().covers(own);
+  }
+
+  /// Returns an item that has superseded this replica's first write.
+  private static Item superseding(LoneHome home, long aheadMillis) {
+    return held(2, home.host.wallMillis() + aheadMillis).fill(Frontier.of(OWN));
   }
 
   @Test
   void aProposerStoresItsWriteThatAnotherProposerDecided() throws MalformedException {
-    assertTrue(learnsOwnWriteFromPromises(0));
+    LoneHome home = new LoneHome(SELF, DESCRIPTOR, TABLE);
+    Reading call = preempt(home, superseding(home, 0));
+    assertInstanceOf(Outcome.Applied.class, outcome(call));
+    assertTrue(home.machine.seen().covers(OWN));
   }
 
   @Test
-  void aProposerDoesNotStoreAnItemFromTheFuture() throws MalformedException {
-    assertFalse(learnsOwnWriteFromPromises(3_600_000));
+  void aProposerStoresAnItemFromTheFutureOnlyOnceItsTimeHasCome() throws MalformedException {
+    LoneHome home = new LoneHome(SELF, DESCRIPTOR, TABLE);
+    Item future = superseding(home, 5_000);
+    Reading call = preempt(home, future);
+    assertInstanceOf(Outcome.Applied.class, outcome(call));
+    assertFalse(home.machine.seen().covers(OWN));
+
+    for (int i = 0; i < 60; i++) {
+      home.pass();
+    }
+    promiseAfterDecision(home, future);
+    assertTrue(home.machine.seen().covers(OWN));
+  }
+
+  @Test
+  void aRepeatedProposalDoesNotAdoptATimestampFromTheFuture() throws MalformedException {
+    LoneHome home = new LoneHome(SELF, DESCRIPTOR, TABLE);
+    Item future = held(2, home.host.wallMillis() + 3_600_000);
+    Reading call = preempt(home, future);
+
+    Bytes otherKey = Key.of("other").place(PartitionBy.RANGE);
+    Reading other =
+        asks(home, 2, new Operation.Put(otherKey, new Condition.Absent(), Value.text("v")));
+    decideAll(home);
+    assertInstanceOf(Outcome.Applied.class, outcome(other));
+    assertInstanceOf(Outcome.Unknown.class, outcome(call));
+  }
+
+  @Test
+  void scansThatWaitForTheSameProposalCompleteItOnce() throws MalformedException {
+    LoneHome home = new LoneHome(SELF, DESCRIPTOR, TABLE);
+    Ballot ballot = new Ballot(1, 3L << 32);
+    TransferredItem item = TransferredItem.of(PLACE, held(3, home.host.wallMillis()));
+    Bytes proposal = new LogRecord.Merge(List.of(item)).encode();
+    answers(home, D, new PaxosMessage.Accept(1, PLACE, ballot, ballot, proposal));
+    home.pass();
+    List<Result> pages = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      Operation scan = new Operation.ScanReplica(Bytes.EMPTY, 10, 1 << 16, true);
+      home.replica().handle(new Reading(Requests.to(ID).asks(scan), pages));
+    }
+
+    assertEquals(1, decideAll(home).size(), "ballots with a proposal");
+    assertEquals(5, pages.size());
+    for (Result page : pages) {
+      assertTrue(assertInstanceOf(Result.ReplicaPage.class, page).isSettled());
+    }
   }
 
   /// A caller's write, numbered, as it comes over HTTP: it does not say whether it repeats one.
@@ -219,8 +277,10 @@ final class DecidingTest {
     return call;
   }
 
-  /// The second replica promises and accepts whatever it is asked, and holds nothing.
-  private static void decideAll(LoneHome home) throws MalformedException {
+  /// The second replica promises and accepts whatever it is asked, and holds nothing. Returns the
+  /// ballots that it accepted.
+  private static Set<Ballot> decideAll(LoneHome home) throws MalformedException {
+    Set<Ballot> accepted = new HashSet<>();
     for (int i = 0; i < 12; i++) {
       home.pass();
       List<LoneReplicaHost.Sent> sent = List.copyOf(home.host.sent);
@@ -239,13 +299,16 @@ final class DecidingTest {
                         new AcceptorState(ballot, Ballot.NONE, Bytes.EMPTY, Ballot.NONE),
                         0,
                         Item.NOTHING.encode()));
-            case PaxosMessage.Accept(long id, _, Ballot ballot, _, _) ->
-                answers(home, C, new PaxosMessage.Accepted(id, ballot));
+            case PaxosMessage.Accept(long id, _, Ballot ballot, _, _) -> {
+              accepted.add(ballot);
+              answers(home, C, new PaxosMessage.Accepted(id, ballot));
+            }
             default -> {}
           }
         }
       }
     }
+    return accepted;
   }
 
   private static Outcome outcome(Reading call) {
