@@ -22,6 +22,10 @@ import java.util.Set;
 /// @param items the size of each strategy's table
 record ScaleRun(List<StrategyKind> strategies, Set<Step> steps, int items, int memoryMebibytes) {
   private static final double GROWTH_MAX = 1.5;
+
+  /// With fewer, the JIT compilers still take most of the CPU time during the next table's load.
+  private static final int WARM_UP_ITEMS_MIN = 50_000;
+
   private static final Duration COMMAND_TIMEOUT = Duration.ofHours(6);
 
   /// No command may need more, whatever the size of the table.
@@ -59,7 +63,8 @@ record ScaleRun(List<StrategyKind> strategies, Set<Step> steps, int items, int m
     for (StrategyKind strategy : strategies) {
       // The baseline directly precedes its large table, so that both share the stores with the
       // same other tables.
-      runAndDrop(testbed, new Report(_ -> {}), strategy, items / 100);
+      int warmUpItems = Math.max(items / 100, Math.min(items, WARM_UP_ITEMS_MIN));
+      runAndDrop(testbed, new Report(_ -> {}), strategy, warmUpItems);
       Map<Step, Double> baseline = runAndDrop(testbed, testbed.report(), strategy, items / 10);
       tables.put(runLarge(testbed, strategy, baseline), strategy);
     }
