@@ -26,15 +26,23 @@ final class CatalogWatch extends TimedTask {
   /// After so long without an answer the cluster counts as out of reach.
   private static final long SILENCE_NANOS = 3_000_000_000L;
 
+  /// Calls wait for a refresh if the catalog is known to be old and was last checked this long ago.
+  private static final long OUTDATED_NANOS = 2 * INTERVAL_NANOS;
+
   private final OperationDispatcher dispatcher;
   private long intervalNanos = INTERVAL_NANOS;
   private int turn;
   private Consumer<Boolean> contact = unused -> {};
   private boolean isInContact;
   private long answeredNanos;
+  private long nextPollNanos;
+
+  /// The version that the watch which this one [#follow]s has seen.
+  private long followedVersion = -1;
 
   CatalogWatch(OperationDispatcher dispatcher) {
     this.dispatcher = dispatcher;
+    nextPollNanos = dispatcher.now();
   }
 
   /// Asks from now on, now and then.
@@ -46,6 +54,35 @@ final class CatalogWatch extends TimedTask {
   void startForListener() {
     intervalNanos = SHORT_INTERVAL_NANOS;
     dispatcher.queue().set(this, dispatcher.now());
+  }
+
+  /// Polls only if another watch has seen a newer catalog. The client of each of a gateway's users
+  /// does this before every call, so that idle users cost nothing. It cannot adopt the other
+  /// catalog, because what a catalog shows depends on the user.
+  void follow(CatalogWatch other) {
+    followedVersion = other.version();
+    long now = dispatcher.now();
+    if (!isBehind()) {
+      answeredNanos = now;
+    } else if (now - nextPollNanos >= 0) {
+      nextPollNanos = now + SHORT_INTERVAL_NANOS;
+      poll(now);
+    }
+  }
+
+  /// Returns whether calls must wait for a refresh of the catalog.
+  boolean isOutdated() {
+    return isBehind() && dispatcher.now() - answeredNanos > OUTDATED_NANOS;
+  }
+
+  private boolean isBehind() {
+    long version = version();
+    return version >= 0 && version < followedVersion;
+  }
+
+  private long version() {
+    CatalogView view = dispatcher.catalog().view();
+    return view == null ? -1 : view.catalog().version();
   }
 
   /// @param listener hears from now on whether the cluster is in reach, whenever that changes
@@ -72,6 +109,11 @@ final class CatalogWatch extends TimedTask {
       isInContact = false;
       contact.accept(false);
     }
+    poll(nowNanos);
+    dispatcher.queue().set(this, nowNanos + intervalNanos);
+  }
+
+  private void poll(long nowNanos) {
     CatalogView view = dispatcher.catalog().view();
     List<RequestChannel> nodes =
         view == null
@@ -80,11 +122,10 @@ final class CatalogWatch extends TimedTask {
     for (int i = 0; i < nodes.size(); i++) {
       RequestChannel node = nodes.get(turn++ % nodes.size());
       if (node.isUsable(nowNanos)) {
-        ask(node, view == null ? -1 : view.catalog().version(), nowNanos);
+        ask(node, version(), nowNanos);
         break;
       }
     }
-    dispatcher.queue().set(this, nowNanos + intervalNanos);
   }
 
   private void ask(RequestChannel node, long knownVersion, long nowNanos) {

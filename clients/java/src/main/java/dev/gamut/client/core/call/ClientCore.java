@@ -29,7 +29,6 @@ import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.Limits;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
@@ -41,9 +40,7 @@ import dev.gamut.world.Clock;
 import dev.gamut.world.Connection;
 import dev.gamut.world.Loop;
 import dev.gamut.world.Steps;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -70,9 +67,6 @@ import org.jspecify.annotations.Nullable;
 public final class ClientCore {
   private static final long FIRST_CONTACT_NANOS = 5_000_000_000L;
 
-  /// All users: each may have a client id here, and a new one is a change of the catalog.
-  private static final int PRINCIPALS_MAX = Limits.USER_COUNT_MAX;
-
   private final Loop loop;
   private final CallSteps steps;
   private final RequestChannels channels;
@@ -88,13 +82,7 @@ public final class ClientCore {
 
   /// This client for others than its own principal, over the same connections: those that were
   /// asked for last.
-  private final Map<String, ClientCore> principals =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, ClientCore> eldest) {
-          return size() > PRINCIPALS_MAX;
-        }
-      };
+  private final PrincipalClients principals = new PrincipalClients();
 
   /// For tests and the simulator, which defects escape to.
   public ClientCore(
@@ -179,18 +167,17 @@ public final class ClientCore {
   /// The same client for a principal, who may do less than it.
   public ClientCore of(String principal) {
     assert loop.isCurrent();
-    return isClosed || principal.equals(dispatcher.config().principal())
-        ? this
-        : principals.computeIfAbsent(
-            principal,
-            unused ->
-                new ClientCore(
-                    loop,
-                    steps,
-                    channels,
-                    queue,
-                    dispatcher.config().withPrincipal(principal),
-                    dispatcher.api()));
+    if (isClosed || principal.equals(dispatcher.config().principal())) {
+      return this;
+    }
+    ClientCore client = principals.get(principal, this::create);
+    client.watch.follow(watch);
+    return client;
+  }
+
+  private ClientCore create(String principal) {
+    ClientConfig config = dispatcher.config().withPrincipal(principal);
+    return new ClientCore(loop, steps, channels, queue, config, dispatcher.api());
   }
 
   private void check(Call call, @Nullable Cancellation cancellation, Consumer<Reply> done) {
@@ -245,7 +232,7 @@ public final class ClientCore {
     if (!isClosed) {
       isClosed = true;
       dispatcher.close();
-      for (ClientCore each : principals.values()) {
+      for (ClientCore each : principals.all()) {
         each.isClosed = true;
         each.dispatcher.close();
       }
@@ -326,7 +313,8 @@ public final class ClientCore {
     CatalogView view = dispatcher.catalog().view();
     Call call = asked.call();
     TableView table = view == null ? null : asked.in(view);
-    if (view == null || (knowledge == Knowledge.OLD && !suffices(view, call, table))) {
+    if (view == null
+        || (knowledge == Knowledge.OLD && (watch.isOutdated() || !suffices(view, call, table)))) {
       startAnew(asked);
       return;
     }

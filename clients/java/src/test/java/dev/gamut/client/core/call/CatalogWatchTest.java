@@ -8,16 +8,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Condition;
 import dev.gamut.model.Flag;
+import dev.gamut.model.Key;
 import dev.gamut.model.Table;
+import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// How soon a client hears of what it did not ask for.
 final class CatalogWatchTest {
@@ -54,20 +58,58 @@ final class CatalogWatchTest {
   void aProgramThatGoesOnWritingKeepsItemsAsTheTableSaysNow() {
     cluster.world.turn(cluster.core::prepare);
     cluster.warm();
-    Table carts = requireNonNull(cluster.catalog.table("carts"));
-    Table altered = carts.with(carts.spec().withTtl(Duration.ofHours(1)));
-    cluster.catalog =
-        cluster.catalog.with(cluster.catalog.version() + 1, altered, cluster.catalog.counters());
+    setTtl(Duration.ofHours(1));
     cluster.world.runMillis(2_100);
     cluster.put("k", 1_000);
     cluster.world.runMillis(10);
-    List<Long> lives =
-        IntStream.rangeClosed(1, 3)
-            .boxed()
-            .flatMap(node -> cluster.node(node).unanswered.stream())
-            .map(received -> ((Operation.Put) received.operation()).value().ttlMillis())
-            .toList();
-    assertEquals(List.of(3_600_000L), lives);
+    assertEquals(List.of(3_600_000L), answerPuts());
+  }
+
+  /// A gateway of a secure cluster calls on behalf of its users.
+  @ParameterizedTest
+  @ValueSource(ints = {100, 3_000, 60_000})
+  void aUserOfAGatewayGetsANewTtlWithinSeconds(int pauseMillis) {
+    cluster.world.turn(cluster.core::prepare);
+    cluster.warm();
+    assertEquals(List.of(0L), putTwiceAsUser().stream().distinct().toList());
+    setTtl(Duration.ofHours(1));
+    List<Long> ttls = List.of();
+    for (int millis = 0; millis < 6_000; millis += pauseMillis) {
+      cluster.world.runMillis(pauseMillis);
+      ttls = putTwiceAsUser();
+    }
+    assertEquals(List.of(3_600_000L, 3_600_000L), ttls);
+  }
+
+  private void setTtl(Duration ttl) {
+    Table carts = requireNonNull(cluster.catalog.table("carts"));
+    Table altered = carts.with(carts.spec().withTtl(ttl));
+    cluster.catalog =
+        cluster.catalog.with(cluster.catalog.version() + 1, altered, cluster.catalog.counters());
+  }
+
+  private List<Long> putTwiceAsUser() {
+    for (String key : List.of("a", "b")) {
+      Call put =
+          new Call.Put(
+              "carts", Key.of(key), Value.text("v"), new Condition.Always(), 1_000_000_000);
+      cluster.world.turn(() -> cluster.core.of("app").submit(put, unused -> {}));
+    }
+    cluster.world.runMillis(20);
+    return answerPuts();
+  }
+
+  /// Acknowledges the puts that the nodes have received, and returns their TTLs.
+  private List<Long> answerPuts() {
+    List<Long> ttls = new ArrayList<>();
+    for (int node = 1; node <= 3; node++) {
+      while (!cluster.node(node).unanswered.isEmpty()) {
+        var received = cluster.node(node).next();
+        ttls.add(((Operation.Put) received.operation()).value().ttlMillis());
+        received.answer(ToyCluster.applied());
+      }
+    }
+    return ttls;
   }
 
   /// The client knows a catalog from before, and a node that is behind answers first.
