@@ -34,6 +34,9 @@ public sealed interface PaxosEvent {
   /// without views, and not when it may yet be decided what the operation proposed before.
   record Finish(long operation) implements PaxosEvent {}
 
+  /// Removes an operation that is queued behind another one. Has no effect on any other operation.
+  record Cancel(long operation) implements PaxosEvent {}
+
   record Received(NodeId from, PaxosMessage.Answer answer) implements PaxosEvent {}
 
   /// The acceptor of this replica refuses ballots of rounds below this from now on, and may have

@@ -78,6 +78,7 @@ public final class Proposer {
       case PaxosEvent.ProposeNothing(long operation, Bytes view) ->
           propose(operation, KeyRound.Aim.NOTHING, view);
       case PaxosEvent.Finish(long operation) -> finish(operation);
+      case PaxosEvent.Cancel(long operation) -> cancel(operation);
       case PaxosEvent.Received(NodeId from, PaxosMessage.Answer answer) -> received(from, answer);
       case PaxosEvent.Raised(long refusedBelow) -> floor = Math.max(floor, refusedBelow);
       case PaxosEvent.TimerFired() -> timerFired();
@@ -297,6 +298,14 @@ public final class Proposer {
     byOperation.remove(operation);
     key.refusals = 0;
     proceed(key);
+  }
+
+  private void cancel(long operation) {
+    KeyRound key = byOperation.get(operation);
+    if (key != null && key.operations.getFirst().id != operation) {
+      byOperation.remove(operation);
+      key.operations.removeIf(queued -> queued.id == operation);
+    }
   }
 
   private void refused(KeyRound key, NodeId from, PaxosMessage.Refused refused) {

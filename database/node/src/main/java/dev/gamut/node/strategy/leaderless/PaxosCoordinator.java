@@ -379,6 +379,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     giveUp(attempt);
     if (attempt.version == null) {
       attempts.remove(id);
+      step(new PaxosEvent.Cancel(id));
     }
   }
 

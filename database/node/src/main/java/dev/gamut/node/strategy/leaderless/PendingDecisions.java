@@ -71,8 +71,13 @@ final class PendingDecisions {
               .schedule(
                   host.monotonicNanos() + POLL_NANOS,
                   () -> page(from, page -> await(from, next, accepted, page)));
-    } else if (next != null) {
-      read(next);
+      return;
+    }
+    // States that were added or have grown since the first read may have shortened the page.
+    Bytes end = latest.next();
+    Bytes resume = end == null || (next != null && next.compareTo(end) < 0) ? next : end;
+    if (resume != null) {
+      read(resume);
     } else {
       limit.cancel();
       finish(true);

@@ -250,15 +250,10 @@ final class DecidingTest {
   @Test
   void scansThatWaitForTheSameProposalCompleteItOnce() throws MalformedException {
     LoneHome home = new LoneHome(SELF, DESCRIPTOR, TABLE);
-    Ballot ballot = new Ballot(1, 3L << 32);
-    TransferredItem item = TransferredItem.of(PLACE, held(3, home.host.wallMillis()));
-    Bytes proposal = new LogRecord.Merge(List.of(item)).encode();
-    answers(home, D, new PaxosMessage.Accept(1, PLACE, ballot, ballot, proposal));
-    home.pass();
+    acceptProposal(home, PLACE, 1);
     List<Result> pages = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
-      Operation scan = new Operation.ScanReplica(Bytes.EMPTY, 10, 1 << 16, true);
-      home.replica().handle(new Reading(Requests.to(ID).asks(scan), pages));
+      scan(home, pages);
     }
 
     assertEquals(1, decideAll(home).size(), "ballots with a proposal");
@@ -266,6 +261,52 @@ final class DecidingTest {
     for (Result page : pages) {
       assertTrue(assertInstanceOf(Result.ReplicaPage.class, page).isSettled());
     }
+  }
+
+  @Test
+  void aScanWaitsForAProposalThatOthersHavePushedOffItsPage() throws MalformedException {
+    LoneHome home = new LoneHome(SELF, DESCRIPTOR, TABLE);
+    acceptProposal(home, PLACE, 1);
+    List<Result> pages = new ArrayList<>();
+    scan(home, pages);
+    home.pass();
+    acceptProposal(home, Key.of("a").place(PartitionBy.RANGE), 300 << 10);
+    home.pass();
+    assertEquals(List.of(), pages);
+    decideAll(home);
+    assertTrue(assertInstanceOf(Result.ReplicaPage.class, pages.getFirst()).isSettled());
+  }
+
+  @Test
+  void writesThatTimedOutInTheQueueDoNotDelayTheNextOne() throws MalformedException {
+    LoneHome home = new LoneHome(SELF, DESCRIPTOR, TABLE);
+    Operation.Put put = new Operation.Put(PLACE, new Condition.Absent(), Value.text("v"));
+    for (int i = 0; i < 100; i++) {
+      home.replica().handle(new Written(Requests.to(ID).asks(put), home.host.monotonicNanos() + 1));
+    }
+    home.pass();
+    Reading next = asks(home, 1, put);
+    decideAll(home);
+    assertEquals(1, next.answers().size(), "responses");
+    assertInstanceOf(Outcome.Applied.class, outcome(next));
+  }
+
+  /// Makes the replica accept a proposal whose proposer then fails.
+  private static void acceptProposal(LoneHome home, Bytes key, int valueSize)
+      throws MalformedException {
+    Ballot ballot = new Ballot(1, 3L << 32);
+    Version version = new Version(HybridTime.ofMillis(1), new Dot(3, valueSize));
+    TransferredItem item =
+        TransferredItem.of(key, Item.of(version, Value.text("v".repeat(valueSize))));
+    Bytes proposal = new LogRecord.Merge(List.of(item)).encode();
+    answers(home, D, new PaxosMessage.Accept(1, key, ballot, ballot, proposal));
+    home.pass();
+  }
+
+  /// Starts a scan like that of a backup.
+  private static void scan(LoneHome home, List<Result> pages) {
+    Operation scan = new Operation.ScanReplica(Bytes.EMPTY, 10, 1 << 16, true);
+    home.replica().handle(new Reading(Requests.to(ID).asks(scan), pages));
   }
 
   /// A caller's write, numbered, as it comes over HTTP: it does not say whether it repeats one.
