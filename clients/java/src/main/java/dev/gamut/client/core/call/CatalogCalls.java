@@ -83,7 +83,7 @@ final class CatalogCalls {
     }
     Runnable atOnce = () -> done.accept(reply);
     Runnable afterAllNodes =
-        () -> new DropBarrier(dispatcher, version, atOnce).await(view.members());
+        () -> new CatalogBarrier(dispatcher, version, atOnce).await(view.members());
     Runnable afterRefresh =
         dispatcher.catalog().isAsNewAsWanted()
             ? atOnce
@@ -91,12 +91,12 @@ final class CatalogCalls {
     switch (change) {
       case CatalogChange.DropTable unused -> afterAllNodes.run();
       case CatalogChange.DropIndex unused -> afterAllNodes.run();
+      case CatalogChange.AlterTable unused -> afterAllNodes.run();
       case CatalogChange.RenameTable unused -> afterAllNodes.run();
       case CatalogChange.OfRestore unused -> afterAllNodes.run();
       case CatalogChange.SetUser unused -> afterAllNodes.run();
       case CatalogChange.ChangeRights unused -> afterAllNodes.run();
       case CatalogChange.RemoveUser unused -> afterAllNodes.run();
-      case CatalogChange.AlterTable unused -> afterRefresh.run();
       case CatalogChange.CopyTable unused -> afterRefresh.run();
       case CatalogChange.SetFlag unused -> afterRefresh.run();
       case CatalogChange.RemoveFlag unused -> afterRefresh.run();

@@ -1,5 +1,7 @@
 package dev.gamut.client.core.call;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.channel.RequestChannel;
@@ -10,26 +12,29 @@ import dev.gamut.model.Catalog;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
-/// Delays the acknowledgment of a drop or rename until all nodes know of it. No node then serves
-/// the old table or index, so requests need not check with the catalog leader that it still exists.
+/// Delays the acknowledgment of a catalog change, such as a drop, until all nodes know of it. No
+/// node then serves the old table or index, so requests need not check with the catalog leader.
 ///
 /// The nodes hear of it within milliseconds. One that cannot be reached is not waited for, and one
 /// that is silent no longer than an attempt may take: until they hear of it, they may serve what
 /// they had.
-final class DropBarrier extends TimedTask {
+final class CatalogBarrier extends TimedTask {
   private static final long PAUSE_NANOS = 2_000_000;
 
   private final OperationDispatcher dispatcher;
   private final long version;
   private final long endNanos;
   private final Runnable done;
+  private final Set<String> askedAddresses = new HashSet<>();
   private List<RequestChannel> behind = new ArrayList<>();
   private int unanswered;
 
-  /// @param version of the catalog without the table
-  DropBarrier(OperationDispatcher dispatcher, long version, Runnable done) {
+  /// @param version of the catalog that has the change
+  CatalogBarrier(OperationDispatcher dispatcher, long version, Runnable done) {
     this.dispatcher = dispatcher;
     this.version = version;
     this.done = done;
@@ -40,6 +45,7 @@ final class DropBarrier extends TimedTask {
     unanswered = nodes.size();
     Operation.NodeRead question = new Operation.GetCatalog(version - 1);
     for (RequestChannel node : nodes) {
+      askedAddresses.add(node.address());
       dispatcher.askNode(node, question, endNanos, reply -> answered(node, reply));
     }
   }
@@ -54,6 +60,10 @@ final class DropBarrier extends TimedTask {
     if (unanswered > 0) {
       return;
     }
+    // The responses may have brought a catalog with more members.
+    requireNonNull(dispatcher.catalog().view()).members().stream()
+        .filter(member -> !askedAddresses.contains(member.address()))
+        .forEach(behind::add);
     long now = dispatcher.now();
     if (behind.isEmpty() || now + PAUSE_NANOS >= endNanos) {
       done.run();

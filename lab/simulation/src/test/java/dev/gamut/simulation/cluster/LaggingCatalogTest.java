@@ -5,7 +5,9 @@ import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.PageRequest;
@@ -16,16 +18,20 @@ import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.Member;
+import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.Operation;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// An index is dropped and created again under the same name, on another field.
-final class RecreatedIndexTest {
+/// An acknowledged catalog change holds on a node that applies it later than the catalog leader.
+/// Each test runs for all three nodes, of which at least two are followers.
+final class LaggingCatalogTest {
   private static final LinkProfile SLOW = new LinkProfile(SECOND / 5, 0, 1L << 30, 1L << 26);
 
   private final ConvertingCluster cluster = new ConvertingCluster(3);
@@ -33,29 +39,59 @@ final class RecreatedIndexTest {
       new ProgramClient(
           cluster.world, "reader", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
 
-  /// At least two of the three nodes do not lead the catalog, and so learn of a drop late.
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
-  void anotherClientQueriesTheNewIndex(int nodeNumber) {
-    List<NodeId> nodes = cluster.catalog().members().stream().map(Member::id).toList();
-    NodeId node = nodes.get(nodeNumber);
+  void anotherClientQueriesARecreatedIndex(int nodeNumber) {
+    NodeId node = nodes().get(nodeNumber);
     String table = createTableOn(node);
     Value document = Value.document("{\"a\":\"old\",\"b\":\"new\"}");
     cluster.call(new Call.Put(table, Key.of("k"), document, new Condition.Always(), TIMEOUT_NANOS));
     cluster.change(new CatalogChange.CreateIndex(table, IndexSpec.local("i", "a")));
     cluster.world.runFor(SECOND);
     assertEquals(1, count(table, "old"));
-    for (NodeId other : nodes) {
-      if (!other.equals(node)) {
-        cluster.world.network().between(cluster.machine(node), cluster.machine(other), SLOW);
-      }
-    }
+    slowDown(node);
 
     cluster.change(new CatalogChange.DropIndex(table, "i"));
     cluster.change(new CatalogChange.CreateIndex(table, IndexSpec.local("i", "b")));
 
     assertEquals(0, count(table, "old"));
     assertEquals(1, count(table, "new"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aNewChangeFeedHasTheNextWrite(int nodeNumber) {
+    NodeId node = nodes().get(nodeNumber);
+    String table = createTableOn(node);
+    PartitionId partition = cluster.table(table).partitions().getFirst().id();
+    cluster.call(ConvertingCluster.put(table, "before", "v", new Condition.Always()));
+    slowDown(node);
+
+    cluster.change(
+        new CatalogChange.AlterTable(table, TableAlteration.parse(Map.of("changes", "1h"))));
+    cluster.call(ConvertingCluster.put(table, "after", "v", new Condition.Always()));
+
+    cluster.world.runFor(2 * SECOND);
+    Bytes start = changes(table, partition, Operation.ReadChanges.FROM_START).next();
+    assertEquals(1, changes(table, partition, start).records().size());
+  }
+
+  private Reply.PartitionChanges changes(String table, PartitionId partition, Bytes after) {
+    Reply reply =
+        reader.await(new Call.ReadChanges(table, partition, after, 1 << 16, 0, TIMEOUT_NANOS));
+    return assertInstanceOf(Reply.PartitionChanges.class, reply, reply::toString);
+  }
+
+  private List<NodeId> nodes() {
+    return cluster.catalog().members().stream().map(Member::id).toList();
+  }
+
+  private void slowDown(NodeId node) {
+    for (NodeId other : nodes()) {
+      if (!other.equals(node)) {
+        cluster.world.network().between(cluster.machine(node), cluster.machine(other), SLOW);
+      }
+    }
   }
 
   private String createTableOn(NodeId node) {
