@@ -52,7 +52,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -218,10 +217,10 @@ final class RevocationTest {
       assertThrows(GamutException.ForbiddenException.class, () -> own.put("k", "2"));
       Files.writeString(saved.resolve("token"), "new " + name);
       // The files are read in the background, so the retries of one call may end too early.
-      assertTrue(
-          IntStream.range(0, 20)
-              .anyMatch(
-                  _ -> own.async().put("k", "3").handle((_, failure) -> failure == null).join()));
+      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(5);
+      while (own.async().put("k", "3").handle((_, failure) -> failure != null).join()) {
+        assertTrue(System.nanoTime() - deadline < 0, "the new token is not used");
+      }
     }
   }
 
