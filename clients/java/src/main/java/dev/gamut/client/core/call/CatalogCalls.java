@@ -72,8 +72,8 @@ final class CatalogCalls {
         : unknown;
   }
 
-  /// Answers once those know of a change who must. This client's next call waits for the newer
-  /// catalog in any case.
+  /// Replies once the change is known wherever later calls depend on it: to all nodes, to this
+  /// client, or both.
   private void acknowledge(Asked asked, CatalogChange change, Reply reply) {
     Consumer<Reply> done = asked.done();
     CatalogView view = dispatcher.catalog().view();
@@ -85,13 +85,18 @@ final class CatalogCalls {
     Runnable afterAllNodes =
         () -> new CatalogBarrier(dispatcher, version, atOnce).await(view.members());
     Runnable afterRefresh =
-        dispatcher.catalog().isAsNewAsWanted()
-            ? atOnce
-            : () -> newerCatalog.await(asked, atOnce, unused -> atOnce.run());
+        () -> {
+          if (dispatcher.catalog().isAsNewAsWanted() || dispatcher.isClosed()) {
+            atOnce.run();
+          } else {
+            newerCatalog.await(asked, atOnce, unused -> atOnce.run());
+          }
+        };
     switch (change) {
       case CatalogChange.DropTable unused -> afterAllNodes.run();
       case CatalogChange.DropIndex unused -> afterAllNodes.run();
-      case CatalogChange.AlterTable unused -> afterAllNodes.run();
+      case CatalogChange.AlterTable unused ->
+          new CatalogBarrier(dispatcher, version, afterRefresh).await(view.members());
       case CatalogChange.RenameTable unused -> afterAllNodes.run();
       case CatalogChange.OfRestore unused -> afterAllNodes.run();
       case CatalogChange.SetUser unused -> afterAllNodes.run();

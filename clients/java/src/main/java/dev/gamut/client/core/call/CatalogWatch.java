@@ -8,6 +8,7 @@ import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -26,8 +27,8 @@ final class CatalogWatch extends TimedTask {
   /// After so long without an answer the cluster counts as out of reach.
   private static final long SILENCE_NANOS = 3_000_000_000L;
 
-  /// Calls wait for a refresh if the catalog is known to be old and was last checked this long ago.
-  private static final long OUTDATED_NANOS = 2 * INTERVAL_NANOS;
+  /// The longest that calls wait for a [#refresh].
+  private static final long REFRESH_NANOS_MAX = 250_000_000;
 
   private final OperationDispatcher dispatcher;
   private long intervalNanos = INTERVAL_NANOS;
@@ -35,14 +36,15 @@ final class CatalogWatch extends TimedTask {
   private Consumer<Boolean> contact = unused -> {};
   private boolean isInContact;
   private long answeredNanos;
-  private long nextPollNanos;
+  private long nextRefreshNanos;
+  private final List<Runnable> awaitingRefresh = new ArrayList<>();
 
   /// The version that the watch which this one [#follow]s has seen.
   private long followedVersion = -1;
 
   CatalogWatch(OperationDispatcher dispatcher) {
     this.dispatcher = dispatcher;
-    nextPollNanos = dispatcher.now();
+    nextRefreshNanos = dispatcher.now();
   }
 
   /// Asks from now on, now and then.
@@ -56,23 +58,37 @@ final class CatalogWatch extends TimedTask {
     dispatcher.queue().set(this, dispatcher.now());
   }
 
-  /// Polls only if another watch has seen a newer catalog. The client of each of a gateway's users
-  /// does this before every call, so that idle users cost nothing. It cannot adopt the other
-  /// catalog, because what a catalog shows depends on the user.
+  /// Notes which catalog another watch has seen. The client of each of a gateway's users does this
+  /// before every call instead of polling, so that idle users cost nothing. It cannot adopt the
+  /// other catalog, because what a catalog shows depends on the user.
   void follow(CatalogWatch other) {
     followedVersion = other.version();
-    long now = dispatcher.now();
-    if (!isBehind()) {
-      answeredNanos = now;
-    } else if (now - nextPollNanos >= 0) {
-      nextPollNanos = now + SHORT_INTERVAL_NANOS;
-      poll(now);
+  }
+
+  /// Returns whether a call must wait for a [#refresh].
+  boolean isOutdated() {
+    return !awaitingRefresh.isEmpty() || (isBehind() && dispatcher.now() - nextRefreshNanos >= 0);
+  }
+
+  /// Asks the first seed, which is a gateway's own node, and then continues whatever the result.
+  /// Calls must not depend on other nodes, which may be distant or unreachable.
+  void refresh(Runnable then) {
+    awaitingRefresh.add(then);
+    if (awaitingRefresh.size() == 1) {
+      RequestChannel own = dispatcher.channels().at(dispatcher.config().seeds().getFirst());
+      ask(own, dispatcher.now() + REFRESH_NANOS_MAX, this::refreshed);
     }
   }
 
-  /// Returns whether calls must wait for a refresh of the catalog.
-  boolean isOutdated() {
-    return isBehind() && dispatcher.now() - answeredNanos > OUTDATED_NANOS;
+  private void refreshed() {
+    nextRefreshNanos = dispatcher.now();
+    if (isBehind() && !dispatcher.isClosed()) {
+      nextRefreshNanos += INTERVAL_NANOS;
+      poll(dispatcher.now());
+    }
+    List<Runnable> calls = List.copyOf(awaitingRefresh);
+    awaitingRefresh.clear();
+    calls.forEach(Runnable::run);
   }
 
   private boolean isBehind() {
@@ -122,22 +138,23 @@ final class CatalogWatch extends TimedTask {
     for (int i = 0; i < nodes.size(); i++) {
       RequestChannel node = nodes.get(turn++ % nodes.size());
       if (node.isUsable(nowNanos)) {
-        ask(node, version(), nowNanos);
+        ask(node, nowNanos + dispatcher.config().attemptTimeoutNanos(), () -> {});
         break;
       }
     }
   }
 
-  private void ask(RequestChannel node, long knownVersion, long nowNanos) {
+  private void ask(RequestChannel node, long deadlineNanos, Runnable then) {
     dispatcher.askNode(
         node,
-        new Operation.GetCatalog(knownVersion),
-        nowNanos + dispatcher.config().attemptTimeoutNanos(),
+        new Operation.GetCatalog(version()),
+        deadlineNanos,
         reply -> {
           if (reply instanceof Reply.Part(Result.CatalogResult(Bytes encoded))) {
             dispatcher.catalog().take(encoded);
             answered();
           }
+          then.run();
         });
   }
 }

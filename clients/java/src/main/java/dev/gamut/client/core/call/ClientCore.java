@@ -306,15 +306,20 @@ public final class ClientCore {
   }
 
   private void start(Asked asked) {
-    start(asked, Knowledge.OLD);
+    if (isClosed) {
+      asked.answer(ErrorMessages.closed());
+    } else if (watch.isOutdated()) {
+      watch.refresh(() -> steps.run(asked.done(), () -> start(asked)));
+    } else {
+      start(asked, Knowledge.OLD);
+    }
   }
 
   private void start(Asked asked, Knowledge knowledge) {
     CatalogView view = dispatcher.catalog().view();
     Call call = asked.call();
     TableView table = view == null ? null : asked.in(view);
-    if (view == null
-        || (knowledge == Knowledge.OLD && (watch.isOutdated() || !suffices(view, call, table)))) {
+    if (view == null || (knowledge == Knowledge.OLD && !suffices(view, call, table))) {
       startAnew(asked);
       return;
     }

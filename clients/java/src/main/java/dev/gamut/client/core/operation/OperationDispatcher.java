@@ -115,7 +115,7 @@ public final class OperationDispatcher {
     return pendingSizes.used();
   }
 
-  boolean isClosed() {
+  public boolean isClosed() {
     return isClosed;
   }
 

@@ -74,11 +74,30 @@ final class CatalogWatchTest {
     assertEquals(List.of(0L), putTwiceAsUser().stream().distinct().toList());
     setTtl(Duration.ofHours(1));
     List<Long> ttls = List.of();
-    for (int millis = 0; millis < 6_000; millis += pauseMillis) {
+    for (int millis = 0; millis < 2_100; millis += pauseMillis) {
       cluster.world.runMillis(pauseMillis);
       ttls = putTwiceAsUser();
     }
     assertEquals(List.of(3_600_000L, 3_600_000L), ttls);
+  }
+
+  @Test
+  void aUserOfAGatewayDoesNotWaitForTheCatalogLeader() {
+    cluster.world.turn(cluster.core::prepare);
+    cluster.warm();
+    assertEquals(2, putTwiceAsUser().size());
+    setTtl(Duration.ofHours(1));
+    cluster.world.runMillis(60_000);
+    for (int node = 1; node <= 3; node++) {
+      var script = requireNonNull(cluster.node(node).script);
+      cluster.node(node).script =
+          received -> {
+            if (!(received.operation() instanceof Operation.NewestCatalog)) {
+              script.accept(received);
+            }
+          };
+    }
+    assertEquals(List.of(3_600_000L, 3_600_000L), putTwiceAsUser());
   }
 
   private void setTtl(Duration ttl) {
