@@ -5,12 +5,14 @@ import dev.gamut.channel.RequestChannel;
 import dev.gamut.channel.TimedTask;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
+import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps the client's catalog as new as the nodes', for what must be known without being asked for:
 /// flags, and how a table keeps what is written to it.
@@ -39,8 +41,8 @@ final class CatalogWatch extends TimedTask {
   private long nextRefreshNanos;
   private final List<Runnable> awaitingRefresh = new ArrayList<>();
 
-  /// The version that the watch which this one [#follow]s has seen.
-  private long followedVersion = -1;
+  /// The catalog of the watch that this one [#follow]s.
+  private @Nullable CatalogView followed;
 
   CatalogWatch(OperationDispatcher dispatcher) {
     this.dispatcher = dispatcher;
@@ -62,7 +64,7 @@ final class CatalogWatch extends TimedTask {
   /// before every call instead of polling, so that idle users cost nothing. It cannot adopt the
   /// other catalog, because what a catalog shows depends on the user.
   void follow(CatalogWatch other) {
-    followedVersion = other.version();
+    followed = other.dispatcher.catalog().view();
   }
 
   /// Returns whether a call must wait for a [#refresh].
@@ -91,9 +93,19 @@ final class CatalogWatch extends TimedTask {
     calls.forEach(Runnable::run);
   }
 
+  /// Returns whether a table is known to have another TTL by now, which is possible after a failed
+  /// [#refresh]. Nodes do not check the TTL of a write, so the item could expire early.
+  boolean hasOldTtl(@Nullable TableView table) {
+    if (table == null || followed == null || !isBehind()) {
+      return false;
+    }
+    TableView newer = followed.table(table.table().name());
+    return newer != null && newer.table().spec().ttlMillis() != table.table().spec().ttlMillis();
+  }
+
   private boolean isBehind() {
     long version = version();
-    return version >= 0 && version < followedVersion;
+    return followed != null && version >= 0 && version < followed.catalog().version();
   }
 
   private long version() {

@@ -319,7 +319,9 @@ public final class ClientCore {
     CatalogView view = dispatcher.catalog().view();
     Call call = asked.call();
     TableView table = view == null ? null : asked.in(view);
-    if (view == null || (knowledge == Knowledge.OLD && !suffices(view, call, table))) {
+    if (view == null
+        || (knowledge == Knowledge.OLD
+            && (!suffices(view, call, table) || watch.hasOldTtl(table)))) {
       startAnew(asked);
       return;
     }

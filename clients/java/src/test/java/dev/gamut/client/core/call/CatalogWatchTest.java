@@ -83,6 +83,20 @@ final class CatalogWatchTest {
 
   @Test
   void aUserOfAGatewayDoesNotWaitForTheCatalogLeader() {
+    changeTtlAndIgnore(Operation.NewestCatalog.class);
+    assertEquals(List.of(3_600_000L, 3_600_000L), putTwiceAsUser());
+  }
+
+  @Test
+  void aUserOfAGatewayDoesNotGetTheOldTtlIfARefreshFails() {
+    changeTtlAndIgnore(Operation.GetCatalog.class);
+    assertEquals(List.of(), putTwiceAsUser());
+    cluster.world.runMillis(300);
+    assertEquals(List.of(3_600_000L, 3_600_000L), answerPuts());
+  }
+
+  /// Sets a TTL while the user is idle. Afterward, the nodes do not respond to one kind of request.
+  private void changeTtlAndIgnore(Class<? extends Operation> ignored) {
     cluster.world.turn(cluster.core::prepare);
     cluster.warm();
     assertEquals(2, putTwiceAsUser().size());
@@ -92,12 +106,11 @@ final class CatalogWatchTest {
       var script = requireNonNull(cluster.node(node).script);
       cluster.node(node).script =
           received -> {
-            if (!(received.operation() instanceof Operation.NewestCatalog)) {
+            if (!ignored.isInstance(received.operation())) {
               script.accept(received);
             }
           };
     }
-    assertEquals(List.of(3_600_000L, 3_600_000L), putTwiceAsUser());
   }
 
   private void setTtl(Duration ttl) {
@@ -122,10 +135,11 @@ final class CatalogWatchTest {
   private List<Long> answerPuts() {
     List<Long> ttls = new ArrayList<>();
     for (int node = 1; node <= 3; node++) {
-      while (!cluster.node(node).unanswered.isEmpty()) {
-        var received = cluster.node(node).next();
-        ttls.add(((Operation.Put) received.operation()).value().ttlMillis());
-        received.answer(ToyCluster.applied());
+      for (var received : List.copyOf(cluster.node(node).unanswered)) {
+        if (received.operation() instanceof Operation.Put put) {
+          ttls.add(put.value().ttlMillis());
+          received.answer(ToyCluster.applied());
+        }
       }
     }
     return ttls;
