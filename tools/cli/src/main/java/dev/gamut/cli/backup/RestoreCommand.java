@@ -27,7 +27,6 @@ import dev.gamut.cli.data.DataCommand;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.CopyRules;
 import dev.gamut.model.FencingTokens;
-import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
@@ -394,13 +393,11 @@ public final class RestoreCommand extends DataCommand {
     }
     Map<String, TableId> previous = new LinkedHashMap<>();
     Catalog before = calls.catalog();
-    for (Map.Entry<String, TableBackup> target : targets.entrySet()) {
-      String name = target.getKey();
+    for (String name : targets.keySet()) {
       Table table = before.table(name);
       if (replaces && table != null && !run.hasPublished(table)) {
         previous.put(name, table.id());
         run.fence(name, currentFences(calls, run, name));
-        noteLaterIndexes(run, before.withGlobalIndexes(table), target.getValue());
       }
     }
     run.publish(replaces);
@@ -412,20 +409,10 @@ public final class RestoreCommand extends DataCommand {
           Table table = after.table(tableId);
           if (table != null && !table.name().equals(name)) {
             kept.put(name, table.name());
+            RevertedSettings.describe(after, name, table).forEach(run::note);
           }
         });
     return kept;
-  }
-
-  private static void noteLaterIndexes(RestoreRun run, Table previous, TableBackup saved) {
-    for (IndexSpec index : previous.indexes()) {
-      if (saved.indexes().stream().noneMatch(each -> each.name().equals(index.name()))) {
-        run.note(
-            Text.format(
-                "the index %s of table %s is not in the backup: create it again",
-                index.name(), previous.name()));
-      }
-    }
   }
 
   private FencingTokens currentFences(RestoreCalls calls, RestoreRun run, String name)
