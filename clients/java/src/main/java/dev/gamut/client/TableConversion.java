@@ -1,5 +1,6 @@
 package dev.gamut.client;
 
+import dev.gamut.model.CopyRules;
 import dev.gamut.model.KeySample;
 import dev.gamut.model.Level;
 import dev.gamut.model.TableAlteration;
@@ -37,7 +38,12 @@ final class TableConversion {
     // An alteration says keys as text, in which a comma divides them.
     TableSpec copy =
         wanted.splitAt().isEmpty() ? alteration.ofCopy(now, members) : wanted.forMembers(members);
-    gamut.change(new CatalogChange.CopyTable(copy.isCutLater() ? split(copy) : copy));
+    TableSpec target = copy.isCutLater() ? split(copy) : copy;
+    String conflict = CopyRules.changedSince(before, table.described());
+    if (conflict != null) {
+      throw new GamutException.BadRequestException(conflict);
+    }
+    gamut.change(new CatalogChange.CopyTable(target));
     // Saturates, so that a wait of any length works.
     long waitNanos = TimeUnit.NANOSECONDS.convert(wait);
     while (gamut.scheduler().nanoTime() - startNanos < waitNanos) {

@@ -49,6 +49,20 @@ public final class CopyRules {
         : null;
   }
 
+  /// Returns why a migration that was planned for a table must not start, or null. Planning can
+  /// scan the table, and the migration would revert settings that were changed in the meantime.
+  ///
+  /// @param current the table that has the name now
+  public static @Nullable String changedSince(Table planned, Table current) {
+    return planned.id().equals(current.id())
+            && TableCopy.forNew(planned.spec()).equals(TableCopy.forNew(current.spec()))
+        ? null
+        : Text.format(
+            "table '%s' was altered or replaced while its migration was being planned; start the"
+                + " migration again",
+            planned.name());
+  }
+
   /// Why a table is not changed otherwise meanwhile.
   public static String isBeingCopied(String table) {
     return Text.format(

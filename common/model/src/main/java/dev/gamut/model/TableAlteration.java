@@ -128,7 +128,9 @@ public record TableAlteration(SortedMap<String, String> options) {
         || strategy.isOfSites() != spec.strategy().isOfSites()) {
       wanted.remove("replicas");
     }
-    if (!wanted.containsKey("replicas") || options.containsKey("replicas")) {
+    String replicas = options.get("replicas");
+    if (!wanted.containsKey("replicas")
+        || (replicas != null && !replicas.equals(wanted.get("replicas")))) {
       wanted.keySet().removeAll(OF_REPLICAS);
     }
     if (options.containsKey("acknowledge")) {

@@ -84,6 +84,14 @@ final class TableAlterationTest {
   }
 
   @Test
+  void aCopyWithTheSameReplicaCountKeepsItsQuorums() {
+    TableAlteration change = TableAlteration.parse(Map.of("replicas", 3, "partitions", 32));
+    assertEquals(
+        table("strategy=leaderless replicas=3 writeQuorum=3 partitions=32"),
+        change.ofCopy(table("strategy=leaderless replicas=3 writeQuorum=3"), MEMBERS));
+  }
+
+  @Test
   void whoeverMayNotReadATableDoesNotSeeWhereItWasDivided() {
     TableSpec now = table("partitions=1");
     PartitionDescriptor all =

@@ -2,11 +2,13 @@ package dev.gamut.integration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Version;
 import dev.gamut.client.ChangeEvent;
 import dev.gamut.client.Gamut;
+import dev.gamut.client.GamutException;
 import dev.gamut.client.Table;
 import dev.gamut.client.WriteOptions;
 import dev.gamut.client.WriteResult;
@@ -23,6 +25,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -76,6 +79,19 @@ final class TableCopiesTest {
       LockSupport.parkNanos(PAUSE_NANOS);
     }
     assertEquals("both", table.get("ann").text().orElse(""));
+  }
+
+  @Test
+  void aConversionDoesNotRevertAChangeMadeWhileItWasPlanned(Gamut gamut) {
+    TableSpec first = TableSpec.consensus("tokens").withPartitions(1).withTtl(Duration.ofHours(1));
+    Table table = gamut.openTable(first);
+    UnaryOperator<TableSpec> slowPlan =
+        spec -> {
+          table.alter(current -> current.withTtl(Duration.ofDays(1)));
+          return spec.withPartitions(2);
+        };
+    assertThrows(GamutException.BadRequestException.class, () -> table.convert(slowPlan, WAIT));
+    assertEquals(Duration.ofDays(1).toMillis(), table.spec().ttlMillis());
   }
 
   @Test

@@ -312,6 +312,11 @@ final class AlterCommand extends DataCommand.OfTable {
       return sayDry(plan);
     }
     plan.check(takesLatest(), force);
+    String conflict =
+        CopyRules.changedSince(table, Tables.find(client, tableName, connection.timeoutNanos()));
+    if (conflict != null) {
+      throw CommandException.refused(conflict, "");
+    }
     run.begin(plan.wanted());
     adjust(run, table);
     return run.finish(table, waitSeconds, plan.toMap());
