@@ -167,7 +167,7 @@ public final class RaftInvariants {
           mayLose
               || !start.behind()
               || seat.logs.durable().last() == 0
-              || seat.logs.mayBeBehind(start.ballot().term()),
+              || seat.logs.mayBeBehind(start),
           "sound disks lose nothing: %s takes its replica of %s for incomplete",
           node,
           partition);

@@ -38,12 +38,14 @@ final class ReplicaLogs {
   /// needed, as one does that joins, or has taken over a snapshot that is older than its log was.
   ///
   /// Nor does it know its votes when the journal lags behind the store: the log that it gave up is
-  /// of a later term then.
-  ///
-  /// @param term that its journal knows
-  boolean mayBeBehind(long term) {
+  /// of a later term then. The log is given up once the store has the marker of the installation,
+  /// which precedes [#restarted].
+  boolean mayBeBehind(ReplicaObserver.Found start) {
     LogEnd gone = end;
-    return mayBeBehind || (gone != null && gone.term() > term);
+    if (gone == null && start.installing() && appended.last() > 0) {
+      gone = new LogEnd(appended.last(), appended.term(appended.last()));
+    }
+    return mayBeBehind || (gone != null && gone.term() > start.ballot().term());
   }
 
   MirroredLog durable() {
