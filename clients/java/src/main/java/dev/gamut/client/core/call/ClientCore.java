@@ -319,9 +319,9 @@ public final class ClientCore {
     CatalogView view = dispatcher.catalog().view();
     Call call = asked.call();
     TableView table = view == null ? null : asked.in(view);
+    boolean hasOldTtl = !(call instanceof Call.ItemRead) && watch.hasOldTtl(table);
     if (view == null
-        || (knowledge == Knowledge.OLD
-            && (!suffices(view, call, table) || watch.hasOldTtl(table)))) {
+        || (knowledge == Knowledge.OLD && (hasOldTtl || !suffices(view, call, table)))) {
       startAnew(asked);
       return;
     }
@@ -332,7 +332,7 @@ public final class ClientCore {
     }
     for (String other : otherTablesOf(call)) {
       TableView found = view.table(other);
-      if (found == null && knowledge == Knowledge.OLD) {
+      if ((found == null || watch.hasOldTtl(found)) && knowledge == Knowledge.OLD) {
         startAnew(asked);
         return;
       }
