@@ -393,11 +393,14 @@ public final class RestoreCommand extends DataCommand {
     }
     Map<String, TableId> previous = new LinkedHashMap<>();
     Catalog before = calls.catalog();
-    for (String name : targets.keySet()) {
+    for (Map.Entry<String, TableBackup> target : targets.entrySet()) {
+      String name = target.getKey();
       Table table = before.table(name);
       if (replaces && table != null && !run.hasPublished(table)) {
         previous.put(name, table.id());
         run.fence(name, currentFences(calls, run, name));
+        RevertedSettings.describe(before.withGlobalIndexes(table), target.getValue())
+            .forEach(run::note);
       }
     }
     run.publish(replaces);
@@ -409,7 +412,6 @@ public final class RestoreCommand extends DataCommand {
           Table table = after.table(tableId);
           if (table != null && !table.name().equals(name)) {
             kept.put(name, table.name());
-            RevertedSettings.describe(after, name, table).forEach(run::note);
           }
         });
     return kept;

@@ -1,34 +1,49 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.repository.Manifest.SavedIndex;
+import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.base.Text;
-import dev.gamut.model.Catalog;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
+import dev.gamut.model.TableSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
 
-/// Describes the options and indexes that a table lost when a restore replaced it.
+/// Describes the options and indexes that a table loses when a restore replaces it.
 final class RevertedSettings {
+  private static final Set<String> COMMON_OPTIONS =
+      Set.of(
+          "strategy",
+          "replicas",
+          "partitionBy",
+          "partitions",
+          "ttl",
+          "changes",
+          "maxValueSize",
+          "defaultLevel",
+          "whenOverloaded");
+
+  /// Comparable only between tables with the same strategy.
+  private static final Set<String> STRATEGY_OPTIONS =
+      Set.of("acknowledge", "conflict", "readQuorum", "writeQuorum");
+
   private RevertedSettings() {}
 
-  /// @param catalog after the replacement
-  /// @param name of the restored table
-  static List<String> describe(Catalog catalog, String name, Table previous) {
-    Table restored = catalog.table(name);
-    if (restored == null) {
-      return List.of();
-    }
+  /// @param previous with its global indexes
+  static List<String> describe(Table previous, TableBackup saved) {
+    String name = previous.name();
     List<String> notes = new ArrayList<>();
-    String options =
-        TableAlteration.between(restored.spec(), previous.spec().named(name))
-            .differences(restored.spec());
+    String options = differences(saved.spec().named(name), previous.spec());
     if (!options.isEmpty()) {
-      notes.add(Text.format("table %s now has the options of the backup: %s", name, options));
+      notes.add(Text.format("table %s gets the options of the backup: %s", name, options));
     }
-    List<IndexSpec> indexes = catalog.withGlobalIndexes(restored).indexes();
-    for (IndexSpec index : catalog.withGlobalIndexes(previous).indexes()) {
-      if (indexes.stream().noneMatch(index::isSameAs)) {
+    List<SavedIndex> indexes = saved.indexes();
+    for (IndexSpec index : previous.indexes()) {
+      boolean isGlobal = index.scope() == IndexSpec.Scope.GLOBAL;
+      if (!indexes.contains(new SavedIndex(index.name(), index.fields(), isGlobal))) {
         boolean isNameTaken = indexes.stream().anyMatch(each -> each.name().equals(index.name()));
         notes.add(
             Text.format(
@@ -41,5 +56,17 @@ final class RevertedSettings {
       }
     }
     return notes;
+  }
+
+  private static String differences(TableSpec saved, TableSpec previous) {
+    boolean isSameStrategy = saved.strategy() == previous.strategy();
+    var options = new TreeMap<>(TableAlteration.between(saved, previous).options());
+    options
+        .keySet()
+        .removeIf(
+            option ->
+                !COMMON_OPTIONS.contains(option)
+                    && !(isSameStrategy && STRATEGY_OPTIONS.contains(option)));
+    return new TableAlteration(options).differences(saved);
   }
 }

@@ -211,21 +211,21 @@ final class RestoreTest {
 
   @Test
   void aReplacementReportsTheSettingsThatItReverts() {
-    var _ = create("carts", "consensus");
-    on.run("table", "alter", "carts", "--ttl", "1h");
-    on.run("index", "create", "carts", "kept", "--field", "a", "--scope", "global");
-    on.run("index", "create", "carts", "changed", "--field", "b");
-    on.run("backup", backups, "carts");
-    on.run("table", "alter", "carts", "--ttl", "never");
-    on.run("index", "drop", "carts", "changed");
-    on.run("index", "create", "carts", "changed", "--field", "c");
-    on.run("index", "create", "carts", "added", "--field", "d", "--scope", "global");
+    var _ = create("tokens", "consensus");
+    on.run("table", "alter", "tokens", "--ttl", "1h");
+    on.run("index", "create", "tokens", "kept", "--field", "a", "--scope", "global");
+    on.run("index", "create", "tokens", "changed", "--field", "b");
+    on.run("backup", backups, "tokens");
+    on.run("table", "alter", "tokens", "--ttl", "never");
+    on.run("index", "drop", "tokens", "changed");
+    on.run("index", "create", "tokens", "changed", "--field", "c");
+    on.run("index", "create", "tokens", "added", "--field", "d", "--scope", "global");
 
-    String out = on.run("restore", backups, "carts", "--replace", "--output", "json").out();
+    String out = on.run("restore", backups, "tokens", "--replace", "--output", "json").out();
 
     assertTrue(out.contains("1h instead of never"), out);
-    assertTrue(out.contains("index changed of table carts is defined differently"), out);
-    assertTrue(out.contains("index added of table carts is not in the backup"), out);
+    assertTrue(out.contains("index changed of table tokens is defined differently"), out);
+    assertTrue(out.contains("index added of table tokens is not in the backup"), out);
     assertFalse(out.contains("index kept"), out);
   }
 
