@@ -399,8 +399,13 @@ public final class RestoreCommand extends DataCommand {
       if (replaces && table != null && !run.hasPublished(table)) {
         previous.put(name, table.id());
         run.fence(name, currentFences(calls, run, name));
-        RevertedSettings.describe(before.withGlobalIndexes(table), target.getValue())
-            .forEach(run::note);
+        // Without a staged table, the publication below fails.
+        Table staged = TableRestore.stagedFor(before, name);
+        if (staged != null) {
+          RevertedSettings.describe(
+                  before.withGlobalIndexes(table), staged.spec(), target.getValue().indexes())
+              .forEach(run::note);
+        }
       }
     }
     run.publish(replaces);

@@ -230,6 +230,32 @@ final class RestoreTest {
   }
 
   @Test
+  void aReplacementReportsARevertedDurabilityOption() {
+    var _ = create("ledger", "single-leader");
+    on.run("table", "alter", "ledger", "--acknowledge", "sync", "--when-too-few", "go-on");
+    on.run("backup", backups, "ledger");
+    on.run("table", "alter", "ledger", "--when-too-few", "refuse");
+
+    String err = on.run("restore", backups, "ledger", "--replace").err();
+
+    assertTrue(err.contains("of the backup: when too few go-on instead of refuse\n"), err);
+  }
+
+  @Test
+  void aReplacementDoesNotReportOptionsThatAreAdaptedToTheCluster() {
+    var _ = create("wide", "consensus").put("k", "1");
+    on.run("backup", backups, "wide");
+    try (RestoreFixture small = new RestoreFixture(EmbeddedConfig.inMemory().withNodes(1))) {
+      small.run("restore", backups, "wide");
+
+      String err = small.run("restore", backups, "wide", "--replace").err();
+
+      assertTrue(err.contains("adapted to this cluster: replicas 1 instead of 3"), err);
+      assertFalse(err.contains("gets the options"), err);
+    }
+  }
+
+  @Test
   void aReplacedTableIsKeptAndItsReadersAreTold() {
     Table table = create("orders", "consensus");
     var _ = table.put("k", "saved");
