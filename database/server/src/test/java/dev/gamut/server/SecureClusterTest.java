@@ -74,6 +74,9 @@ final class SecureClusterTest {
   private final List<Writer> writers = new ArrayList<>();
   private TestCertificates authority;
 
+  /// A new client has no previous credentials to use, so none starts while files are half replaced.
+  private final Object replacement = new Object();
+
   @BeforeEach
   void prepare() throws IOException {
     authority = new TestCertificates(folder.resolve("certificates"));
@@ -167,9 +170,15 @@ final class SecureClusterTest {
       writers.add(this);
     }
 
+    private Gamut connect() {
+      synchronized (replacement) {
+        return Gamut.connect(options(credentials));
+      }
+    }
+
     private void run() {
       while (!stopping) {
-        try (Gamut gamut = Gamut.connect(options(credentials))) {
+        try (Gamut gamut = connect()) {
           Table table = gamut.table("carts");
           for (int i = 0; i < WRITES && !stopping; i++) {
             assertTrue(table.put("key" + i, "value").isApplied());
@@ -277,9 +286,11 @@ final class SecureClusterTest {
     }
   }
 
-  private static void copy(Path from, Path to, String... names) throws IOException {
-    for (String name : names) {
-      Files.copy(from.resolve(name), to.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+  private void copy(Path from, Path to, String... names) throws IOException {
+    synchronized (replacement) {
+      for (String name : names) {
+        Files.copy(from.resolve(name), to.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+      }
     }
   }
 
