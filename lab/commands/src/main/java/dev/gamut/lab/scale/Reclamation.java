@@ -21,6 +21,14 @@ final class Reclamation {
   /// full memtable.
   private static final long MEASURABLE_VALUE_BYTES_MIN = 4 * MEASURABLE_BYTES_MIN;
 
+  /// A node looks for deleted data only every five seconds, so it can be idle before it has freed
+  /// the space of a dropped table or index.
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(12);
+
+  interface Sampler {
+    long next() throws IOException, InterruptedException;
+  }
+
   private final Testbed testbed;
   private final StrategyKind strategy;
   private final int items;
@@ -54,8 +62,7 @@ final class Reclamation {
   /// Returns how long it took to load the table and measure its size.
   private Duration fill(String table, String ttl) throws IOException, InterruptedException {
     testbed.createTable(table, strategy, "--partitions", "1", "--ttl", ttl);
-    testbed.usage().awaitIdle();
-    bytesBefore = testbed.usage().storeBytes();
+    bytesBefore = settled(this::storeBytesAfterPause);
     long began = System.nanoTime();
     Writer writer = testbed.writer(table);
     writer.put(0, items);
@@ -64,6 +71,23 @@ final class Reclamation {
     testbed.usage().awaitIdle();
     bytesFull = testbed.usage().storeBytes();
     return Duration.ofNanos(System.nanoTime() - began);
+  }
+
+  private long storeBytesAfterPause() throws IOException, InterruptedException {
+    Thread.sleep(SETTLE_TIME);
+    testbed.usage().awaitIdle();
+    return testbed.usage().storeBytes();
+  }
+
+  /// Returns the first size that is not smaller than the one before it.
+  static long settled(Sampler sizes) throws IOException, InterruptedException {
+    long previous = sizes.next();
+    long size = sizes.next();
+    while (size < previous) {
+      previous = size;
+      size = sizes.next();
+    }
+    return size;
   }
 
   private void measure(String table) throws IOException, InterruptedException {

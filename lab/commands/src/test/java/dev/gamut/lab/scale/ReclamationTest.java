@@ -1,12 +1,20 @@
 package dev.gamut.lab.scale;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class ReclamationTest {
   private final Report report = new Report(_ -> {});
+
+  @Test
+  void theBaselineExcludesSpaceThatIsStillBeingFreed() throws Exception {
+    var sizes = LongStream.of(27_000, 18_000, 14_000, 14_000).iterator();
+    assertEquals(14_000, Reclamation.settled(sizes::nextLong));
+  }
 
   @Test
   void aSmallTableMaySkipTheSpaceMeasurement() {
