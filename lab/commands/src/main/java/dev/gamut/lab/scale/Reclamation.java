@@ -2,6 +2,7 @@ package dev.gamut.lab.scale;
 
 import dev.gamut.base.Text;
 import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableCopy;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -25,6 +26,8 @@ final class Reclamation {
   /// the space of a dropped table or index.
   private static final Duration SETTLE_TIME = Duration.ofSeconds(12);
 
+  private static final Duration REPLACED_TIMEOUT = Duration.ofMinutes(10);
+
   interface Sampler {
     long next() throws IOException, InterruptedException;
   }
@@ -43,6 +46,7 @@ final class Reclamation {
   }
 
   void run() throws IOException, InterruptedException {
+    awaitReplacedTablesDropped();
     String deleted = strategy.label() + "-deleted";
     Duration loading = fill(deleted, "never");
     Writer writer = testbed.writer(deleted);
@@ -57,6 +61,18 @@ final class Reclamation {
     testbed.report().progress(expired + ": waiting for the last item to expire");
     Thread.sleep(ttl.minusNanos(System.nanoTime() - lastWriteNanos));
     measure(expired);
+  }
+
+  /// The old table of a leaderless or multi-leader conversion keeps its items for a minute.
+  private void awaitReplacedTablesDropped() throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + REPLACED_TIMEOUT.toNanos();
+    while (testbed.gamut().catalog().tables().values().stream()
+        .anyMatch(table -> TableCopy.isReplaced(table.spec()))) {
+      if (System.nanoTime() - deadline >= 0) {
+        throw new IOException("the old table of a conversion was not dropped; see gamut status");
+      }
+      Thread.sleep(1_000);
+    }
   }
 
   /// Returns how long it took to load the table and measure its size.
