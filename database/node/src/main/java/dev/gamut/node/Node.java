@@ -241,9 +241,12 @@ public final class Node {
     mode.enter(Mode.DRAINING);
   }
 
-  /// Returns whether a loop has requests that a shutdown should wait for; on that loop.
+  /// Returns whether a loop has requests that a shutdown should wait for; on that loop. An
+  /// acknowledged `async` write counts until it is committed, because the shutdown would lose it.
   public boolean hasRequestsInFlight(int loopIndex) {
-    return shards.all().get(loopIndex).chain().hasBriefRequests();
+    Shard shard = shards.all().get(loopIndex);
+    return shard.chain().hasBriefRequests()
+        || shard.replicas().values().stream().anyMatch(Replica::hasWritesAtRisk);
   }
 
   /// Stops every replica; on the first loop, in a world whose loops are one thread or still run.

@@ -45,10 +45,6 @@ final class NodeProcess {
   private static final long RESIGNATION_NANOS_MAX = 2_000_000_000L;
   private static final long POLL_NANOS = 5_000_000L;
   private static final Duration GATEWAY_DRAIN_MAX = Duration.ofSeconds(20);
-  private static final Duration NODE_DRAIN_MAX = Duration.ofSeconds(5);
-
-  /// Clients of earlier releases do not close their connections when asked to.
-  private static final Duration CLIENT_DRAIN_MAX = Duration.ofSeconds(2);
 
   /// A start that takes longer, such as a long journal replay, answers health checks meanwhile.
   private static final Duration SLOW_START = Duration.ofSeconds(5);
@@ -248,21 +244,9 @@ final class NodeProcess {
     int open = forHttp.drain(deadline) + (forRedis == null ? 0 : forRedis.awaitDrain(deadline));
     // Leadership may have returned. The gateways use the native port, so it drains last.
     resign();
-    running.drain();
-    awaitNativeClients(running);
+    RequestDrain.runWithClients(running);
     if (open > 0) {
       LOG.warn(LogLine.of("drain-timeout", "connections", open));
-    }
-  }
-
-  private static void awaitNativeClients(ServerNode running) throws IOException {
-    long begun = System.nanoTime();
-    for (long waited = 0; waited < NODE_DRAIN_MAX.toNanos(); waited = System.nanoTime() - begun) {
-      boolean awaitsClients = running.hasClients() && waited < CLIENT_DRAIN_MAX.toNanos();
-      if (!awaitsClients && !running.hasRequestsInFlight()) {
-        return;
-      }
-      LockSupport.parkNanos(POLL_NANOS);
     }
   }
 

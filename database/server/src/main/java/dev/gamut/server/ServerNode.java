@@ -433,9 +433,14 @@ public final class ServerNode implements AutoCloseable {
     return answer;
   }
 
-  /// Asks clients to leave, and rejects new requests with an error that they retry elsewhere.
-  void drain() {
+  /// Rejects new requests with an error that clients retry elsewhere.
+  void rejectRequests() {
     world.loops().getFirst().post(node::drain);
+  }
+
+  /// Rejects new requests, and asks clients to leave.
+  void drain() {
+    rejectRequests();
     world.drainClients();
   }
 
@@ -464,7 +469,7 @@ public final class ServerNode implements AutoCloseable {
   /// Stops in order: no new work, no more traffic, then the files. Bounded in time.
   @Override
   public void close() throws IOException {
-    world.loops().getFirst().post(node::drain);
+    rejectRequests();
     ask(world.loops().getFirst(), done(node::close));
     for (int i = 0; i < stores.size(); i++) {
       ask(world.loops().get(i), done(stores.get(i)::close));

@@ -10,6 +10,7 @@ import dev.gamut.real.network.SiteLinks;
 import dev.gamut.server.DirectoryStorage;
 import dev.gamut.server.NodeSetup;
 import dev.gamut.server.NodeStorage;
+import dev.gamut.server.RequestDrain;
 import dev.gamut.server.ServerNode;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
@@ -149,8 +150,8 @@ final class EmbeddedNode {
     ServerNode running = node;
     node = null;
     if (running != null) {
-      try {
-        running.close();
+      try (running) {
+        RequestDrain.run(running);
       } catch (IOException e) {
         LOG.warn("the embedded {} did not stop cleanly: {}", this, e.getMessage());
       }

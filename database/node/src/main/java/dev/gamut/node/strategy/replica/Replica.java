@@ -99,6 +99,11 @@ public interface Replica {
     return false;
   }
 
+  /// Returns whether this replica leads and has acknowledged writes that a failover could lose.
+  default boolean hasWritesAtRisk() {
+    return false;
+  }
+
   /// See [dev.gamut.node.statemachine.CopySteps#hasDroppedItems].
   default boolean hasDroppedItems() {
     return false;

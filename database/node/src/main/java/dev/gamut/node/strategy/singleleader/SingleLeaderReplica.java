@@ -172,14 +172,17 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
           write(call);
       case Operation.Get _ when isEventual(call) -> log.handle(call);
       case Operation.Read _
-          when view.leadingTerm() != 0
-              && machine.writtenIndex() < acknowledgedIndex
-              && !Defect.READ_BEFORE_ACKNOWLEDGED.isPlanted() -> {
+          when hasWritesAtRisk() && !Defect.READ_BEFORE_ACKNOWLEDGED.isPlanted() -> {
         reads.add(new WaitingRead(acknowledgedIndex, call));
         view.announceRead();
       }
       default -> log.handle(call);
     }
+  }
+
+  @Override
+  public boolean hasWritesAtRisk() {
+    return view.leadingTerm() != 0 && machine.writtenIndex() < acknowledgedIndex;
   }
 
   @Override

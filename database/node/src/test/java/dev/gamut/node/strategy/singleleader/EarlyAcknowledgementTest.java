@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.singleleader;
 
 import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -102,6 +103,16 @@ final class EarlyAcknowledgementTest {
   void aWriteIsAcknowledgedOnceItIsDurableHere() {
     lead();
     assertTrue(isApplied(write(id(9, 1))));
+  }
+
+  @Test
+  void anAcknowledgedWriteIsAtRiskUntilItIsCommitted() {
+    lead();
+    assertFalse(replica.hasWritesAtRisk());
+    assertTrue(isApplied(write(id(9, 1))));
+    assertTrue(replica.hasWritesAtRisk());
+    log.apply();
+    assertFalse(replica.hasWritesAtRisk());
   }
 
   @Test
