@@ -501,7 +501,9 @@ public enum Defect {
   /// Relays: a relayed client gets the privileges of the relaying node.
   RELAY_AS_NODE,
   /// Shutdown: the gateways close without waiting for requests in flight.
-  SKIP_GATEWAY_DRAIN;
+  SKIP_GATEWAY_DRAIN,
+  /// Shutdown: a node closes without waiting for its acknowledged `async` writes to commit.
+  STOP_BEFORE_REPLICATION;
 
   private static final boolean[] PLANTED = new boolean[values().length];
 

@@ -241,12 +241,15 @@ public final class Node {
     mode.enter(Mode.DRAINING);
   }
 
-  /// Returns whether a loop has requests that a shutdown should wait for; on that loop. An
-  /// acknowledged `async` write counts until it is committed, because the shutdown would lose it.
+  /// Returns whether a loop has requests that a shutdown should wait for; on that loop.
   public boolean hasRequestsInFlight(int loopIndex) {
-    Shard shard = shards.all().get(loopIndex);
-    return shard.chain().hasBriefRequests()
-        || shard.replicas().values().stream().anyMatch(Replica::hasWritesAtRisk);
+    return shards.all().get(loopIndex).chain().hasBriefRequests();
+  }
+
+  /// Returns whether a loop has acknowledged writes that a shutdown could lose; on that loop.
+  public boolean hasWritesAtRisk(int loopIndex) {
+    return shards.all().get(loopIndex).replicas().values().stream()
+        .anyMatch(Replica::hasWritesAtRisk);
   }
 
   /// Stops every replica; on the first loop, in a world whose loops are one thread or still run.

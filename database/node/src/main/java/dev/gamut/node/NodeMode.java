@@ -37,8 +37,11 @@ final class NodeMode {
     return mode;
   }
 
+  /// A node that drains keeps draining, even if its recovery ends meanwhile.
   void enter(Mode next) {
-    intended = next;
+    if (intended != Mode.DRAINING) {
+      intended = next;
+    }
     enterWhatIsDue();
   }
 

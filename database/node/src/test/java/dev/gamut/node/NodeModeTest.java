@@ -24,6 +24,14 @@ final class NodeModeTest {
   }
 
   @Test
+  void theEndOfRecoveryDoesNotCancelADrain() {
+    NodeMode mode = new NodeMode(_ -> {}, _ -> {}, () -> false);
+    mode.enter(Mode.DRAINING);
+    mode.enter(Mode.NORMAL);
+    assertEquals(Mode.DRAINING, mode.current());
+  }
+
+  @Test
   void aNodeWhoseOnlyCatalogReplicaIsDamagedDoesNotReportThatItServes() throws IOException {
     LoneNode lone = LoneNode.started();
     lone.node.registry().rebuild(lone.node.shards().first(), PartitionId.CATALOG);

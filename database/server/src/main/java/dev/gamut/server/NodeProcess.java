@@ -43,7 +43,6 @@ final class NodeProcess {
   private static final int RESTARTS_MAX = 5;
 
   private static final long RESIGNATION_NANOS_MAX = 2_000_000_000L;
-  private static final long POLL_NANOS = 5_000_000L;
   private static final Duration GATEWAY_DRAIN_MAX = Duration.ofSeconds(20);
 
   /// A start that takes longer, such as a long journal replay, answers health checks meanwhile.
@@ -292,7 +291,7 @@ final class NodeProcess {
       while (running != null
           && running.resign()
           && System.nanoTime() - begun < RESIGNATION_NANOS_MAX) {
-        LockSupport.parkNanos(POLL_NANOS);
+        LockSupport.parkNanos(RequestDrain.POLL_NANOS);
       }
     } catch (IOException e) {
       LOG.warn(LogLine.of("resign-failed", "reason", e.getMessage()));

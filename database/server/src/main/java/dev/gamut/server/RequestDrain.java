@@ -1,13 +1,20 @@
 package dev.gamut.server;
 
+import dev.gamut.base.Defect;
+import dev.gamut.base.LogLine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The last step before a node closes: it rejects new requests, and waits a bounded time for those
 /// in flight and for the replication of acknowledged `async` writes.
 public final class RequestDrain {
-  private static final long POLL_NANOS = 5_000_000L;
+  /// How often a shutdown checks a condition that it waits for.
+  static final long POLL_NANOS = 5_000_000L;
+
+  private static final Logger LOG = LoggerFactory.getLogger(RequestDrain.class);
   private static final Duration REQUESTS_MAX = Duration.ofSeconds(5);
 
   /// Clients of earlier releases do not close their connections when asked to.
@@ -31,10 +38,18 @@ public final class RequestDrain {
     long begun = System.nanoTime();
     for (long waited = 0; waited < REQUESTS_MAX.toNanos(); waited = System.nanoTime() - begun) {
       boolean awaitsClients = node.hasClients() && waited < clientsMax.toNanos();
-      if (!awaitsClients && !node.hasRequestsInFlight()) {
+      // In this order, because a request in flight can become a write at risk.
+      if (!awaitsClients && !node.hasRequestsInFlight() && !awaitsReplication(node)) {
         return;
       }
       LockSupport.parkNanos(POLL_NANOS);
     }
+    if (node.hasWritesAtRisk()) {
+      LOG.warn(LogLine.of("replication-timeout", "node", node.config().nodeId()));
+    }
+  }
+
+  private static boolean awaitsReplication(ServerNode node) throws IOException {
+    return node.hasWritesAtRisk() && !Defect.STOP_BEFORE_REPLICATION.isPlanted();
   }
 }

@@ -46,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -398,12 +399,17 @@ public final class ServerNode implements AutoCloseable {
 
   /// One attempt to let other nodes lead what this one does; whether it leads something still.
   boolean resign() throws IOException {
-    boolean leads = false;
+    return askEachLoop(node::resignLeadership);
+  }
+
+  /// Runs `question` on every loop with that loop's index, and returns whether any answer is true.
+  private boolean askEachLoop(IntPredicate question) throws IOException {
+    boolean isAny = false;
     for (int i = 0; i < world.loops().size(); i++) {
       int loop = i;
-      leads |= ask(world.loops().get(i), () -> node.resignLeadership(loop));
+      isAny |= ask(world.loops().get(i), () -> question.test(loop));
     }
-    return leads;
+    return isAny;
   }
 
   boolean hasReachedPeer() {
@@ -450,12 +456,12 @@ public final class ServerNode implements AutoCloseable {
 
   /// See [Node#hasRequestsInFlight].
   boolean hasRequestsInFlight() throws IOException {
-    boolean hasAny = false;
-    for (int i = 0; i < world.loops().size(); i++) {
-      int loop = i;
-      hasAny |= ask(world.loops().get(i), () -> node.hasRequestsInFlight(loop));
-    }
-    return hasAny;
+    return askEachLoop(node::hasRequestsInFlight);
+  }
+
+  /// See [Node#hasWritesAtRisk].
+  boolean hasWritesAtRisk() throws IOException {
+    return askEachLoop(node::hasWritesAtRisk);
   }
 
   /// Completes when every event loop has run a task.

@@ -39,6 +39,7 @@ final class SeededNodes implements AutoCloseable {
   private final List<Integer> ports = new ArrayList<>();
   private final Map<Integer, Running> running = new TreeMap<>();
   private final Map<Integer, String> listenHosts = new ConcurrentHashMap<>();
+  private final Map<Integer, SiteLinks> links = new TreeMap<>();
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
 
   private record Running(NodeRunner runner, Thread starter) {}
@@ -66,6 +67,29 @@ final class SeededNodes implements AutoCloseable {
     return folder.resolve("data" + index);
   }
 
+  /// Makes [#isolate] possible; call it before the nodes start.
+  void simulateLinks() {
+    Map<String, String> sites = new TreeMap<>();
+    for (int i = 0; i < COUNT; i++) {
+      sites.put(address(i), address(i));
+    }
+    for (int i = 0; i < COUNT; i++) {
+      links.put(i, new SiteLinks(address(i), sites));
+    }
+  }
+
+  /// Drops all messages between one node and the others. Clients still reach every node.
+  void isolate(int index) {
+    SiteLinks.Condition cut = new SiteLinks.Condition(0, true);
+    Map<String, SiteLinks.Condition> toAll = new TreeMap<>();
+    links.keySet().forEach(other -> toAll.put(address(other), cut));
+    links.forEach((node, own) -> own.become(node == index ? toAll : Map.of(address(index), cut)));
+  }
+
+  void heal() {
+    links.values().forEach(own -> own.become(Map.of()));
+  }
+
   /// Starts a node in the background, with the first three as seeds unless it is a single node.
   void start(int index, Map<Setting, String> more) throws ConfigException {
     Map<Setting, String> flags = new EnumMap<>(Setting.class);
@@ -83,7 +107,7 @@ final class SeededNodes implements AutoCloseable {
     NodeRunner runner =
         new NodeRunner(
             NodeOptions.of(flags, Map.of()),
-            SiteLinks.NONE,
+            links.getOrDefault(index, SiteLinks.NONE),
             (_, cause) -> failures.add(cause),
             failures::add);
     running.put(index, new Running(runner, Thread.ofPlatform().start(() -> run(index, runner))));

@@ -21,6 +21,8 @@ import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.segment.JournalConfig;
 import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +133,8 @@ final class EmbeddedNode {
     }
   }
 
-  void stop() {
+  /// Ends the node's own work and its requests. It still replicates for the other nodes.
+  private void drain() {
     BackupScheduler scheduler = backups;
     backups = null;
     if (scheduler != null) {
@@ -148,10 +151,37 @@ final class EmbeddedNode {
       door = null;
     }
     ServerNode running = node;
+    if (running != null && brokenBy == null) {
+      try {
+        RequestDrain.run(running);
+      } catch (IOException e) {
+        LOG.warn("the embedded {} did not drain: {}", this, e.getMessage());
+      }
+    }
+  }
+
+  /// Stops the nodes on another thread, so that an interrupt of the caller cannot skip a step. The
+  /// caller keeps its interrupt status.
+  static void stop(List<EmbeddedNode> nodes) {
+    Thread.Builder threads = Thread.ofPlatform().name("gamut-embedded-stop");
+    CompletableFuture.runAsync(() -> drainAndClose(nodes), threads::start).join();
+  }
+
+  /// Drains all the nodes before it closes any, because a leader needs its followers to commit.
+  private static void drainAndClose(List<EmbeddedNode> nodes) {
+    try {
+      nodes.forEach(EmbeddedNode::drain);
+    } finally {
+      nodes.forEach(EmbeddedNode::close);
+    }
+  }
+
+  private void close() {
+    ServerNode running = node;
     node = null;
     if (running != null) {
-      try (running) {
-        RequestDrain.run(running);
+      try {
+        running.close();
       } catch (IOException e) {
         LOG.warn("the embedded {} did not stop cleanly: {}", this, e.getMessage());
       }

@@ -94,7 +94,7 @@ final class EmbeddedNodes implements EmbeddedCluster {
         node.awaitServing();
       }
     } catch (IOException | RuntimeException e) {
-      nodes.forEach(EmbeddedNode::stop);
+      EmbeddedNode.stop(nodes);
       throw e;
     }
     if (directory != null && before == null) {
@@ -200,7 +200,7 @@ final class EmbeddedNodes implements EmbeddedCluster {
 
   @Override
   public synchronized void stop(int node) {
-    node(node).stop();
+    EmbeddedNode.stop(List.of(node(node)));
   }
 
   @Override
@@ -251,6 +251,6 @@ final class EmbeddedNodes implements EmbeddedCluster {
     }
     closed = true;
     client.close();
-    nodes.forEach(EmbeddedNode::stop);
+    EmbeddedNode.stop(nodes);
   }
 }

@@ -7,6 +7,7 @@ import dev.gamut.server.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +23,7 @@ final class UnservedNodeTest {
             folder.clusterId(), folder.members().getFirst().id(), folder.members(), data, 1, 128);
     EmbeddedNode node = EmbeddedNode.onDisk(config, false);
     node.start();
-    node.stop();
+    EmbeddedNode.stop(List.of(node));
     assertTrue(Files.exists(data.resolve("identity")));
     assertFalse(Files.exists(data.resolve("members")));
   }

@@ -99,7 +99,7 @@ public interface Replica {
     return false;
   }
 
-  /// Returns whether this replica leads and has acknowledged writes that a failover could lose.
+  /// Returns whether this replica has acknowledged writes that are not yet known to be committed.
   default boolean hasWritesAtRisk() {
     return false;
   }

@@ -68,6 +68,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   /// The last write that was acknowledged before it was committed.
   private long acknowledgedIndex;
 
+  private long acknowledgedTerm;
+
   /// The last write for whose sync somebody waits.
   private @Nullable PendingWrite awaited;
 
@@ -172,7 +174,9 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
           write(call);
       case Operation.Get _ when isEventual(call) -> log.handle(call);
       case Operation.Read _
-          when hasWritesAtRisk() && !Defect.READ_BEFORE_ACKNOWLEDGED.isPlanted() -> {
+          when view.leadingTerm() == acknowledgedTerm
+              && machine.writtenIndex() < acknowledgedIndex
+              && !Defect.READ_BEFORE_ACKNOWLEDGED.isPlanted() -> {
         reads.add(new WaitingRead(acknowledgedIndex, call));
         view.announceRead();
       }
@@ -180,9 +184,11 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
+  /// Stepping down does not end the risk. An entry of a later term does: once it is applied, each
+  /// earlier write is either committed or discarded.
   @Override
   public boolean hasWritesAtRisk() {
-    return view.leadingTerm() != 0 && machine.writtenIndex() < acknowledgedIndex;
+    return machine.isInTerm(acknowledgedTerm) && machine.writtenIndex() < acknowledgedIndex;
   }
 
   @Override
@@ -248,6 +254,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
       PendingWrite write = undurable.remove();
       if (write.term == view.leadingTerm() && !write.isAnswered()) {
         acknowledgedIndex = write.index;
+        acknowledgedTerm = write.term;
         reportAcknowledgment(write);
         Version version = new Version(write.time, new Dot(descriptor().origin(), write.index));
         write.answerNow(new Result.Written(new Outcome.Applied(version)), receipt(write, version));
@@ -330,7 +337,6 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
 
   /// Another one leads, perhaps, and this one does not hear how far the others are.
   private void endLeading() {
-    acknowledgedIndex = 0;
     awaited = null;
     undurable.clear();
     while (!heldBack.isEmpty()) {

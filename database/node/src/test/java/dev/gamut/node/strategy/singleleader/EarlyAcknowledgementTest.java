@@ -116,6 +116,19 @@ final class EarlyAcknowledgementTest {
   }
 
   @Test
+  void aWriteStaysAtRiskAfterAStepDownUntilALaterTermDecidesIt() {
+    lead();
+    assertTrue(isApplied(write(id(9, 1))));
+    assertTrue(isApplied(write(id(9, 2))));
+    log.stepDown();
+    replica.runMaintenance();
+    assertTrue(replica.hasWritesAtRisk());
+    log.follow();
+    log.apply();
+    assertFalse(replica.hasWritesAtRisk());
+  }
+
+  @Test
   void beyondWhatIsRememberedOfAClientWritesAreRefusedAtOnce() {
     lead();
     for (int sequence = 1; sequence <= UNFINISHED_MAX; sequence++) {

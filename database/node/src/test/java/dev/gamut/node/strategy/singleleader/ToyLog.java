@@ -37,6 +37,7 @@ final class ToyLog implements Replica {
   private final List<PendingWrite> arrived = new ArrayList<>();
   private final List<Appended> unapplied = new ArrayList<>();
   private long term;
+  private boolean isLeading;
   private long index;
   private long lastNoteIndex;
   private HybridTime time = HybridTime.ZERO;
@@ -59,7 +60,7 @@ final class ToyLog implements Replica {
     return new SingleLeaderReplica.LogView() {
       @Override
       public long leadingTerm() {
-        return term;
+        return isLeading ? term : 0;
       }
 
       @Override
@@ -87,7 +88,20 @@ final class ToyLog implements Replica {
   /// This replica leads, again perhaps, with all that is in its log.
   void lead() {
     term++;
+    isLeading = true;
     append(Bytes.EMPTY, null);
+  }
+
+  void stepDown() {
+    isLeading = false;
+  }
+
+  /// Another leader replaces the entries that are not applied with the first entry of its term.
+  void follow() {
+    index -= unapplied.size();
+    unapplied.clear();
+    lead();
+    stepDown();
   }
 
   /// A former leader tells what it had.
