@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Any other failure halts the process, and so does a store that keeps failing. The HTTP port opens
 /// after the Redis port because it reports whether the node is serving. Starts and stops never
-/// overlap: a stop during a start returns immediately, because interrupting a start loses nothing.
+/// overlap: a stop during recovery returns immediately, because interrupting it loses nothing.
 final class NodeProcess {
   private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
   private static final int RESTARTS_MAX = 5;
@@ -173,11 +173,11 @@ final class NodeProcess {
     }
   }
 
-  /// Ends the node in order, unless it is being started at the moment: that may take long, and
-  /// nothing is lost when it is cut short.
+  /// Ends the node in order, unless it is recovering or restarting: that may take long, and it
+  /// accepts no requests meanwhile. A node that is only opening its gateways already accepts them.
   void stop() {
     if (!changing.tryLock()) {
-      if (!isLeaving) {
+      if (!isLeaving && (node == null || restarting.get())) {
         return;
       }
       changing.lock();

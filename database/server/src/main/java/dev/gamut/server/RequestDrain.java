@@ -44,8 +44,12 @@ public final class RequestDrain {
       }
       LockSupport.parkNanos(POLL_NANOS);
     }
+  }
+
+  /// Call this once the replicas are closed, when no write can be acknowledged or committed.
+  static void warnOfWritesAtRisk(ServerNode node) throws IOException {
     if (node.hasWritesAtRisk()) {
-      LOG.warn(LogLine.of("replication-timeout", "node", node.config().nodeId()));
+      LOG.warn(LogLine.of("writes-unreplicated", "node", node.config().nodeId()));
     }
   }
 

@@ -480,6 +480,7 @@ public final class ServerNode implements AutoCloseable {
     for (int i = 0; i < stores.size(); i++) {
       ask(world.loops().get(i), done(stores.get(i)::close));
     }
+    RequestDrain.warnOfWritesAtRisk(this);
     world.close();
     recovered.journal().close();
   }

@@ -74,7 +74,7 @@ final class AsyncWriteShutdownTest {
       int leader = writeOnIsolatedLeader(nodes).leader();
       nodes.stop(leader);
       assertEquals(
-          List.of("WARN replication-timeout node=" + nodes.identity(leader).nodeId()),
+          List.of("WARN writes-unreplicated node=" + nodes.identity(leader).nodeId()),
           lines.list.stream().map(line -> line.getLevel() + " " + line.getMessage()).toList());
     } finally {
       logger.detachAppender(lines);

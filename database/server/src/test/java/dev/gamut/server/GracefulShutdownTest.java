@@ -130,6 +130,28 @@ final class GracefulShutdownTest {
     }
   }
 
+  /// The Redis port opens after the native port and before the HTTP port.
+  @Test
+  void aNodeThatIsStillOpeningItsGatewaysStopsInOrder() throws IOException {
+    try (SeededNodes nodes = new SeededNodes(folder)) {
+      nodes.start(0, SINGLE);
+      while (!isOpen(nodes.redisPort(0))) {
+        assertFalse(Thread.currentThread().isInterrupted(), "the test has timed out");
+        LockSupport.parkNanos(100_000);
+      }
+      nodes.terminate(0);
+      assertFalse(isOpen(nodes.redisPort(0)), "the stop has returned while the node runs");
+    }
+  }
+
+  private static boolean isOpen(int port) {
+    try (Socket _ = send(port, "")) {
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
   @Test
   void readinessFailsDuringTheDelayWhileRequestsAreServed() throws Exception {
     try (SeededNodes nodes =

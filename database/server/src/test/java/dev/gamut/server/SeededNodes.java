@@ -160,6 +160,11 @@ final class SeededNodes implements AutoCloseable {
     node.runner().stop();
   }
 
+  /// Stops a node as SIGTERM does, without waiting for its start to finish.
+  void terminate(int index) {
+    Objects.requireNonNull(running.get(index)).runner().stop();
+  }
+
   /// Stops a node and gives it an empty data directory.
   void wipe(int index) throws IOException {
     stop(index);

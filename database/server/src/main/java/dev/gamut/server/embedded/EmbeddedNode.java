@@ -133,8 +133,8 @@ final class EmbeddedNode {
     }
   }
 
-  /// Ends the node's own work and its requests. It still replicates for the other nodes.
-  private void drain() {
+  /// Ends the node's jobs and its gateway, which send requests to all nodes.
+  private void closeServices() {
     BackupScheduler scheduler = backups;
     backups = null;
     if (scheduler != null) {
@@ -150,6 +150,10 @@ final class EmbeddedNode {
       openDoor.close();
       door = null;
     }
+  }
+
+  /// Ends the node's requests. It still replicates for the other nodes.
+  private void drain() {
     ServerNode running = node;
     if (running != null && brokenBy == null) {
       try {
@@ -170,6 +174,7 @@ final class EmbeddedNode {
   /// Drains all the nodes before it closes any, because a leader needs its followers to commit.
   private static void drainAndClose(List<EmbeddedNode> nodes) {
     try {
+      nodes.forEach(EmbeddedNode::closeServices);
       nodes.forEach(EmbeddedNode::drain);
     } finally {
       nodes.forEach(EmbeddedNode::close);
