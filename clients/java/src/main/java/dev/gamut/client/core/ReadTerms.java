@@ -92,4 +92,9 @@ public record ReadTerms(
   public static ReadTerms within(long timeoutNanos) {
     return new ReadTerms(Level.OF_TABLE, false, 0, timeoutNanos);
   }
+
+  /// Returns whether the read can be served at level `session`.
+  public boolean includesSessionLevel() {
+    return level.rungs().stream().anyMatch(rung -> rung.kind() == Level.Kind.SESSION);
+  }
 }

@@ -2,9 +2,7 @@ package dev.gamut.client.core.call;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
-import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.channel.ChannelConfig;
 import dev.gamut.channel.ChannelStatus;
@@ -29,7 +27,6 @@ import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.lock.LocksTable;
@@ -414,7 +411,7 @@ public final class ClientCore {
   /// Whether a call can go by a catalog that may be old.
   private static boolean suffices(CatalogView view, Call call, @Nullable TableView table) {
     SessionView session = call instanceof Call.ItemRead read ? read.terms().session() : null;
-    if (session != null && hasSeenLater(session, view, table)) {
+    if (session != null && view.mayBeOutdatedFor(session, table)) {
       return false;
     }
     return switch (call) {
@@ -432,19 +429,6 @@ public final class ClientCore {
       case Call.ReadChanges unused -> table != null && table.table().spec().changesMillis() != 0;
       default -> (table != null || tableOf(call) == null) && !ItemCalls.isTooLarge(call, view);
     };
-  }
-
-  /// Whether a session has seen what the table became later: a copy may have taken its place.
-  private static boolean hasSeenLater(
-      SessionView session, CatalogView view, @Nullable TableView table) {
-    if (Defect.READ_BY_OLD_CATALOG.isPlanted()) {
-      return false;
-    }
-    Table copy = table == null ? null : view.catalog().copyOf(table.table());
-    PartitionId latest = session.latest();
-    return latest.value() >= view.catalog().counters().partition()
-        || (copy != null
-            && copy.partitions().stream().anyMatch(each -> each.id().compareTo(latest) <= 0));
   }
 
   /// The table that must be there for a call; null for none.

@@ -151,6 +151,25 @@ final class GlobalQuery extends TimedTask {
       readState();
       return;
     }
+    CatalogView view = dispatcher.catalog().view();
+    if (view == null || !terms.includesSessionLevel() || !view.mayBeOutdatedFor(session, table)) {
+      startInSession(session);
+      return;
+    }
+    // A cutover does not block the old index, but the table's leader rejects a get of any key.
+    ReadTerms probe = terms.with(terms.level(), within(Level.OF_TABLE).timeoutNanos());
+    askTable(
+        new Call.Get(table.table().name(), Key.of(index.name()), probe),
+        reply -> {
+          if (reply instanceof Reply.Read) {
+            startInSession(session);
+          } else {
+            fail(reply);
+          }
+        });
+  }
+
+  private void startInSession(SessionView session) {
     try {
       askForNeed(session);
     } catch (MalformedException e) {

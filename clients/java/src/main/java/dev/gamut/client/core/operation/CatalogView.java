@@ -4,9 +4,11 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.channel.RequestChannels;
 import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.SessionView;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Key;
 import dev.gamut.model.Member;
@@ -15,6 +17,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.TableRestore;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.Submitted;
@@ -39,6 +42,10 @@ public final class CatalogView {
   private final Map<NodeId, RequestChannel> nodes = new LinkedHashMap<>();
   private final Map<String, TableView> tables = new HashMap<>();
   private final Map<TableId, Long> generations = new HashMap<>();
+
+  /// By table name, the target of its migration or the staged table of its restore.
+  private final Map<String, Table> successors = new HashMap<>();
+
   private final Route catalogRoute;
 
   /// A table with the routes to its partitions, in their order.
@@ -80,6 +87,13 @@ public final class CatalogView {
       Table shown = catalog.withGlobalIndexes(table);
       tables.put(table.name(), new TableView(shown, routes(table, members, older)));
       generations.put(table.id(), NameGeneration.of(table.spec()));
+      Table copy = catalog.copyOf(table);
+      if (copy != null) {
+        successors.put(table.name(), copy);
+      }
+      if (TableRestore.isStaged(table.spec())) {
+        successors.putIfAbsent(TableRestore.target(table.spec()), table);
+      }
     }
     catalogRoute = new Route(null, members, members, new Route.Nearness(near, false));
     if (older != null) {
@@ -124,6 +138,18 @@ public final class CatalogView {
   @Nullable
   public TableView table(String name) {
     return tables.get(name);
+  }
+
+  /// Returns whether a session may have used a table that has replaced `table` in a later catalog.
+  public boolean mayBeOutdatedFor(SessionView session, @Nullable TableView table) {
+    if (Defect.READ_BY_OLD_CATALOG.isPlanted()) {
+      return false;
+    }
+    Table copy = table == null ? null : successors.get(table.table().name());
+    PartitionId latest = session.latest();
+    return latest.value() >= catalog.counters().partition()
+        || (copy != null
+            && copy.partitions().stream().anyMatch(each -> each.id().compareTo(latest) <= 0));
   }
 
   /// The way of an operation; null when a table of it is gone, or the index that it asks, even if

@@ -1,11 +1,17 @@
 package dev.gamut.client.core.operation;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
+import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.channel.ChannelRequest;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.client.core.SessionView;
+import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
+import dev.gamut.model.Receipt;
+import dev.gamut.model.SessionMark;
+import dev.gamut.model.SessionNeed;
 import dev.gamut.model.TableId;
 import dev.gamut.wire.Attempts;
 import dev.gamut.wire.Envelope;
@@ -28,6 +34,9 @@ final class OperationAttempt extends ChannelRequest {
 
   /// Whether the node is asked to pass it on to one that can carry it out.
   final boolean passOn;
+
+  /// Whether the request omits a mark that its session has; see [#need].
+  private boolean omitsMark;
 
   OperationAttempt(
       PendingOperation pending, RequestChannel peer, @Nullable Route route, boolean passOn) {
@@ -90,13 +99,61 @@ final class OperationAttempt extends ChannelRequest {
         pending.operationId(this),
         pending.use().code(),
         pending.terms.level(),
-        session == null ? Bytes.EMPTY : session.needOf(partition),
+        session == null ? Bytes.EMPTY : need(session, partition),
         partition,
         route == null ? 0 : route.epoch(),
         pending.terms.receiptWanted() || (session != null && session.wantsReceipts()),
         pending.terms.quorum(),
         new Attempts(pending.ageNanos(nowNanos), pending.transitNanos(nowNanos), isOfSite()),
         passOn);
+  }
+
+  /// Returns the session state to send. If the table may have been replaced, a follower that has
+  /// missed the cutover satisfies the session's mark but lacks its later writes. The partition is
+  /// then sent as untracked, so that only the leader serves a `session` read.
+  private Bytes need(SessionView session, PartitionId partition) {
+    Bytes need = session.needOf(partition);
+    if (need.isEmpty() || !mayReadReplacedTable(session)) {
+      return need;
+    }
+    try {
+      SessionNeed tracked = SessionNeed.decode(need);
+      omitsMark = tracked.mark() != null;
+      return new SessionNeed(tracked.stamp(), null).encode();
+    } catch (MalformedException e) {
+      throw new IllegalStateException("a session cannot decode its own state", e);
+    }
+  }
+
+  /// A cutover locks every replica of a leaderless table, so none of them misses it.
+  private boolean mayReadReplacedTable(SessionView session) {
+    PendingOperation.Where where = pending.where;
+    CatalogView view = pending.dispatcher.catalog().view();
+    if (where == null
+        || view == null
+        || route == null
+        || route.isLeaderless()
+        || !pending.terms.includesSessionLevel()) {
+      return false;
+    }
+    CatalogView.TableView table = view.table(where.table());
+    return table == null
+        || !table.table().id().equals(where.id())
+        || view.mayBeOutdatedFor(session, table);
+  }
+
+  /// Returns the receipt as the session must record it. A node returns no mark if the read of an
+  /// untracked partition fell back to a weaker level, but this session does track the partition.
+  Receipt forSession(Receipt receipt) {
+    PartitionDescriptor partition = route == null || !omitsMark ? null : route.descriptor();
+    if (partition == null || !receipt.seen().isEmpty()) {
+      return receipt;
+    }
+    // A read from disk can return a write that was applied after the receipt's position.
+    Dot read = receipt.version().dot();
+    long written = read.origin() == partition.origin() ? read.sequence() : 0;
+    return receipt.seeing(
+        SessionMark.of(partition.origin(), Math.max(receipt.position(), written)));
   }
 
   /// Whether this attempt and all before it went to the client's site alone. A node that passes it

@@ -81,7 +81,7 @@ final class RetryHandler {
     SessionView session = pending.terms.session();
     Receipt receipt = answer.receipt();
     if (session != null && receipt != null) {
-      session.saw(receipt);
+      session.saw(attempt.forSession(receipt));
     }
     boolean isForCaller = pending.terms.receiptWanted() || receipt == null;
     dispatcher.finish(
