@@ -30,8 +30,8 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  source <(gamut completion bash)",
-      "  source <(gamut completion zsh)          after compinit",
-      "  gamut completion bash > gamut.bash      sourcing this file is faster",
+      "  source <(gamut completion zsh)  # after compinit",
+      "  gamut completion bash > gamut.bash  # sourcing this file is faster",
       "",
       "Exit codes: 0 success; 2 unsupported shell."
     })

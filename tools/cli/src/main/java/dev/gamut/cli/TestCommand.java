@@ -26,13 +26,13 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Examples:",
-      "  ./gamut test                                       the first tier",
-      "  ./gamut test --full                                everything",
-      "  ./gamut test --part static,console                 parts of the full tier",
-      "  ./gamut test -pl :gamut-protocol -am               a module and its dependencies",
-      "  ./gamut test -pl :gamut-protocol -am -Dtest=Raft*  selected classes of any tier",
-      "  ./gamut test -Dformat.goal=apply                   also format the sources",
-      "  ./gamut test --output json                         print the totals as JSON",
+      "  ./gamut test  # the first tier",
+      "  ./gamut test --full  # everything",
+      "  ./gamut test --part static,console  # parts of the full tier",
+      "  ./gamut test -pl :gamut-protocol -am  # a module and its dependencies",
+      "  ./gamut test -pl :gamut-protocol -am -Dtest='Raft*'  # selected classes of any tier",
+      "  ./gamut test -Dformat.goal=apply  # also format the sources",
+      "  ./gamut test --output json  # print the totals as JSON",
       "",
       "Exit codes: 0 all tests passed; 1 a test or check failed; 2 invalid option; 4 the JDK or"
           + " Maven is missing."

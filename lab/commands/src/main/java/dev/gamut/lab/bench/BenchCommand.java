@@ -56,7 +56,7 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  gamut bench cities --clients 64 --seconds 20 --mix put=50,get=50",
       "  gamut bench cities --mix get=100 --output json",
-      "  gamut bench carts --seconds 30 --timeline    while it runs, try: gamut kill n2",
+      "  gamut bench carts --seconds 30 --timeline  # while it runs, try: gamut kill n2",
       "  gamut bench peers --against etcd --clients 64 --seconds 15",
       "  gamut bench peers --against cassandra",
       "  gamut bench check --against porcupine",

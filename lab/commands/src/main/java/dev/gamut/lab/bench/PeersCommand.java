@@ -67,15 +67,15 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut bench peers                          64 clients: puts, linearizable gets, locks",
+      "  gamut bench peers  # 64 clients: puts, linearizable gets, locks",
       "  gamut bench peers --against etcd --clients 64 --seconds 15",
       "  gamut bench peers --against cassandra --work put,get,get-one",
       "  gamut bench peers --against postgres --work put",
-      "  gamut bench peers --work lock              locks with leases, against etcd's lock"
+      "  gamut bench peers --work lock  # locks with leases, against etcd's lock"
           + " service",
       "  gamut bench peers --against postgres --work put,change,transaction,transaction-across",
       "  gamut bench peers --api java,grpc,http",
-      "  gamut bench peers --work put,get --rate 2000    latency at a fixed rate",
+      "  gamut bench peers --work put,get --rate 2000  # latency at a fixed rate",
       "  gamut bench peers --against baseline --work put --table change-feed",
       "  gamut bench peers --against baseline --work get --keys 10000000 --memory 768",
       "  gamut bench peers --clients 1 --work put --output json > peers.json",

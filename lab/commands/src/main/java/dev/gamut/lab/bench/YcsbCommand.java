@@ -52,8 +52,8 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  gamut ycsb",
-      "  gamut ycsb --records 4000000             data five times the memory of a node",
-      "  gamut ycsb --workloads a,c --rate 1000   latency at a fixed rate",
+      "  gamut ycsb --records 4000000  # data five times the memory of a node",
+      "  gamut ycsb --workloads a,c --rate 1000  # latency at a fixed rate",
       "  gamut ycsb --only gamut --property requestdistribution=uniform",
       "",
       "Exit codes: 0 success; 1 some operations failed; 2 an option is out of range; 4 YCSB or"

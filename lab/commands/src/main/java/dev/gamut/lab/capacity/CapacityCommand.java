@@ -60,8 +60,8 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  gamut capacity stock",
       "  gamut capacity carts --mix put=10,get=90 --value-size 1000",
-      "  gamut capacity stock --svg capacity.svg      also write a chart",
-      "  gamut capacity stock --server db1:7400       from another machine",
+      "  gamut capacity stock --svg capacity.svg  # also write a chart",
+      "  gamut capacity stock --server db1:7400  # from another machine",
       "",
       "Exit codes: 0 success; 1 the table was not found or cannot sustain the lowest load, or"
           + " temporary items remain; 2 usage; 4 no node responded."

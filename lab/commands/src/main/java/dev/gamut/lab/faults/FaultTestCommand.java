@@ -48,7 +48,7 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut fault-test                  one round",
+      "  gamut fault-test  # one round",
       "  gamut fault-test --minutes 120 --secure --data-size 640",
       "  gamut fault-test --seed 7 --actions kill,convert-bank",
       "",

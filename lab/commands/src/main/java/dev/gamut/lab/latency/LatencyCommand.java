@@ -55,8 +55,8 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  gamut latency",
-      "  gamut latency carts                 the consistency levels of one table",
-      "  gamut latency --svg latency.svg     also write a chart",
+      "  gamut latency carts  # the consistency levels of one table",
+      "  gamut latency --svg latency.svg  # also write a chart",
       "  gamut latency --output json",
       "",
       "Exit codes: 0 success; 1 table not found; 2 usage; 4 the specified cluster or table"

@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  gamut lab",
-      "  gamut lab --data lab --port 9000      keep the shop's data for the next run",
+      "  gamut lab --data lab --port 9000  # keep the shop's data for the next run",
       "",
       "Exit codes: 0 stopped; 1 the directory contains another cluster; 2 usage error; 4 a port"
           + " is in use, or the nodes did not start."

@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut simulate fallacies                       all eight, in about 15 seconds",
+      "  gamut simulate fallacies  # all eight, in about 15 seconds",
       "  gamut simulate fallacies --only bandwidth",
       "  gamut simulate fallacies --only 5 --seed 7",
       "",

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut simulate split                           100,000 writes; takes about two"
+      "  gamut simulate split  # 100,000 writes; takes about two"
           + " minutes",
       "  gamut simulate split --writes 5000 --seconds 60",
       "",

@@ -49,10 +49,10 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut simulate overload                        takes about a minute",
-      "  gamut simulate overload --svg overload.svg     also write a chart of both runs",
+      "  gamut simulate overload  # takes about a minute",
+      "  gamut simulate overload --svg overload.svg  # also write a chart of both runs",
       "  gamut simulate overload --times 2 --seconds 20",
-      "  gamut simulate overload --without budget       show the effect of the retry budget",
+      "  gamut simulate overload --without budget  # show the effect of the retry budget",
       "",
       "Exit codes: 0 the protected run met its targets; 1 it did not; 2 usage."
     })

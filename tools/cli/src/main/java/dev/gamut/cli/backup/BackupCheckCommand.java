@@ -47,10 +47,10 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut backup check /backups/gamut            the newest backup",
+      "  gamut backup check /backups/gamut  # the newest backup",
       "  gamut backup check /backups/gamut --all",
       "  gamut backup check /backups/gamut --trial",
-      "  gamut backup check /backups/gamut --trial --at now     the latest restore point",
+      "  gamut backup check /backups/gamut --trial --at now  # the latest restore point",
       "",
       "Exit codes: 0 intact and complete; 1 a file is damaged or missing; 4 intact, but the backup"
           + " could not read all tables when it was made, or the location cannot be read."

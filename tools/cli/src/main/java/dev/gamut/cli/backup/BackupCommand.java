@@ -54,8 +54,8 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Examples:",
-      "  gamut backup /backups/gamut                  all tables, flags and users",
-      "  gamut backup s3://bucket/gamut orders stock  one snapshot of two tables",
+      "  gamut backup /backups/gamut  # all tables, flags and users",
+      "  gamut backup s3://bucket/gamut orders stock  # one snapshot of two tables",
       "  gamut backup schedule set --to s3://bucket/gamut --every 24h --keep 30d --continuous",
       "  gamut backup list /backups/gamut",
       "  gamut backup check /backups/gamut",

@@ -201,9 +201,9 @@ public final class CertCommand implements Runnable {
         "Examples:",
         "  gamut cert renew",
         "  gamut cert renew --nodes n2,admin",
-        "  gamut cert renew --nodes n2=db9.internal       n2 has moved to another host",
-        "  gamut cert renew --nodes n1=db1.internal,admin   from authority/ca.key alone",
-        "  gamut cert renew --nodes node=db1,node=db2     one certificate for all nodes",
+        "  gamut cert renew --nodes n2=db9.internal  # n2 has moved to another host",
+        "  gamut cert renew --nodes n1=db1.internal,admin  # from authority/ca.key alone",
+        "  gamut cert renew --nodes node=db1,node=db2  # one certificate for all nodes",
         "  gamut cert renew --authority",
         "",
         "Exit codes: 0 renewed; 1 no certificates found, or some of their files are"

@@ -65,7 +65,7 @@ import picocli.CommandLine.Spec;
       "  gamut export cities cities.jsonl.gz",
       "  gamut export cities > cities.jsonl",
       "  gamut export cities | gamut import copy -",
-      "  gamut export carts carts.jsonl --level eventual      while a node is down",
+      "  gamut export carts carts.jsonl --level eventual  # while a node is down",
       "",
       "Exit codes: 0 all items were exported; 1 the table was not found, or the file exists; 4"
           + " the export is incomplete because of a timeout or skipped partitions."

@@ -37,8 +37,8 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  gamut down",
-      "  gamut down --wipe          also delete the data; prompts on a terminal",
-      "  gamut down --wipe --yes    skip the confirmation",
+      "  gamut down --wipe  # also delete the data; prompts on a terminal",
+      "  gamut down --wipe --yes  # skip the confirmation",
       "",
       "Exit codes: 0 all nodes are stopped; 1 the directory contains no cluster, or the"
           + " confirmation was declined."

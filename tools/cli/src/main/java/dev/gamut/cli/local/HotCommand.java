@@ -38,9 +38,9 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  gamut hot",
-      "  gamut hot orders               one table only",
+      "  gamut hot orders  # one table only",
       "  gamut hot --output json",
-      "  gamut status --slow            the slowest requests, and what they waited for",
+      "  gamut status --slow  # the slowest requests, and what they waited for",
       "",
       "Exit codes: 0 success; 1 table not found; 4 no node is serving."
     })

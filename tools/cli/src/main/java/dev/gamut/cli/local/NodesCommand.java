@@ -113,7 +113,7 @@ public abstract class NodesCommand implements Callable<Integer> {
         "",
         "Examples:",
         "  gamut restart n2",
-        "  gamut restart n1 n2 n3        the whole cluster, without downtime",
+        "  gamut restart n1 n2 n3  # the whole cluster, without downtime",
         "",
         "Exit codes: 0 the nodes are serving; 1 a node is not running or was not found; 4 a"
             + " node did not start, and the remaining nodes were not restarted."

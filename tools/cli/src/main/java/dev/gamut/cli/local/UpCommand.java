@@ -49,10 +49,10 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  gamut up",
       "  gamut up --nodes 5 --port 9000 --data scratch",
-      "  gamut up --nodes 5                                    add two nodes to a cluster"
+      "  gamut up --nodes 5  # add two nodes to a cluster"
           + " of three",
       "  gamut up --secure",
-      "  gamut up --sites eu,us --site-latency eu-us=80ms      six nodes, three in each site",
+      "  gamut up --sites eu,us --site-latency eu-us=80ms  # six nodes, three in each site",
       "",
       "Exit codes: 0 all nodes are serving; 1 the directory is not a cluster directory, or"
           + " its cluster has more nodes or --loops is not a multiple of its loops; 2 an option"

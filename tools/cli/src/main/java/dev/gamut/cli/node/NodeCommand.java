@@ -140,9 +140,9 @@ public final class NodeCommand implements Runnable {
         "",
         "Examples:",
         "  gamut node drain n2",
-        "  gamut node drain n2 --wait 0        start the drain without waiting",
-        "  gamut node drain n2 --lost          the node has lost its disk",
-        "  gamut node drain n2 --cancel        keep the node and move replicas back to it",
+        "  gamut node drain n2 --wait 0  # start the drain without waiting",
+        "  gamut node drain n2 --lost  # the node has lost its disk",
+        "  gamut node drain n2 --cancel  # keep the node and move replicas back to it",
         "",
         "Exit codes: 0 the node has no replicas left; 1 the drain was rejected, or the node"
             + " was not found; 2 usage; 3 the drain is still running, or it is unknown whether it"

@@ -41,12 +41,12 @@ import picocli.CommandLine.Parameters;
       "  gamut sql \"select country, count(*) from cities group by all order by 2 desc limit 10\"",
       "  gamut sql \"select name, sum(total) from orders join customers using (customer) group by"
           + " 1\"",
-      "  gamut sql \"describe orders\"                         the columns and their types",
+      "  gamut sql \"describe orders\"  # the columns and their types",
       "  gamut sql --backup /backups/gamut \"from stock where count = 0\"",
       "  gamut sql --backup s3://bucket/gamut --at '10 minutes ago' \"from orders\"",
-      "  gamut sql \"from orders\" --to orders.parquet         or .csv, .json",
+      "  gamut sql \"from orders\" --to orders.parquet  # or .csv, .json",
       "  gamut sql \"from orders\" --to orders.csv --spreadsheet",
-      "  gamut sql \"from orders join 'prices.csv' using (sku)\"    files are tables, too",
+      "  gamut sql \"from orders join 'prices.csv' using (sku)\"  # files are tables, too",
       "",
       "Exit codes: 0 success; 1 table not found or not readable by this user; 2 invalid query; 4"
           + " the result is incomplete because some data could not be read, or rounded because a"

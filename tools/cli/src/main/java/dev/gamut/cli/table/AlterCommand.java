@@ -87,7 +87,7 @@ import picocli.CommandLine.Spec;
       "  gamut table alter feed --when-overloaded 'scans=off, flag=feed-lite'",
       "  gamut table alter feed --when-overloaded none",
       "  gamut table alter feed --default-level 'bounded=2s | eventual'",
-      "  gamut table alter feed --default-level table      the strategy's default",
+      "  gamut table alter feed --default-level table  # the strategy's default",
       "",
       "Exit codes: 0 altered; 1 the table was not found, clients or existing values prevent the"
           + " change, or the table was altered concurrently; 2 invalid usage; 3 the outcome is"
