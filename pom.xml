@@ -762,6 +762,8 @@
             <configuration>
               <skip>${javadoc.skip}</skip>
               <doclint>none</doclint>
+              <!-- Use the class path: LuaJ is not a valid automatic module. -->
+              <legacyMode>true</legacyMode>
               <quiet>true</quiet>
               <notimestamp>true</notimestamp>
               <detectLinks>false</detectLinks>
