@@ -39,7 +39,7 @@ final class BackupCatCommand extends RepositoryCommand {
   private String table = "";
 
   @Option(
-      names = "--backup",
+      names = {"--backup-id", "--backup"},
       paramLabel = "ID",
       description =
           "The backup's ID, or a prefix of it. Default: the newest backup or restore point.")

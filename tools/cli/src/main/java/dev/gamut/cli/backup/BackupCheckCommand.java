@@ -57,7 +57,7 @@ import picocli.CommandLine.Option;
     })
 final class BackupCheckCommand extends RepositoryCommand {
   @Option(
-      names = "--backup",
+      names = {"--backup-id", "--backup"},
       paramLabel = "ID",
       description =
           "The backup's ID or a prefix of it, or the ID of a restore point."

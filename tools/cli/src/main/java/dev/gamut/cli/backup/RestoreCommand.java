@@ -92,7 +92,7 @@ public final class RestoreCommand extends DataCommand {
   private @Nullable String newName;
 
   @Option(
-      names = "--backup",
+      names = {"--backup-id", "--backup"},
       paramLabel = "ID",
       description =
           "The backup's ID or a prefix of it, or the ID of a restore point."

@@ -42,8 +42,8 @@ import picocli.CommandLine.Parameters;
       "  gamut sql \"select name, sum(total) from orders join customers using (customer) group by"
           + " 1\"",
       "  gamut sql \"describe orders\"  # the columns and their types",
-      "  gamut sql --backup /backups/gamut \"from stock where count = 0\"",
-      "  gamut sql --backup s3://bucket/gamut --at '10 minutes ago' \"from orders\"",
+      "  gamut sql --backup-location /backups/gamut \"from stock where count = 0\"",
+      "  gamut sql --backup-location s3://bucket/gamut --at '10 minutes ago' \"from orders\"",
       "  gamut sql \"from orders\" --to orders.parquet  # or .csv, .json",
       "  gamut sql \"from orders\" --to orders.csv --spreadsheet",
       "  gamut sql \"from orders join 'prices.csv' using (sku)\"  # files are tables, too",
@@ -66,16 +66,16 @@ public final class SqlCommand implements Callable<Integer> {
   private @Nullable String query;
 
   @Option(
-      names = "--backup",
+      names = {"--backup-location", "--backup"},
       paramLabel = "LOCATION",
       description =
           "Query the latest backup or restore point in this location instead of the cluster.")
   private @Nullable String backup;
 
   @Option(
-      names = "--id",
+      names = {"--backup-id", "--id"},
       paramLabel = "ID",
-      description = "With --backup: the backup's ID, or a prefix of it.")
+      description = "With --backup-location: the backup's ID, or a prefix of it.")
   private @Nullable String id;
 
   @Mixin private TimeOption at = new TimeOption();

@@ -148,7 +148,7 @@ public final class UserCommand implements Runnable {
         "  gamut user create shop --write carts --save shop-credentials",
         "  gamut user create jobs --write gamut.locks  # can use locks and leader election",
         "  gamut user create ops --admin '*'",
-        "  gamut user create nightly --backup  # can back up the cluster",
+        "  gamut user create nightly --backup-role  # can back up the cluster",
         "  gamut user create prometheus  # can read only status and metrics",
         "",
         "Exit codes: 0 created; 1 the user already exists; 2 usage; 3 the outcome is"
