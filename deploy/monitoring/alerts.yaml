@@ -116,12 +116,13 @@ groups:
       - alert: GamutBackupTooOld
         expr: |
           time() - max by (job, namespace, cluster, exported_cluster) (
-            (
-              gamut_last_backup_timestamp_seconds > 0
-              unless time() - gamut_last_backup_timestamp_seconds < 1.5 * gamut_backup_interval_seconds
-            )
+            (gamut_last_backup_timestamp_seconds > 0)
             * on (job, namespace, instance) group_left (cluster, exported_cluster) gamut_node_info
           ) > 36 * 3600
+          unless group by (job, namespace, cluster, exported_cluster) (
+            (time() - gamut_last_backup_timestamp_seconds < 1.5 * gamut_backup_interval_seconds)
+            * on (job, namespace, instance) group_left (cluster, exported_cluster) gamut_node_info
+          )
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -140,11 +141,21 @@ groups:
           summary: "Cluster {{ $labels.cluster }} has never had a complete backup."
           description: "Run `gamut backup schedule set`."
 
+      # A node with an outdated catalog neither raises nor hides this alert.
       - alert: GamutBackupFailing
         expr: |
-          min by (job, namespace, cluster, exported_cluster) (
+          max by (job, namespace, cluster, exported_cluster) (
             gamut_backup_failing
             * on (job, namespace, instance) group_left (cluster, exported_cluster) gamut_node_info
+            unless on (job, namespace, instance) (
+              gamut_catalog_version
+              * on (job, namespace, instance) group_left (cluster, exported_cluster) gamut_node_info
+              < on (job, namespace, cluster, exported_cluster) group_left
+              max by (job, namespace, cluster, exported_cluster) (
+                gamut_catalog_version
+                * on (job, namespace, instance) group_left (cluster, exported_cluster) gamut_node_info
+              )
+            )
           ) == 1
         for: 15m
         labels: {severity: warning}

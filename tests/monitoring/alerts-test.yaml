@@ -147,6 +147,12 @@ tests:
       - {series: 'gamut_node_info{job="gamut", instance="weekly", cluster="4"}', values: 1x460}
       - {series: 'gamut_last_backup_timestamp_seconds{job="gamut", instance="weekly"}', values: 60x460}
       - {series: 'gamut_backup_interval_seconds{job="gamut", instance="weekly"}', values: 604800x460}
+      - {series: 'gamut_node_info{job="gamut", instance="current", cluster="5"}', values: 1x460}
+      - {series: 'gamut_last_backup_timestamp_seconds{job="gamut", instance="current"}', values: 0+300x460}
+      - {series: 'gamut_backup_interval_seconds{job="gamut", instance="current"}', values: 3600x460}
+      - {series: 'gamut_node_info{job="gamut", instance="partitioned", cluster="5"}', values: 1x460}
+      - {series: 'gamut_last_backup_timestamp_seconds{job="gamut", instance="partitioned"}', values: 60x460}
+      - {series: 'gamut_backup_interval_seconds{job="gamut", instance="partitioned"}', values: 3600x460}
     promql_expr_test:
       - expr: count by (cluster) (ALERTS{alertname="GamutBackupTooOld", alertstate="firing"})
         eval_time: 35h
@@ -171,6 +177,13 @@ tests:
     input_series:
       - {series: 'gamut_node_info{job="gamut", instance="a", cluster="1"}', values: 1x40}
       - {series: 'gamut_backup_failing{job="gamut", instance="a"}', values: 0x10 1x30}
+      - {series: 'gamut_catalog_version{job="gamut", instance="a"}', values: 9x40}
+      - {series: 'gamut_node_info{job="gamut", instance="outdated-ok", cluster="1"}', values: 1x40}
+      - {series: 'gamut_backup_failing{job="gamut", instance="outdated-ok"}', values: 0x40}
+      - {series: 'gamut_catalog_version{job="gamut", instance="outdated-ok"}', values: 5x40}
+      - {series: 'gamut_node_info{job="gamut", instance="outdated-failing", cluster="1"}', values: 1x40}
+      - {series: 'gamut_backup_failing{job="gamut", instance="outdated-failing"}', values: 1x40}
+      - {series: 'gamut_catalog_version{job="gamut", instance="outdated-failing"}', values: 5x40}
     promql_expr_test:
       - expr: count by (cluster) (ALERTS{alertname="GamutBackupFailing", alertstate="firing"})
         eval_time: 20m
