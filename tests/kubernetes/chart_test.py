@@ -1,8 +1,10 @@
 """Tests of the rendered chart and the Compose file. See .ci/chart."""
 
 import base64
+import itertools
 import json
 import os
+import re
 import subprocess
 import tempfile
 import unittest
@@ -26,6 +28,8 @@ OPTIONAL = (
     "zones.required=true,hosts.required=true,persistence.storageClass=ssd,service.annotations.a=b,"
     "resources.limits.memory=1Ti"
 )
+# Python 3.13 and later verify certificates strictly.
+VERIFY = ["openssl", "verify", "-x509_strict", "-CAfile"]
 
 Json = dict[str, Any]
 
@@ -89,6 +93,32 @@ class ChartTest(unittest.TestCase):
         self.assertEqual({"a": "b"}, hook["metadata"]["annotations"])
         for template in (hook, pod(objects)):
             self.assertEqual("db", template["spec"]["serviceAccountName"])
+
+    def test_the_hook_can_run_wherever_the_nodes_can(self) -> None:
+        terms = "nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms"
+        objects = render(f"{terms}[0].matchExpressions[0].key=arch,resources.limits.cpu=2")
+        hook = pod(objects, "Job/db-gamut-scale-down")["spec"]
+        affinity = pod(objects)["spec"]["affinity"]["nodeAffinity"]
+        self.assertEqual({"nodeAffinity": affinity}, hook["affinity"])
+        limits = hook["containers"][0]["resources"]["limits"]
+        self.assertEqual({"cpu": 2, "memory": "512Mi"}, limits)
+        hook = pod(render("scaleDown.resources.limits.cpu=1"), "Job/db-gamut-scale-down")["spec"]
+        self.assertEqual({"limits": {"cpu": 1}}, hook["containers"][0]["resources"])
+
+    def test_the_ca_that_the_manual_creates_passes_strict_verification(self) -> None:
+        manual = (DEPLOY.parent / "docs/how-to/operate/kubernetes.md").read_text()
+        [create] = re.findall(r"openssl req .*", manual.replace("\\\n", ""))
+        issue = (
+            "openssl req -x509 -key new.key -subj /CN=node -CA new.crt -CAkey new.key -out tls.crt"
+            " -addext keyUsage=keyCertSign"
+        )
+        with tempfile.TemporaryDirectory() as directory:
+            run("sh", "-c", f'cd "$0" && {create} && {issue}', directory)
+            self.assertIn("OK", run(*VERIFY, f"{directory}/new.crt", f"{directory}/tls.crt"))
+
+    def test_generated_secrets_outlive_a_change_of_the_source(self) -> None:
+        metadata = render(TLS)["Secret/db-gamut-tls"]["metadata"]
+        self.assertEqual({"helm.sh/resource-policy": "keep"}, metadata["annotations"])
 
     def test_values_that_cannot_work_are_rejected(self) -> None:
         cases = {
@@ -191,7 +221,7 @@ class ChartTest(unittest.TestCase):
         with tempfile.TemporaryDirectory() as directory:
             for name, value in data.items():
                 Path(directory, name).write_bytes(base64.b64decode(value))
-            verify = ["openssl", "verify", "-CAfile", f"{directory}/ca.crt", "-verify_hostname"]
+            verify = [*VERIFY, f"{directory}/ca.crt", "-verify_hostname"]
             for host in (f"db-gamut-9.{DOMAIN}", "db-gamut.shop.svc", "localhost", "db.example"):
                 run(*verify, host, f"{directory}/tls.crt")
             with self.assertRaisesRegex(ValueError, "mismatch"):
@@ -261,6 +291,20 @@ class HookTest(unittest.TestCase):
         run_hook("replicas=3", "image.tag=next", SERVING, SERVING, BEHIND)
         run_hook("replicas=1", "replicas=1,image.tag=next", FULL)
         run_hook("replicas=3", "persistence.size=50Gi", FULL, SERVING, SERVING)
+
+    def test_a_change_of_the_certificate_source_must_be_confirmed(self) -> None:
+        sources = {"chart": TLS, "existingSecret": EXISTING, "certManager": CERT_MANAGER}
+        for old, new in itertools.permutations(sources, 2):
+            with self.subTest(old=old, new=new):
+                with self.assertRaisesRegex(ValueError, f"from {old} to {new}"):
+                    run_hook(sources[old], sources[new], *[SERVING] * 3)
+                run_hook(sources[old], f"{sources[new]},tls.previousSource={old}", *[SERVING] * 3)
+        run_hook(EXISTING, f"{EXISTING},tls.existingSecret=renewed", *[SERVING] * 3)
+
+    def test_a_job_that_runs_after_the_change_reports_the_missed_drain(self) -> None:
+        with self.assertRaisesRegex(ValueError, "db-gamut-3 was deleted before it was drained"):
+            run_hook("replicas=3", "replicas=3", *[SERVING] * 3, {})
+        self.assertIn("No member", run_hook("replicas=3", "replicas=4", *[SERVING] * 3, {}))
 
     def test_clients_get_time_to_leave_a_drained_node(self) -> None:
         output = run_hook("replicas=4", "replicas=3", *[SERVING] * 4)

@@ -191,6 +191,7 @@ class ClusterScenario:
         old = read_secret("gamut-ca")["tls.crt"]
         key, certificate = STATE / "new-ca.key", STATE / "new-ca.crt"
         request = "openssl req -x509 -newkey rsa:2048 -nodes -days 3650 -subj /CN=gamut:ca"
+        request += " -addext keyUsage=critical,keyCertSign,cRLSign"
         run(*request.split(), "-keyout", key, "-out", certificate)
         write_files(self.user, {"ca.crt": old + certificate.read_text()})
 

@@ -30,7 +30,7 @@ def create_secrets() -> None:
         run("openssl", "ecparam", "-genkey", "-name", "prime256v1", "-noout", "-out", key)
         options = ["-subj", f"/CN={name}", "-key", key, "-out", certificate]
         if attributes is None:
-            run(*request, *options)
+            run(*request, *options, "-addext", "keyUsage=critical,keyCertSign,cRLSign")
             continue
         options += ["-CA", directory / "ca.crt", "-CAkey", directory / "ca.key"]
         options += ["-addext", f"subjectAltName={attributes[0]}"]

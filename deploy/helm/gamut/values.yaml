@@ -65,6 +65,8 @@ tls:
     enabled: false
     # The issuer must provide ca.crt, as a CA issuer does. Example: {name: my-ca, kind: Issuer}
     issuerRef: {}
+  # Confirms a change of the source of the certificates: chart, certManager or existingSecret.
+  previousSource: ""
 
 zones:
   # Uses the zone of a pod as the node's site. Needs Kubernetes 1.35; otherwise nodes have no site.
@@ -91,6 +93,8 @@ scaleDown:
   # a service mesh, which would keep it from finishing.
   podAnnotations: {}
   podLabels: {}
+  # Default: requests of 100m CPU and 256Mi, a limit of 512Mi, and the nodes' CPU limit if any.
+  resources: {}
 
 podDisruptionBudget:
   # Allows one voluntary eviction at a time. Not created for a single node.

@@ -20,6 +20,13 @@ fi
 if [ "$FIXED_SETTINGS" != "$INSTALLED_FIXED_SETTINGS" ]; then
   fail "The release was installed with $INSTALLED_FIXED_SETTINGS, which cannot be changed."
 fi
+case ${INSTALLED_TLS_SOURCE:-} in
+  '' | "${TLS_SOURCE:-}" | "${PREVIOUS_TLS_SOURCE:-}") ;;
+  *)
+    fail "The source of the certificates would change from $INSTALLED_TLS_SOURCE to $TLS_SOURCE." \
+      'See "Change the source" in docs/how-to/operate/kubernetes.md.'
+    ;;
+esac
 if [ "$REPLICAS" = 1 ] && [ "$INSTALLED_REPLICAS" != 1 ]; then
   fail "A cluster of $INSTALLED_REPLICAS nodes cannot become a single node."
 fi
@@ -75,8 +82,13 @@ if [ "$REPLICAS" != 1 ] && [ "$POD_CHECKSUM" != "${INSTALLED_POD_CHECKSUM:-}" ];
 fi
 
 leaving=()
-while read -r ordinal id membership _; do
+while read -r ordinal id membership state; do
   if [ "$ordinal" -ge "$REPLICAS" ]; then
+    # The lower count was applied before this Job ran, as by a tool that ignores hooks.
+    if [ "$ordinal" -ge "$INSTALLED_REPLICAS" ] && [ "$membership:$state" = 'active:not serving' ]; then
+      fail "$STATEFUL_SET-$ordinal was deleted before it was drained, and is still a member." \
+        "Scale up again. Then scale down with Helm, or let this Job complete before the change."
+    fi
     leaving+=("$id:$membership")
   elif [ "$membership" = draining ]; then
     echo "$STATEFUL_SET-$ordinal stays, so its unfinished drain is canceled."

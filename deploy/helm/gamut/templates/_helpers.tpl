@@ -23,6 +23,11 @@ restarts no pod. */}}
 tls.enabled={{ .Values.tls.enabled }} clusterDomain={{ .Values.clusterDomain }}
 {{- end }}
 
+{{/* The source of the certificates, as tls.previousSource names it. */}}
+{{- define "gamut.tlsSource" -}}
+{{ if .Values.tls.existingSecret }}existingSecret{{ else if .Values.tls.certManager.enabled }}certManager{{ else }}chart{{ end }}
+{{- end }}
+
 {{/* The number of bytes in a Kubernetes quantity, such as 2Gi, 1.5G or 2e9. */}}
 {{- define "gamut.bytes" -}}
 {{- $unit := regexFind "[a-zA-Z]*$" (toString .) }}

@@ -8,3 +8,4 @@ data:
   podChecksum: {{ include "gamut.pod" . | sha256sum | quote }}
   persistence: {{ toJson .Values.persistence | quote }}
   fixedSettings: {{ include "gamut.fixedSettings" . | quote }}
+  tlsSource: {{ include "gamut.tlsSource" . }}

@@ -1,5 +1,6 @@
 # Runs before every upgrade and rollback, because a rollback uses the hooks that were rendered for
 # the earlier revision, when it was not known from how many replicas it would start.
+# Tools that ignore Helm hooks must let this Job complete before they apply the other objects.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -25,6 +26,11 @@ spec:
       {{- end }}
     spec:
       {{- include "gamut.podSettings" . | nindent 6 }}
+      {{- with .Values.nodeAffinity }}
+      affinity:
+        nodeAffinity:
+          {{- toYaml . | nindent 10 }}
+      {{- end }}
       restartPolicy: Never
       terminationGracePeriodSeconds: 1
       containers:
@@ -70,10 +76,22 @@ spec:
             {{- if .Values.tls.enabled }}
             - name: GAMUT_CREDENTIALS
               value: /etc/gamut/admin
+            - name: TLS_SOURCE
+              value: {{ include "gamut.tlsSource" . }}
+            {{- with .Values.tls.previousSource }}
+            - name: PREVIOUS_TLS_SOURCE
+              value: {{ . }}
+            {{- end }}
+            - name: INSTALLED_TLS_SOURCE
+              valueFrom:
+                configMapKeyRef: {name: {{ include "gamut.name" . }}-installed, key: tlsSource, optional: true}
             {{- end }}
           resources:
-            requests: {cpu: 100m, memory: 256Mi}
-            limits: {memory: 512Mi}
+            {{- /* A ResourceQuota requires the same kinds of limits and requests of every pod. */}}
+            {{- $nodes := .Values.resources | default dict }}
+            {{- $requests := merge (dict "cpu" "100m" "memory" "256Mi") (pick ($nodes.requests | default dict) "ephemeral-storage") }}
+            {{- $limits := merge (dict "memory" "512Mi") (pick ($nodes.limits | default dict) "cpu" "ephemeral-storage") }}
+            {{- .Values.scaleDown.resources | default (dict "requests" $requests "limits" $limits) | toYaml | nindent 12 }}
           volumeMounts:
             - {name: tmp, mountPath: /tmp}
             {{- if .Values.tls.enabled }}

@@ -31,6 +31,9 @@ apiVersion: v1
 kind: Secret
 metadata:
   {{- include "gamut.metadata" (list $ $suffix) | nindent 2 }}
+  annotations:
+    # After a change of the source, pods mount this Secret until they are replaced.
+    helm.sh/resource-policy: keep
 type: kubernetes.io/tls
 data:
   ca.crt: {{ b64enc $trusted }}

@@ -48,6 +48,19 @@
 {{- if ne .fixedSettings (include "gamut.fixedSettings" $) }}
 {{- fail (printf "the release was installed with %s, which cannot be changed. Specify the same values, or restore a backup into a new release." .fixedSettings) }}
 {{- end }}
+{{- if $tls.enabled }}
+{{- $source := .tlsSource }}
+{{- if not $source }}
+{{- /* The chart of release 0.5.0 did not record the source. */}}
+{{- $secret := lookup "v1" "Secret" $.Release.Namespace (printf "%s-tls" $name) }}
+{{- $source = "existingSecret" }}
+{{- if dig "metadata" "labels" "helm.sh/chart" "" $secret | hasPrefix (printf "%s-" $.Chart.Name) }}{{ $source = "chart" }}{{ end }}
+{{- if dig "metadata" "annotations" "cert-manager.io/certificate-name" "" $secret | eq (printf "%s-node" $name) }}{{ $source = "certManager" }}{{ end }}
+{{- end }}
+{{- if not (has $source (list (include "gamut.tlsSource" $) $tls.previousSource)) }}
+{{- fail (printf "the source of the certificates would change from %s to %s, and the nodes might not trust each other. Specify the installed tls values, or see \"Change the source\" in docs/how-to/operate/kubernetes.md." $source (include "gamut.tlsSource" $)) }}
+{{- end }}
+{{- end }}
 {{- if and (eq (int $.Values.replicas) 1) (ne .replicas "1") }}
 {{- fail (printf "a cluster of %s nodes cannot become a single node. Specify at least 3 replicas, or restore a backup into a new release." .replicas) }}
 {{- end }}
