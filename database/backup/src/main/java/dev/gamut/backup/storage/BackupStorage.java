@@ -91,7 +91,8 @@ public interface BackupStorage extends AutoCloseable {
   /// Returns the error for a location without backups.
   static BackupException noBackups(String location) {
     return BackupException.refused(
-        "there are no backups in " + location, "Create one with `gamut backup " + location + "`.");
+        "there are no backups in " + location,
+        "Check the location for a mistyped or missing part.");
   }
 
   static String sha256(byte[] bytes) {

@@ -60,9 +60,12 @@ public final class FolderStorage implements BackupStorage {
       throw BackupException.usage(root + " is a file", "Specify a directory.");
     }
     List<Path> entries = entries(root);
-    if (!Files.isDirectory(root.resolve(Layout.MANIFESTS))) {
+    if (!isRepository(root)) {
       if (!access.creates()) {
-        throw BackupStorage.noBackups(root.toString());
+        throw notARepository(root, entries);
+      }
+      if (isRepository(root.resolve(Layout.MANIFESTS))) {
+        throw notARepository(root, entries);
       }
       if (!entries.stream().allMatch(each -> TOLERATED.matcher(nameOf(each)).matches())) {
         throw BackupException.usage(
@@ -72,6 +75,32 @@ public final class FolderStorage implements BackupStorage {
     }
     // Prune never deletes what an archiver still needs, and must be able to run beside it.
     return new FolderStorage(root, access == Access.ARCHIVE ? null : lock(root, access));
+  }
+
+  /// The parent of a repository that is itself named `backups` is not one, unless it has been used.
+  private static boolean isRepository(Path directory) {
+    Path manifests = directory.resolve(Layout.MANIFESTS);
+    return Files.isDirectory(manifests)
+        && (Files.exists(directory.resolve(Layout.PIECES))
+            || !Files.isDirectory(manifests.resolve(Layout.MANIFESTS)));
+  }
+
+  private static BackupException notARepository(Path root, List<Path> entries) {
+    if (entries.isEmpty()) {
+      return BackupException.refused(
+          root + (Files.exists(root) ? " is empty" : " does not exist"),
+          "Check the path and the mount.");
+    }
+    List<String> nearby =
+        Stream.concat(entries.stream(), Stream.ofNullable(root.toAbsolutePath().getParent()))
+            .filter(each -> isRepository(each) && Files.exists(each.resolve(Layout.PIECES)))
+            .map(Path::toString)
+            .toList();
+    return BackupException.refused(
+        root + " is not a backup repository",
+        nearby.isEmpty()
+            ? "Check the path and the mount."
+            : "Did you mean " + String.join(" or ", nearby) + "?");
   }
 
   /// Fails if a directory that was a repository no longer is one.

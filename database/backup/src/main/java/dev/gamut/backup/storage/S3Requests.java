@@ -165,7 +165,8 @@ final class S3Requests {
               + " role. For a single sign-on profile, run `aws sso login`.";
     }
     return switch (code(failure)) {
-      case "NoSuchBucket" -> "Create the bucket, or correct its name or AWS_ENDPOINT_URL.";
+      case "NoSuchBucket" ->
+          "Check the name of the bucket and AWS_ENDPOINT_URL, or create the bucket.";
       case "AccessDenied", "AllAccessDisabled" ->
           "Grant s3:ListBucket and s3:GetObject; for backup and prune also s3:PutObject and"
               + " s3:DeleteObject. For a role, check its trust policy.";

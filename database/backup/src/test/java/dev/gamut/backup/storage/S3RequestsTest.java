@@ -94,7 +94,7 @@ final class S3RequestsTest {
 
   @Test
   void aPermanentErrorFailsAtOnceWithItsOwnRemedy() {
-    assertTrue(remedy(response(404, "NoSuchBucket")).contains("Create the bucket"));
+    assertTrue(remedy(response(404, "NoSuchBucket")).contains("name of the bucket"));
     assertTrue(remedy(response(403, "AccessDenied")).contains("s3:PutObject"));
     assertTrue(remedy(response(301, "PermanentRedirect")).contains("AWS_REGION"));
     assertTrue(remedy(response(403, "InvalidObjectState")).contains("lifecycle"));

@@ -1,6 +1,7 @@
 package dev.gamut.cli.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,6 +27,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The repository commands on a directory, without a cluster.
 final class FolderRepositoryTest {
@@ -158,6 +161,32 @@ final class FolderRepositoryTest {
     }
     assertEquals(ExitCode.REFUSED.code(), Run.gamut("backup", "list", "./gs://bucket").exit());
     assertEquals(ExitCode.REFUSED.code(), Run.gamut("backup", "list", "nightly-02:30").exit());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"list", "check", "prune --keep 1", "cat orders"})
+  void aWrongLocationIsReportedAsSuchAndLeftUnchanged(String command, @TempDir Path parent)
+      throws IOException {
+    Path repository = parent.resolve("backups");
+    Files.createDirectories(repository.resolve("backups"));
+    Files.createDirectories(repository.resolve("pieces"));
+    Map<Path, String> errors =
+        Map.of(
+            parent.resolve("typo"),
+            "typo does not exist",
+            Files.createDirectory(parent.resolve("mount")),
+            "mount is empty",
+            parent,
+            "Did you mean " + repository + "?");
+    errors.forEach(
+        (location, error) -> {
+          List<String> arguments = new ArrayList<>(List.of(("backup " + command).split(" ")));
+          arguments.add(2, location.toString());
+          Run run = Run.gamut(arguments.toArray(String[]::new));
+          assertEquals(1, run.exit(), run.err());
+          assertTrue(run.err().contains(error), run.err());
+        });
+    assertFalse(Files.exists(parent.resolve("typo")) || Files.exists(parent.resolve("lock")));
   }
 
   private void copy(TestRepository repository) throws IOException {
