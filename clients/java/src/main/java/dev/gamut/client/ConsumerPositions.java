@@ -10,13 +10,11 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Where a [ChangeConsumer] is in the changes of a table, as the table `consumers` has it: under
 /// the consumer's name, a position for each partition with the sort key `TABLE/NUMBER`.
@@ -81,25 +79,27 @@ final class ConsumerPositions {
   /// @param from where it begins when it runs for the first time
   Stage stage(ChangePosition from) {
     TableLineage lineage = lineage();
-    if (!TableLineage.hasPredecessor(lineage.newest().spec())) {
-      return new Stage(lineage.newest(), from);
-    }
     Map<Key, ChangePosition> saved = all();
     ChangePosition noted = saved.get(stageKey());
-    // Positions of a table that was dropped count for nothing.
-    ChangePosition oldest =
-        (noted != null && lineage.recognizes(noted) ? Stream.of(noted) : saved.values().stream())
-            .filter(each -> each.kind() == ChangePosition.Kind.OF_TABLE)
-            .filter(lineage::recognizes)
-            .min(Comparator.comparing(ChangePosition::table))
-            .orElse(from);
+    ChangePosition resumed = lineage.resumeAt(noted, saved.values());
+    if (resumed != null && lineage.at(resumed) == null) {
+      throw gone();
+    }
+    if (noted == null && !TableLineage.hasPredecessor(lineage.newest().spec())) {
+      return new Stage(lineage.newest(), from);
+    }
+    ChangePosition oldest = Objects.requireNonNullElse(resumed, from);
     if (lineage.isBehind(oldest)) {
-      throw new GamutException.ChangesGoneException(TableLineage.gone(table), ChangePosition.START);
+      throw gone();
     }
     dev.gamut.model.Table first = Objects.requireNonNullElse(lineage.at(from), lineage.newest());
     dev.gamut.model.Table read = Objects.requireNonNullElse(lineage.at(oldest), first);
     boolean isFirst = noted == null && read.equals(first) && !lineage.isBehind(from);
     return new Stage(read, isFirst ? from : ChangePosition.of(read.id()));
+  }
+
+  private GamutException gone() {
+    return new GamutException.ChangesGoneException(TableLineage.gone(table), ChangePosition.START);
   }
 
   /// Where a partition goes on. A position of an earlier table counts for nothing.
@@ -168,10 +168,15 @@ final class ConsumerPositions {
               + "; it is from another table, or from an earlier table with the same name");
     }
     Documents<String> saved = positions.as(Codec.text());
-    if (TableLineage.hasPredecessor(lineage.newest().spec())) {
-      if (position.partitions().isEmpty()) {
-        all().keySet().forEach(saved::delete);
-      }
+    Map<Key, ChangePosition> before = all();
+    if (TableLineage.hasPredecessor(lineage.newest().spec())
+        || before.values().stream().anyMatch(each -> lineage.at(each) == null)) {
+      before.forEach(
+          (key, each) -> {
+            if (position.partitions().isEmpty() || lineage.at(each) == null) {
+              saved.delete(key);
+            }
+          });
       saved.put(stageKey(), ChangePosition.of(described.id()).toString());
     }
     List<PartitionDescriptor> partitions = described.partitions();

@@ -2,6 +2,8 @@ package dev.gamut.model;
 
 import dev.gamut.base.Text;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -45,11 +47,11 @@ public record TableLineage(List<Table> tables) {
     };
   }
 
-  /// Returns the error message for a consumer that resumes from a position that [#isBehind].
+  /// Returns the error message for a consumer that resumes from a position that [#isGone].
   public static String gone(String table) {
     return Text.format(
-        "table %s was altered or replaced after this position and no longer retains the"
-            + " earlier changes; the oldest available position is %s",
+        "table %s was altered, replaced, restored or re-created after this position and no longer"
+            + " retains the earlier changes; the oldest available position is %s",
         table, ChangePosition.START);
   }
 
@@ -67,6 +69,43 @@ public record TableLineage(List<Table> tables) {
     return before != null
         && TableRestore.restoredMillis(oldest().spec()) == 0
         && position.table().compareTo(before) <= 0;
+  }
+
+  /// Returns whether a reader cannot continue from a position, because its table has lost the name
+  /// or no longer exists. A position of an unrelated table that exists is the caller's error.
+  public boolean isGone(ChangePosition position, Catalog catalog) {
+    if (at(position) != null) {
+      return false;
+    }
+    Table owner = catalog.table(position.table());
+    return owner == null
+        || !catalog.isInPlace(owner)
+        || FormerNames.leftMillis(owner.spec(), newest().name()) != 0
+        // The backup can be from a cluster in which the id belonged to another table.
+        || TableRestore.restoredMillis(oldest().spec()) != 0
+        || isBehind(position);
+  }
+
+  /// Returns the saved position that determines in which table a consumer continues, or null if it
+  /// has read none. If [#at] finds no table for the result, the consumer has missed changes.
+  ///
+  /// Consumers of release 0.5.0 continued in a re-created or restored table without removing their
+  /// earlier positions, so those count only if there are no others.
+  ///
+  /// @param noted the table that the consumer has recorded as its current one; null for none
+  /// @param saved the positions of its partitions
+  public @Nullable ChangePosition resumeAt(
+      @Nullable ChangePosition noted, Collection<ChangePosition> saved) {
+    if (noted != null && recognizes(noted)) {
+      return noted;
+    }
+    return saved.stream()
+        .filter(each -> each.kind() == ChangePosition.Kind.OF_TABLE)
+        .min(
+            Comparator.comparing((ChangePosition each) -> !recognizes(each))
+                .thenComparing(each -> !isBehind(each))
+                .thenComparing(ChangePosition::table))
+        .orElse(noted);
   }
 
   /// Returns whether a position is of one of these tables, or of one that they have replaced.

@@ -181,6 +181,8 @@ final class ConsumerLagTest {
     Table table =
         gamut.createTable(TableSpec.consensus("reused").withPartitions(1).withChanges(DAY));
     table.put("a", "1");
+    var _ = await(table, lag -> lag.state() == State.EXPIRED);
+    gamut.consumer("mailer").restart(table, ChangePosition.START);
     BlockingQueue<ChangeEvent> seen = new LinkedBlockingQueue<>();
     Thread consumer = consume(table, seen::add);
     assertEquals("a", seen.take().keyText());

@@ -3,6 +3,7 @@ package dev.gamut.integration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.gamut.client.ChangeConsumer;
 import dev.gamut.client.ChangeEvent;
@@ -93,13 +94,20 @@ final class ConsumersTest {
 
   /// Its positions are of the table that is gone.
   @Test
-  void aTableThatIsMadeAnewBeginsAnew(Gamut gamut) throws InterruptedException {
+  void aConsumerOfARecreatedTableMustBeRestarted(Gamut gamut) throws InterruptedException {
     ChangeConsumer consumer = gamut.consumer("anew");
     BlockingQueue<String> seen = new LinkedBlockingQueue<>();
     ChangePosition before = null;
     for (String value : List.of("1", "2")) {
       Table table = gamut.openTable(TableSpec.consensus("anew").withPartitions(1).withChanges(DAY));
       table.put("a", value);
+      if (before != null) {
+        var gone =
+            assertThrows(
+                GamutException.ChangesGoneException.class,
+                () -> consumer.run(table, _ -> fail("a change was delivered")));
+        consumer.restart(table, gone.position());
+      }
       Thread program = start(consumer, table, change -> seen.add(change.text().orElse("-")));
       assertEquals(value, seen.take());
       end(program);

@@ -145,9 +145,6 @@ public final class ConsumerLagReader {
 
   private void probe(SavedPositions saved, TableLineage lineage, List<Probed> all) {
     Table current = saved.current(lineage);
-    if (current == null) {
-      return;
-    }
     List<Probe> probes = new ArrayList<>();
     for (Cursor cursor : saved.cursors(lineage, current)) {
       reads.acquireUninterruptibly();

@@ -6,10 +6,8 @@ import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableLineage;
-import dev.gamut.model.TableRestore;
 import dev.gamut.wire.Operation.ReadChanges;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,29 +75,21 @@ final class SavedPositions {
     }
   }
 
-  /// The row `TABLE/table` may be left from a dropped table or from a lost cluster.
-  private List<ChangePosition> deciding(TableLineage lineage) {
-    return generation != null && lineage.recognizes(generation)
-        ? List.of(generation)
-        : partitions.values().stream().map(Saved::position).toList();
+  private @Nullable ChangePosition resumeAt(TableLineage lineage) {
+    return lineage.resumeAt(generation, partitions.values().stream().map(Saved::position).toList());
   }
 
   /// Returns whether the consumer was reading a generation whose changes are no longer retained.
   boolean isExpired(TableLineage lineage) {
-    return deciding(lineage).stream().anyMatch(lineage::isBehind);
+    ChangePosition position = resumeAt(lineage);
+    return position != null && lineage.at(position) == null;
   }
 
-  /// Returns the generation that the consumer reads; null if its positions are of a dropped table.
-  /// A consumer whose positions are from before a restore starts with the restored table.
-  @Nullable Table current(TableLineage lineage) {
-    boolean isRestored = TableRestore.restoredMillis(lineage.oldest().spec()) != 0;
-    return isExpired(lineage)
-        ? lineage.oldest()
-        : deciding(lineage).stream()
-            .map(lineage::at)
-            .filter(Objects::nonNull)
-            .min(Comparator.comparing(Table::id))
-            .orElse(isRestored ? lineage.oldest() : null);
+  /// Returns the generation that the consumer reads, or the oldest one if it has expired.
+  Table current(TableLineage lineage) {
+    ChangePosition position = resumeAt(lineage);
+    Table read = position == null ? null : lineage.at(position);
+    return Objects.requireNonNullElse(read, lineage.oldest());
   }
 
   /// Returns a cursor for each partition that the consumer has yet to read to its end.

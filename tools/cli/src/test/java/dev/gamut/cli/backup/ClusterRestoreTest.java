@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
@@ -159,6 +160,12 @@ final class ClusterRestoreTest {
     Table carts = on.client().table("carts");
     var _ = carts.put("after-restore", "1");
     on.run("table", "alter", "carts", "--partitions", "2");
+    var mailer = on.client().consumer("mailer");
+    var gone =
+        assertThrows(
+            GamutException.ChangesGoneException.class,
+            () -> mailer.run(carts, _ -> fail("a change was delivered")));
+    mailer.restart(carts, gone.position());
     var first =
         assertThrows(
             AssertionError.class,
@@ -178,7 +185,7 @@ final class ClusterRestoreTest {
     on.run("restore", backups, "--cluster");
     var _ = on.client().table("carts").put("after-restore", "1");
     String status = on.attempt("status").out();
-    assertTrue(status.contains("consumer mailer: stopped, lag"), status);
+    assertTrue(status.contains("consumer mailer: expired"), status);
   }
 
   @Test

@@ -92,14 +92,12 @@ final class TableSearch {
     if (earlier != null) {
       return new Reply.TableIs(earlier);
     }
-    return lineage.isBehind(position)
+    return lineage.isGone(position, catalog)
         ? gone()
         : Reply.Failed.of(
             Failure.Reason.BAD_REQUEST,
             Text.format(
-                "the position does not belong to table %s; it is from another table, or"
-                    + " from an earlier table with the same name",
-                name));
+                "the position does not belong to table %s; it is from another table", name));
   }
 
   /// For a reader of a table that was replaced, and is not there any more.
@@ -109,7 +107,7 @@ final class TableSearch {
   }
 
   /// Asks what became of a table that a reader cannot read any more, until that is known. Answers
-  /// with the table that has the name if a copy has taken the place, and otherwise with what ends
+  /// with the table that has the name if that is another one by now, and otherwise with what ends
   /// the reader.
   ///
   /// @param failed what the reader was told
@@ -129,7 +127,6 @@ final class TableSearch {
           }
           boolean isReplaced =
               reply instanceof Reply.TableIs(Table found)
-                  && TableLineage.hasPredecessor(found.spec())
                   && !wasReplaced
                   && !found.id().equals(table.id());
           done.accept(isReplaced ? reply : failed);

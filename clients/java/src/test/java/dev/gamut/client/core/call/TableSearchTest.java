@@ -31,6 +31,7 @@ final class TableSearchTest {
   private final Table first = table(1, ORDERS);
   private final Table second = table(2, TableCopy.inPlaceOf(first, ORDERS, 1, 9));
   private final Table third = table(3, TableCopy.inPlaceOf(second, ORDERS, 1, 9));
+  private final Table unrelated = table(4, ORDERS.named("payments"));
   private final Table left =
       table(2, TableCopy.replaced(second.spec(), third.id(), "replaced_2", 1_000));
 
@@ -50,7 +51,9 @@ final class TableSearchTest {
           case Call.GetTable unused -> new Reply.TableIs(third);
           case Call.GetCatalog unused ->
               new Reply.CatalogIs(
-                  none.with(2, left, none.counters()).with(3, third, none.counters()));
+                  none.with(2, left, none.counters())
+                      .with(3, third, none.counters())
+                      .with(4, unrelated, none.counters()));
           default -> throw new AssertionError(call);
         });
   }
@@ -73,7 +76,12 @@ final class TableSearchTest {
   void whoeverComesBackAfterTheOldTableHasGoneHearsThatChangesAreGone() {
     var gone = assertInstanceOf(Reply.ChangesGone.class, find(ChangePosition.of(first.id())));
     assertEquals(ChangePosition.START, gone.oldest());
-    var unknown = assertInstanceOf(Reply.Failed.class, find(ChangePosition.of(new TableId(7))));
-    assertEquals(Failure.Reason.BAD_REQUEST, unknown.failure().reason());
+    assertInstanceOf(Reply.ChangesGone.class, find(ChangePosition.of(new TableId(7))));
+  }
+
+  @Test
+  void aPositionOfAnUnrelatedTableIsInvalid() {
+    var failed = assertInstanceOf(Reply.Failed.class, find(ChangePosition.of(unrelated.id())));
+    assertEquals(Failure.Reason.BAD_REQUEST, failed.failure().reason());
   }
 }
