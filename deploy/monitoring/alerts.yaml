@@ -163,6 +163,14 @@ groups:
           summary: "The backup schedule of cluster {{ $labels.cluster }} is failing."
           description: "`gamut backup schedule show` prints the error."
 
+      - alert: GamutBackupRepositoryUnusable
+        expr: gamut_backup_repository_unusable == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.instance }} cannot open the backup repository."
+          description: "It cannot run the schedule. Its `backup-failed` log event has the cause."
+
       # A node that is cut off from the catalog overestimates the lag, so the smallest value counts.
       - alert: GamutArchiveLagging
         expr: |

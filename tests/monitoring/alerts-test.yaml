@@ -190,6 +190,16 @@ tests:
       - expr: count by (cluster) (ALERTS{alertname="GamutBackupFailing", alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{cluster="1"}', value: 1}]
+  - name: GamutBackupRepositoryUnusable
+    interval: 1m
+    input_series:
+      - {series: 'gamut_backup_repository_unusable{job="gamut", instance="a"}', values: 0x10 1x30}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="GamutBackupRepositoryUnusable", alertstate="firing"})
+        eval_time: 20m
+      - expr: count by (instance) (ALERTS{alertname="GamutBackupRepositoryUnusable", alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{instance="a"}', value: 1}]
   - name: GamutArchiveLagging ignores a node that is out of date
     interval: 1m
     input_series:

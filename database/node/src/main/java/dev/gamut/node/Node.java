@@ -11,6 +11,7 @@ import dev.gamut.node.admission.StorePressure;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.environment.NodeWorld;
 import dev.gamut.node.forwarding.RequestForwarder;
+import dev.gamut.node.metrics.HostFigures;
 import dev.gamut.node.metrics.NodeMetrics;
 import dev.gamut.node.metrics.ShardMetrics;
 import dev.gamut.node.peer.FailureDetector;
@@ -33,6 +34,7 @@ import dev.gamut.world.Connection;
 import dev.gamut.world.Loop;
 import dev.gamut.world.Network;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /// A Gamut node: its shards (event loops with their replicas and connections), the catalog that it
@@ -70,6 +72,7 @@ public final class Node {
   private final MemberLiveness liveness;
   private final Housekeeping housekeeping;
   private final GatewayChannel gateways;
+  private HostFigures hostFigures = _ -> Map.of();
   private final long startedNanos;
 
   public Node(NodeSettings settings, NodeWorld world) {
@@ -322,6 +325,11 @@ public final class Node {
     shards.first().run(() -> breakers.changed("gateway", status));
   }
 
+  /// Sets the source of additional status figures. Thread-safe.
+  public void setHostFigures(HostFigures figures) {
+    shards.first().run(() -> hostFigures = figures);
+  }
+
   /// Gathers how the node is from all its loops; from any loop, answered on the first.
   public void metrics(Consumer<NodeMetrics> answer) {
     MetricsCollector collector =
@@ -339,7 +347,8 @@ public final class Node {
         journal.stats(),
         world.freeDiskBytes().getAsLong(),
         figures,
-        breakers.metrics());
+        breakers.metrics(),
+        hostFigures.get(clockAheadMillis()));
   }
 
   /// Moves leadership away from a node that is about to stop, so that writers need not wait for an

@@ -11,6 +11,7 @@ import dev.gamut.node.GatewayChannel;
 import dev.gamut.node.Node;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.environment.NodeWorld;
+import dev.gamut.node.metrics.HostFigures;
 import dev.gamut.node.request.Access;
 import dev.gamut.node.strategy.ReplicaStarter;
 import dev.gamut.real.RealConfiguration;
@@ -359,6 +360,10 @@ public final class ServerNode implements AutoCloseable {
   /// Whether this node has an open connection to a peer; from any thread.
   public boolean isConnectedTo(NodeId peer) {
     return network.isReachable(peer);
+  }
+
+  public void setHostFigures(HostFigures figures) {
+    node.setHostFigures(figures);
   }
 
   /// See [Node#breakerChanged].

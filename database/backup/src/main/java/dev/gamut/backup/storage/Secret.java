@@ -110,6 +110,11 @@ public final class Secret {
     return new Secret(value, source, count);
   }
 
+  /// Returns whether another secret is the same key or passphrase, whatever its source.
+  public boolean hasValueOf(@Nullable Secret other) {
+    return other != null && value.equals(other.value);
+  }
+
   char[] characters() {
     return value.toCharArray();
   }

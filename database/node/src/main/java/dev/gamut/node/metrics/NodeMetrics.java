@@ -15,6 +15,7 @@ import java.util.TreeMap;
 ///   is behind; 0 when the difference is too small to matter
 /// @param freeDiskBytes of the disk that its data is on; negative when that is not known
 /// @param breakers towards each other node
+/// @param hostFigures see [HostFigures]
 public record NodeMetrics(
     NodeId node,
     long uptimeMillis,
@@ -23,7 +24,8 @@ public record NodeMetrics(
     JournalMetrics journal,
     long freeDiskBytes,
     List<ShardMetrics> shards,
-    Map<NodeId, Breaker> breakers) {
+    Map<NodeId, Breaker> breakers,
+    Map<String, Long> hostFigures) {
   public NodeMetrics {
     breakers = Collections.unmodifiableMap(new TreeMap<>(breakers));
     shards = List.copyOf(shards);

@@ -23,7 +23,7 @@ public final class StatusBuilder {
     long requestBytes = 0;
     long answered = 0;
     long dataBytes = 0;
-    Map<String, Long> named = new TreeMap<>();
+    Map<String, Long> named = new TreeMap<>(metrics.hostFigures());
     LoadSummary recent = new LoadSummary();
     double loopBusy = 0;
     double diskBusy = 0;

@@ -37,9 +37,11 @@ public record BackupScheduleView(BackupState state, BackupSchedule schedule, Ins
     boolean isOverdue =
         now.toEpochMilli() - status.backupMillis()
             > 2 * schedule.everyMillis() + BackupStatus.GAP_MILLIS;
-    return isOverdue || state.lagMillis(now.toEpochMilli()) > BackupStatus.GAP_MILLIS
-        ? "lagging"
-        : "ok";
+    return isOverdue || isInGap() ? "lagging" : "ok";
+  }
+
+  boolean isInGap() {
+    return state.lagMillis(now.toEpochMilli()) > BackupStatus.GAP_MILLIS;
   }
 
   public List<String> toLines(ZoneId zone) {

@@ -51,7 +51,7 @@ public record ClusterHealth(
     }
   }
 
-  /// @param dataOption ` --data DIR` if commands need it to find the cluster
+  /// @param dataOption see [ClusterOption]
   public static ClusterHealth of(ObservedCluster facts, String dataOption) {
     ClusterHealth health = withoutLocks(facts, dataOption);
     List<String> all = new ArrayList<>(locks(facts));
@@ -59,6 +59,10 @@ public record ClusterHealth(
     for (ConsumerLag failing : facts.consumers().failing()) {
       all.add(failing.trouble());
       remedies.add(failing.remedy(dataOption));
+    }
+    for (BackupHealth.Problem problem : BackupHealth.problems(facts, dataOption)) {
+      all.add(problem.what());
+      remedies.add(problem.remedy());
     }
     if (all.isEmpty()) {
       return health;
@@ -87,7 +91,9 @@ public record ClusterHealth(
     for (Cut cut : cuts) {
       all.add(cut.first() + " and " + cut.second() + " are separated by a network partition");
       String heal = "gamut heal " + cut.first() + " " + cut.second() + cut.dataOption();
-      more.add(new Remedy("", heal));
+      if (ClusterOption.isLocal(cut.dataOption())) {
+        more.add(new Remedy("", heal));
+      }
     }
     return new ClusterHealth(
         isHealthy ? State.DEGRADED : state, String.join("; ", all), more, since);

@@ -83,7 +83,7 @@ public record ConsumerLag(
 
   /// Returns what to do about a failing consumer.
   ///
-  /// @param dataOption ` --data DIR` if commands need it to find the cluster
+  /// @param dataOption see [ClusterOption]
   Remedy remedy(String dataOption) {
     if (state == State.EXPIRED) {
       return new Remedy(

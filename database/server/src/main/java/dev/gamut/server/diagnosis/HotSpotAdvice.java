@@ -34,7 +34,7 @@ record HotSpotAdvice(String table, String what, Remedy remedy) {
   ///
   /// @param ofTable requests a second to the whole table
   /// @param nodes how many there are
-  /// @param dataOption ` --data DIR` if commands need it to find the cluster
+  /// @param dataOption see [ClusterOption]
   static @Nullable HotSpotAdvice of(
       HotPartition partition, long ofTable, int nodes, String dataOption) {
     if (!partition.isHot()) {

@@ -49,7 +49,7 @@ public record HotSpots(
 
   /// @param facts only what the caller may know
   /// @param only the name of a table; empty for all
-  /// @param dataOption ` --data DIR` if commands need it to find the cluster
+  /// @param dataOption see [ClusterOption]
   /// @return null when there is no such table, or no node that knows the tables
   public static @Nullable HotSpots of(ObservedCluster facts, String only, String dataOption) {
     Catalog catalog = facts.catalog();

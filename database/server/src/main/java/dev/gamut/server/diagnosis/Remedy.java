@@ -20,7 +20,7 @@ public record Remedy(String text, @Nullable String command) {
   ///
   /// @param silent nodes that would help
   /// @param needed how many of them
-  /// @param dataOption ` --data DIR` if commands need it to find the cluster
+  /// @param dataOption see [ClusterOption]
   static List<Remedy> of(List<NodeReach> silent, int needed, String dataOption) {
     List<NodeReach> unreached =
         silent.stream().filter(node -> node.state() == NodeReach.State.UNREACHED).toList();
@@ -49,18 +49,21 @@ public record Remedy(String text, @Nullable String command) {
       NodeReach.State state, List<NodeReach> reached, String start, String dataOption) {
     List<String> nodes = reached.stream().map(node -> node.id().toString()).toList();
     String names = String.join(" ", nodes) + dataOption;
+    boolean isLocal = ClusterOption.isLocal(dataOption);
     return switch (state) {
       case STARTING -> new Remedy("Wait for " + String.join(", ", nodes), null);
       case PAUSED ->
           new Remedy(
               String.join(", ", nodes) + (nodes.size() == 1 ? " is" : " are") + " paused",
               "gamut resume " + names);
-      case STOPPED -> new Remedy(start, "gamut start " + names);
-      case UNREACHED -> new Remedy(start + ": " + addresses(reached, " and "), null);
+      case STOPPED, UNREACHED ->
+          isLocal && state == NodeReach.State.STOPPED
+              ? new Remedy(start, "gamut start " + names)
+              : new Remedy(start + ": " + addresses(reached, " and "), null);
       case SILENT, CUT_OFF, ANSWERS ->
           new Remedy(
               nodes.getFirst() + " is running but does not respond; check its log",
-              "gamut logs " + nodes.getFirst() + dataOption);
+              isLocal ? "gamut logs " + nodes.getFirst() + dataOption : null);
     };
   }
 

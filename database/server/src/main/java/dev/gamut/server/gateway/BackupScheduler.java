@@ -42,16 +42,20 @@ public final class BackupScheduler implements AutoCloseable {
 
   private final ServerNode node;
   private final Thread thread;
+  private final Thread monitor;
   private volatile boolean isClosed;
 
   private BackupScheduler(ServerNode node) {
     this.node = node;
     this.thread = Thread.ofPlatform().name("backup-schedule").daemon().unstarted(this::run);
+    this.monitor =
+        Thread.ofPlatform().name("backup-monitor").daemon().unstarted(new BackupMonitor(node));
   }
 
   public static BackupScheduler start(ServerNode node) {
     BackupScheduler scheduler = new BackupScheduler(node);
     scheduler.thread.start();
+    scheduler.monitor.start();
     return scheduler;
   }
 
@@ -176,8 +180,9 @@ public final class BackupScheduler implements AutoCloseable {
   public void close() {
     isClosed = true;
     thread.interrupt();
+    monitor.interrupt();
     try {
-      boolean _ = thread.join(CLOSE_MAX);
+      boolean _ = thread.join(CLOSE_MAX) && monitor.join(CLOSE_MAX);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

@@ -15,6 +15,7 @@ import dev.gamut.server.ServerNode;
 import dev.gamut.server.diagnosis.BackupScheduleView;
 import dev.gamut.server.diagnosis.ClusterHealth;
 import dev.gamut.server.diagnosis.ClusterHealth.Cut;
+import dev.gamut.server.diagnosis.ClusterOption;
 import dev.gamut.server.diagnosis.ClusterOverview;
 import dev.gamut.server.diagnosis.Consumers;
 import dev.gamut.server.diagnosis.HotSpots;
@@ -26,8 +27,6 @@ import dev.gamut.server.gateway.ApiError;
 import dev.gamut.server.gateway.ConsumerLagCache;
 import dev.gamut.server.gateway.GatewayClient.Principal;
 import dev.gamut.server.http.NodeStatuses.Told;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,24 +62,10 @@ final class OverviewRoutes {
     this.routes = routes;
     this.consumerLag = consumerLag;
     this.node = node;
-    dataOption = dataOption(node.config().dataDirectory());
+    dataOption =
+        ClusterOption.ofNode(node.config().dataDirectory(), node.config().self().frameAddress());
     statuses =
         new NodeStatuses(() -> routes.client().askForNode(new Call.GetStatus(PATIENCE_NANOS)));
-  }
-
-  /// A local cluster has `cluster.json` in its folder, and the data of its nodes in `n1/data`.
-  /// Commands look in `.gamut` by themselves.
-  static String dataOption(Path dataDirectory) {
-    Path node = dataDirectory.toAbsolutePath().normalize().getParent();
-    Path cluster = node == null ? null : node.getParent();
-    if (cluster == null || cluster.endsWith(".gamut")) {
-      return "";
-    }
-    String folder = cluster.toString();
-    boolean isPlain = folder.matches("[\\w./+@%:,-]+");
-    return !Files.exists(cluster.resolve("cluster.json"))
-        ? ""
-        : " --data " + (isPlain ? folder : "'" + folder.replace("'", "'\\''") + "'");
   }
 
   List<Endpoint> endpoints() {

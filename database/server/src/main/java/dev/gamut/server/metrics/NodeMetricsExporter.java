@@ -17,6 +17,7 @@ import dev.gamut.node.request.Mode;
 import dev.gamut.node.request.RequestCounters;
 import dev.gamut.node.request.TableTimes;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
+import dev.gamut.server.diagnosis.BackupHealth;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.NodeStatus.PeerStatus;
 import dev.gamut.wire.NodeStatus.ReplicaStatus;
@@ -47,6 +48,9 @@ final class NodeMetricsExporter {
     LastBackup backup = LastBackup.of(node.catalog());
     to.gauge("gamut_last_backup_timestamp_seconds", backup == null ? 0 : backup.millis() / 1000);
     backups(node.catalog().backups(), to);
+    to.gauge(
+        "gamut_backup_repository_unusable",
+        BackupHealth.isRepositoryUnusable(node.hostFigures()) ? 1 : 0);
     to.state("gamut_node_mode", mode(node.shards()), Mode.values());
     requests(node, to);
     refusals(node, to);

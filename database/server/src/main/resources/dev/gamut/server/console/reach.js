@@ -8,7 +8,7 @@ export const answers = (node) => !AWAY.has(node.state);
 export const healOf = ({ health }) => (health.remedies ?? []).find((remedy) => remedy.command?.startsWith("gamut heal "))?.command;
 
 /** The `--data DIR` option that the node puts into its remedies, if commands need it. */
-export const dataOptionOf = (health) => (health.remedies ?? []).map(({ command }) => / --data .*$/.exec(command ?? "")?.[0]).find(Boolean) ?? "";
+export const dataOptionOf = (health) => (health.remedies ?? []).map(({ command }) => / --(?:data|server) .*$/.exec(command ?? "")?.[0]).find(Boolean) ?? "";
 
 /** The sites in the order of their nodes; nodes without one are together. */
 export function sitesOf(cluster) {

@@ -7,6 +7,9 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Reply;
+import dev.gamut.model.BackupSchedule;
+import dev.gamut.model.BackupState;
+import dev.gamut.model.BackupStatus;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
@@ -175,5 +178,33 @@ final class ClusterHealthTest {
     assertEquals("59s", ClusterHealth.length(Duration.ofSeconds(59)));
     assertEquals("2h1m", ClusterHealth.length(Duration.ofSeconds(7_265)));
     assertEquals("3d2h", ClusterHealth.length(Duration.ofHours(74)));
+  }
+
+  private static String backupHealth(long backupAgeMillis, long pointAgeMillis, String error) {
+    long now = NOW.toEpochMilli();
+    var status =
+        new BackupStatus("n1", true, now - backupAgeMillis, now - pointAgeMillis, 0, 0, error);
+    var state = new BackupState(new BackupSchedule(1, "/b", 60_000, 0, true, ""), 1, status, false);
+    return health("serving", BackupHealth.figures(state, null, NOW), up(1));
+  }
+
+  @Test
+  void aFailingOrLaggingBackupScheduleDegradesTheCluster() {
+    assertEquals("healthy: 1 node is serving", backupHealth(60_000, 10_000, ""));
+    assertEquals(
+        "degraded: the backup schedule is failing\nShow the error: gamut backup schedule show",
+        backupHealth(0, 0, "/b is full"));
+    assertTrue(
+        backupHealth(0, 31_000, "").startsWith("degraded: the backup schedule has no recent"));
+    assertTrue(backupHealth(200_000, 0, "").startsWith("degraded: a scheduled backup is overdue"));
+  }
+
+  @Test
+  void onlyALocalClusterGetsTheCommandsOfALocalCluster() {
+    List<NodeReach> down =
+        List.of(node(2, NodeReach.State.STOPPED, 1), node(3, NodeReach.State.SILENT, 1));
+    assertEquals(
+        "Start it: n2 at host2:7400\nn3 is running but does not respond; check its log",
+        Remedy.toText(Remedy.of(down, 2, ClusterOption.ofServers("host1:7400"))));
   }
 }

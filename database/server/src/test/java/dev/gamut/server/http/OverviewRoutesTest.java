@@ -88,6 +88,7 @@ final class OverviewRoutesTest {
 
       assertEquals(0, well.at("/tables/0/troubles").size());
 
+      String third = cluster.addresses().get(2);
       cluster.stop(3);
       JsonNode degraded =
           await(
@@ -97,7 +98,7 @@ final class OverviewRoutesTest {
                       && answer.at("/health/what").stringValue().equals("n3 is stopped")
                       && answer.at("/tables/0/byNode/n3/missing").asInt(0) == 4);
       assertEquals(
-          "[{\"text\":\"Start it\",\"command\":\"gamut start n3\"}]",
+          "[{\"text\":\"Start it: n3 at " + third + "\"}]",
           degraded.at("/health/remedies").toString());
       assertEquals("stopped", degraded.at("/nodes/2/state").stringValue());
 

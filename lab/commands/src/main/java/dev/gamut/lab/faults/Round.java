@@ -96,7 +96,12 @@ public final class Round {
     long deadline = System.nanoTime() + cli.taskTimeout().toNanos();
     while (true) {
       JsonNode health = cli.succeed("status").json().path("health");
-      if (health.path("state").asString().equals("healthy")) {
+      // The summary lists the backup schedule last, and it has no bearing on the replicas.
+      if (health.path("state").asString().equals("healthy")
+          || health
+              .path("what")
+              .asString()
+              .matches("(the backup schedule|a scheduled backup) .*")) {
         cli.awaitLongTasks(); // A task may have become long during this wait.
         return;
       }

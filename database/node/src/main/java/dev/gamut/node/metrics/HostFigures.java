@@ -1,0 +1,11 @@
+package dev.gamut.node.metrics;
+
+import java.util.Map;
+
+/// Supplies status figures about work that runs outside the node's event loops.
+public interface HostFigures {
+  /// Returns the figures by name. Runs on an event loop, so it must not block.
+  ///
+  /// @param clockAheadMillis see [NodeMetrics#clockAheadMillis]
+  Map<String, Long> get(long clockAheadMillis);
+}
