@@ -86,8 +86,14 @@ func (t *Table) PutMany(ctx context.Context, entries []Entry, options ...WriteOp
 
 // batch repeats a request until each item has a conclusive result, and keeps the first of them.
 func (t *Table) batch(ctx context.Context, r *request, body any, count int) (results []batchResult, err error) {
-	if r.body, err = marshal(body); err != nil || count == 0 {
+	if r.body, err = marshal(body); err != nil {
 		return nil, err
+	}
+	if failure := t.client.cluster.ended(ctx); failure != nil {
+		return nil, failure
+	}
+	if count == 0 {
+		return nil, nil
 	}
 	settled := map[int]batchResult{}
 	r.check = func(received *response, isLost bool) (again *Error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"log/slog"
 	"net/http"
 	"time"
 )
@@ -33,6 +34,18 @@ type ChangePage struct {
 
 // ReadChanges returns the changes after Start, Now or a position, and waits up to wait for one.
 func (t *Table) ReadChanges(ctx context.Context, from string, wait time.Duration) (ChangePage, error) {
+	for wait = min(wait, time.Minute); wait > silence && from != Now; wait -= silence {
+		page, err := t.pollChanges(ctx, from, silence, 0)
+		if err != nil || len(page.Changes) > 0 {
+			return page, err
+		}
+		from = page.Position
+	}
+	return t.pollChanges(ctx, from, wait, 0)
+}
+
+// pollChanges sends one request. A nonzero timeout applies even if the context has a deadline.
+func (t *Table) pollChanges(ctx context.Context, from string, wait, timeout time.Duration) (ChangePage, error) {
 	switch from {
 	case "":
 		return ChangePage{}, invalid("specify Start, Now or a position", nil)
@@ -40,17 +53,6 @@ func (t *Table) ReadChanges(ctx context.Context, from string, wait time.Duration
 		// A retry would skip the changes that were made during the lost attempt.
 		wait = 0
 	}
-	for wait = min(wait, time.Minute); wait > silence; wait -= silence {
-		page, err := t.pollChanges(ctx, from, silence)
-		if err != nil || len(page.Changes) > 0 {
-			return page, err
-		}
-		from = page.Position
-	}
-	return t.pollChanges(ctx, from, wait)
-}
-
-func (t *Table) pollChanges(ctx context.Context, from string, wait time.Duration) (ChangePage, error) {
 	target := withQuery(t.path+"/changes", "from", from, "waitMillis", millis(wait))
 	var found struct {
 		Changes []struct {
@@ -61,7 +63,7 @@ func (t *Table) pollChanges(ctx context.Context, from string, wait time.Duration
 		}
 		Position string
 	}
-	r := &request{method: http.MethodGet, target: target, waitUntil: time.Now().Add(wait), isUrgent: true}
+	r := &request{method: http.MethodGet, target: target, waitUntil: time.Now().Add(wait), timeout: timeout, isUrgent: true}
 	if err := t.client.cluster.call(ctx, r, &found); err != nil {
 		return ChangePage{}, err
 	}
@@ -73,13 +75,14 @@ func (t *Table) pollChanges(ctx context.Context, from string, wait time.Duration
 	return page, nil
 }
 
-// Changes follows the change feed, also through outages, until the context ends or an error occurs.
-// Now is the time at which the iteration begins.
+// Changes follows the change feed until the context ends or an error occurs. Once it has a
+// position, it waits through outages. Now is the time at which the iteration begins.
 func (t *Table) Changes(ctx context.Context, from string) iter.Seq2[ChangeEvent, error] {
 	return func(yield func(ChangeEvent, error) bool) {
 		for position := from; ; {
-			page, err := t.ReadChanges(ctx, position, 5*time.Second)
-			if errors.Is(err, ErrUnavailable) && position != Now && sleep(ctx, 500*time.Millisecond) {
+			page, err := t.pollChanges(ctx, position, silence, t.client.cluster.timeout)
+			if errors.Is(err, ErrUnavailable) && position != Start && position != Now && sleep(ctx, 500*time.Millisecond) {
+				slog.WarnContext(ctx, "gamut: cannot read the change feed, retrying", "table", t.name, "error", err)
 				continue
 			}
 			if err != nil {
@@ -87,6 +90,10 @@ func (t *Table) Changes(ctx context.Context, from string) iter.Seq2[ChangeEvent,
 				return
 			}
 			for _, change := range page.Changes {
+				if failure := t.client.cluster.ended(ctx); failure != nil {
+					yield(ChangeEvent{}, failure)
+					return
+				}
 				if !yield(change, nil) {
 					return
 				}

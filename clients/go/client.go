@@ -70,6 +70,10 @@ func Connect(config Config) (*Client, error) {
 			DisableCompression:  true,
 		},
 	}
+	c.open, c.close = context.WithCancel(context.Background())
+	// With HTTP/2, a timeout would reset only the stream, and leave a dead connection in use.
+	c.transport.Protocols = new(http.Protocols)
+	c.transport.Protocols.SetHTTP1(true)
 	var err error
 	if c.bases, err = baseURLs(config); err != nil {
 		return nil, err
@@ -200,11 +204,11 @@ func (c *Client) SessionToken() string {
 	return c.session.token.Load().(string)
 }
 
-// Close releases this client's locks, closes the idle connections, and makes further calls fail.
-// Closing a session has no effect.
+// Close releases this client's locks, ends its reads and waits, and makes further calls fail. A
+// write in progress completes its current attempt. Closing a session has no effect.
 func (c *Client) Close() {
 	if c.session == nil {
-		c.cluster.isClosed.Store(true)
+		c.cluster.close()
 		c.cluster.revokeLocks()
 		c.cluster.transport.CloseIdleConnections()
 	}

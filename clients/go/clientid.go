@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 )
@@ -19,7 +20,7 @@ const (
 	// one client.
 	spreadMax    = 32_768
 	pollInterval = 5 * time.Millisecond
-	noClientID   = "not sent: writes need a client ID, which only a majority of the catalog's replicas can grant; the request for one failed"
+	noClientID   = "writes need a client ID, which only a majority of the catalog's replicas can grant"
 )
 
 // clientID is a client ID with the numbers of its writes that may still be retried.
@@ -72,9 +73,12 @@ func (id *clientID) finish(first int64) {
 // number waits for a client ID with room, and returns it with the first of count numbers.
 func (c *cluster) number(ctx context.Context, count int, deadline time.Time) (*clientID, int64, error) {
 	for {
+		if failure := c.ended(ctx); failure != nil {
+			return nil, 0, failure
+		}
 		id, err := c.clientID(ctx, deadline)
 		if failure := new(Error); errors.Is(err, ErrUnavailable) && errors.As(err, &failure) {
-			failure.Reason = noClientID + ": " + failure.Reason
+			failure.Reason = "not sent: " + strings.TrimPrefix(failure.Reason, "not sent: ") + " (" + noClientID + ")"
 		}
 		if err != nil {
 			return nil, 0, err

@@ -55,6 +55,9 @@ func FencedByToken(lock string, token int64) WriteOption {
 
 // Lock acquires a lock, which the caller must release. The context covers only the acquisition.
 func (c *Client) Lock(ctx context.Context, name string, options LockOptions) (*Lock, error) {
+	if failure := c.cluster.ended(ctx); failure != nil {
+		return nil, failure
+	}
 	host, _ := os.Hostname()
 	owner := strings.ToValidUTF8(cmp.Or(options.Owner, fmt.Sprintf("%s/%d", host, os.Getpid())), "?")
 	l := &Lock{cluster: c.cluster, name: name, path: "/v1/locks/" + url.PathEscape(name)}
@@ -62,6 +65,13 @@ func (c *Client) Lock(ctx context.Context, name string, options LockOptions) (*L
 	l.held, l.end = context.WithCancelCause(context.WithoutCancel(ctx))
 	c.cluster.locks.Store(l, nil)
 	if err := l.acquire(ctx, owner, time.Now().Add(cmp.Or(options.Wait, time.Minute))); err != nil {
+		if !errors.Is(err, ErrLockHeld) || options.Wait >= 0 { // Otherwise, it was never queued.
+			l.release(ctx)
+		}
+		if ctx.Err() != nil {
+			// The release may have overtaken the canceled request for the lock.
+			time.AfterFunc(min(l.lease, c.cluster.attemptTimeout), func() { l.abandon(ctx) })
+		}
 		c.cluster.locks.Delete(l)
 		return nil, err
 	}
@@ -75,12 +85,12 @@ func (l *Lock) acquire(ctx context.Context, owner string, waitUntil time.Time) e
 		if l.validUntil.Store(&validUntil); err == nil && l.IsHeld() {
 			return nil
 		}
-		if errors.Is(err, ErrUnavailable) {
-			l.abandon(ctx)
-		}
 		isWaiting := errors.Is(err, ErrLockHeld) && time.Until(waitUntil) > 10*time.Millisecond
 		if err != nil && !hasCode(err, "claim_gone") && !isWaiting {
 			return err
+		}
+		if isWaiting { // A node keeps a claim whose request was repeated.
+			l.abandon(ctx)
 		}
 	}
 	return unavailable("the lease of lock "+l.name+" expired", nil)
@@ -176,7 +186,9 @@ func (l *Lock) keep() {
 	defer func() {
 		if l.held.Err() == nil {
 			l.end(ErrLockLost)
-			l.cluster.locks.Delete(l)
+			if l.cluster.open.Err() == nil { // Otherwise, Close is about to release it.
+				l.cluster.locks.Delete(l)
+			}
 		}
 	}()
 	for sleep(l.held, time.Until(*l.validUntil.Load())-l.lease/8*5) && l.IsHeld() {

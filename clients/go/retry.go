@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptrace"
@@ -48,11 +47,13 @@ type cluster struct {
 	credentials             atomic.Pointer[credentials]
 	timeout, attemptTimeout time.Duration
 	node                    atomic.Int32
-	isClosed                atomic.Bool
 	id                      atomic.Pointer[clientID]
 	// locks has a key for each *Lock that is held or awaited.
 	locks           sync.Map
 	granting, calls chan struct{}
+	// open ends when the client is closed.
+	open  context.Context
+	close context.CancelFunc
 }
 
 type request struct {
@@ -78,10 +79,22 @@ type request struct {
 	check func(r *response, isLost bool) *Error
 }
 
-type response struct {
-	status int
-	header http.Header
-	body   []byte
+// ended returns an error if the client is closed or the context has ended.
+func (c *cluster) ended(ctx context.Context) *Error {
+	if c.open.Err() != nil {
+		return invalid("the client is closed", nil)
+	}
+	if err := ctx.Err(); err != nil {
+		return unavailable(err.Error(), errors.Join(err, context.Cause(ctx)))
+	}
+	return nil
+}
+
+// whileOpen returns a context that also ends when the client is closed.
+func (c *cluster) whileOpen(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	stop := context.AfterFunc(c.open, cancel)
+	return ctx, func() { stop(); cancel() }
 }
 
 // call sends a request and decodes its JSON response.
@@ -148,10 +161,18 @@ func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*r
 	// effectiveAt is when the first attempt was sent that may have been applied, also in part.
 	var effectiveAt time.Time
 	untrusted := map[int]bool{}
+	// Closing the client ends neither a release nor the current attempt of a write.
+	pauseCtx, cancel := c.whileOpen(ctx)
+	defer cancel()
+	if r.isRelease {
+		pauseCtx = ctx
+	} else if r.writeCount == 0 {
+		ctx = pauseCtx
+	}
 	for {
 		now := time.Now()
-		if c.isClosed.Load() && !r.isRelease {
-			return nil, invalid("the client is closed", nil).final(isLost)
+		if failure := c.ended(ctx); failure != nil && !r.isRelease {
+			return nil, failure.final(isLost)
 		}
 		budget, wait := min(limit, deadline.Sub(now), attemptMax), r.wait()
 		var age time.Duration
@@ -164,6 +185,9 @@ func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*r
 			timeout = silence
 		}
 		received, failure := c.attempt(ctx, c.bases[node], r, timeout)
+		if c.open.Err() != nil && r.writeCount == 0 && !r.isRelease {
+			return nil, c.ended(ctx)
+		}
 		if failure == nil && r.check != nil {
 			failure = r.check(received, isLost)
 		}
@@ -177,6 +201,9 @@ func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*r
 				node = int(c.node.Load())
 				continue
 			}
+		}
+		if received == nil && errors.Is(failure.cause, context.DeadlineExceeded) && time.Since(now) >= wait+slow {
+			c.transport.CloseIdleConnections() // They may be dead too.
 		}
 		failures++
 		isLost = isLost || (r.writeCount > 0 && failure.isUnknown())
@@ -200,22 +227,29 @@ func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*r
 		if isCanceled && received == nil && time.Since(now) >= wait+slow {
 			c.node.CompareAndSwap(int32(node), int32((node+1)%len(c.bases)))
 		}
-		if !isRetried || isCanceled {
+		if !isRetried {
 			return nil, failure.final(isLost)
+		}
+		if isCanceled {
+			return nil, c.ended(ctx).final(isLost)
 		}
 		node = (node + 1) % len(c.bases)
 		c.node.Store(int32(node))
 		if time.Since(now) >= wait+budget/10*9 {
 			limit = min(2*limit, attemptMax)
 		}
-		pause := retryAfter(received)
+		pause := jitter(received.retryAfter(http.StatusTooManyRequests))
 		if isReloaded {
 			pause = time.Duration(reloads) * reloadPause
 			reloads++
 		} else if failures >= len(c.bases) {
 			pause += backoff(failures)
+			if failure.isUnknown() {
+				// A proxy's estimate of an outage must leave time for another attempt.
+				pause += min(received.retryAfter(http.StatusServiceUnavailable), time.Until(deadline)/2)
+			}
 		}
-		if time.Until(deadline) <= pause || !sleep(ctx, pause) {
+		if time.Until(deadline) <= pause || (!sleep(pauseCtx, pause) && c.open.Err() == nil) {
 			failure.cause = errors.Join(failure.cause, cmp.Or(ctx.Err(), context.DeadlineExceeded))
 			return nil, failure.final(isLost)
 		}
@@ -229,6 +263,8 @@ func (c *cluster) prepare(r *request, budget, age time.Duration) {
 	if r.prepare != nil {
 		r.prepare()
 	}
+	r.header["Accept-Encoding"] = []string{"identity"}
+	r.header["Cache-Control"] = []string{"no-transform"}
 	r.header["Gamut-Timeout-Millis"] = []string{millis(max(budget, time.Millisecond))}
 	if r.writeCount > 0 {
 		r.header["Gamut-Lowest-Unfinished"] = []string{strconv.FormatInt(r.id.lowestUnfinished(), 10)}
@@ -279,8 +315,7 @@ func (c *cluster) roundTrip(sent *http.Request) (*response, error) {
 		return nil, err
 	}
 	defer func() { _ = received.Body.Close() }()
-	body, err := io.ReadAll(received.Body)
-	return &response{received.StatusCode, received.Header, body}, err
+	return readResponse(received)
 }
 
 func hasControlCharacter(header http.Header) bool {
@@ -290,30 +325,6 @@ func hasControlCharacter(header http.Header) bool {
 		}
 	}
 	return false
-}
-
-func (r *response) failure(base string) *Error {
-	if r.status == http.StatusOK || r.status == http.StatusMultipleChoices {
-		return nil
-	}
-	failure := new(Error)
-	if json.Unmarshal(r.body, failure) == nil && (failure.Outcome == "refused" || failure.isUnknown()) {
-		return failure
-	}
-	// The response is from a proxy or another program.
-	reason := fmt.Sprintf("%s returned HTTP status %d", base, r.status)
-	if r.status >= 500 || r.status == http.StatusRequestTimeout || r.status == http.StatusTooManyRequests {
-		return unknown(reason, nil)
-	}
-	return invalid(reason+"; check that it is a node's HTTP port", nil)
-}
-
-func retryAfter(r *response) time.Duration {
-	if r == nil || r.status != http.StatusTooManyRequests {
-		return 0
-	}
-	seconds, _ := strconv.Atoi(r.header.Get("Retry-After"))
-	return jitter(time.Duration(max(0, seconds)) * time.Second)
 }
 
 func backoff(failures int) time.Duration {

@@ -36,7 +36,7 @@ const pageLimit = 1000
 
 // Scan iterates over all matching items, fetching them page by page. An error ends the iteration.
 func (t *Table) Scan(ctx context.Context, keys Range) iter.Seq2[*Item, error] {
-	return items(func(token string) (Page, error) { return t.ScanPage(ctx, keys, pageLimit, token) })
+	return t.items(ctx, func(token string) (Page, error) { return t.ScanPage(ctx, keys, pageLimit, token) })
 }
 
 // ScanPage returns up to limit items. The token is empty for the first page.
@@ -54,7 +54,7 @@ func (t *Table) ScanPage(ctx context.Context, keys Range, limit int, token strin
 
 // Query iterates over the items that an index finds. An error ends the iteration.
 func (t *Table) Query(ctx context.Context, index string, values IndexRange) iter.Seq2[*Item, error] {
-	return items(func(token string) (Page, error) {
+	return t.items(ctx, func(token string) (Page, error) {
 		var query []string
 		for name, fields := range map[string][]any{"equal": values.Equal, "from": values.Start, "to": values.End} {
 			if fields == nil {
@@ -92,7 +92,7 @@ func (t *Table) page(ctx context.Context, path string, limit int, token string, 
 	return page, nil
 }
 
-func items(read func(token string) (Page, error)) iter.Seq2[*Item, error] {
+func (t *Table) items(ctx context.Context, read func(token string) (Page, error)) iter.Seq2[*Item, error] {
 	return func(yield func(*Item, error) bool) {
 		for token := ""; ; {
 			page, err := read(token)
@@ -101,6 +101,10 @@ func items(read func(token string) (Page, error)) iter.Seq2[*Item, error] {
 				return
 			}
 			for _, item := range page.Items {
+				if failure := t.client.cluster.ended(ctx); failure != nil {
+					yield(nil, failure)
+					return
+				}
 				if !yield(item, nil) {
 					return
 				}

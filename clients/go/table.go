@@ -45,7 +45,7 @@ func (t *Table) Get(ctx context.Context, key Key) (*Item, error) {
 	}
 	value := Sibling{
 		Data:       received.body,
-		IsDocument: strings.HasPrefix(received.header.Get("Content-Type"), "application/json"),
+		IsDocument: received.mediaType == "application/json",
 		Version:    strings.Trim(strings.TrimPrefix(received.header.Get("Etag"), "W/"), `"`),
 	}
 	if expires := received.header.Get("Gamut-Expires"); expires != "" {

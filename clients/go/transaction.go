@@ -6,17 +6,22 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"sync/atomic"
 	"time"
 )
 
 // Tx is one run of a transaction. Its writes take effect at the commit, and an invalid write fails
-// the commit. It is not safe for concurrent use.
+// the commit. It is not safe for concurrent use. After its function has returned, Get fails, and
+// Put, Delete and Change panic, because the write would be lost.
 type Tx struct {
-	client *Client
-	slots  []*slot
-	byKey  map[slotKey]*slot
-	err    error
+	client   *Client
+	slots    []*slot
+	byKey    map[slotKey]*slot
+	err      error
+	hasEnded atomic.Bool
 }
+
+const txEnded = "the transaction has ended; use it only inside its function"
 
 type slotKey struct {
 	table string
@@ -45,8 +50,11 @@ func (c *Client) Transact(ctx context.Context, body func(*Tx) error) error {
 		deadline = time.Now().Add(c.cluster.timeout)
 	}
 	for failures := 0; ; failures++ {
+		if failure := c.cluster.ended(ctx); failure != nil {
+			return failure
+		}
 		tx := &Tx{client: c, byKey: map[slotKey]*slot{}}
-		if err := body(tx); err == nil {
+		if err := tx.execute(body); err == nil {
 			if err = tx.commit(ctx); hasCode(err, "condition_not_met") {
 				err = tx.confirm(ctx, err)
 			}
@@ -63,9 +71,20 @@ func (c *Client) Transact(ctx context.Context, body func(*Tx) error) error {
 	}
 }
 
+func (tx *Tx) execute(body func(*Tx) error) error {
+	defer tx.hasEnded.Store(true)
+	return body(tx)
+}
+
 // Get reads an item, or returns an error that matches ErrNotFound. The transaction commits only if
 // the item is still unchanged.
 func (tx *Tx) Get(ctx context.Context, table *Table, key Key) (*Item, error) {
+	if tx.hasEnded.Load() {
+		return nil, invalid(txEnded, nil)
+	}
+	if failure := tx.client.cluster.ended(ctx); failure != nil {
+		return nil, failure
+	}
 	s := tx.slot(table, key)
 	if s.Change != nil {
 		return nil, invalid("a key cannot be read after a change in the same transaction", nil)
@@ -75,6 +94,9 @@ func (tx *Tx) Get(ctx context.Context, table *Table, key Key) (*Item, error) {
 		if s.read, err = tx.read(ctx, s); err != nil {
 			return nil, err
 		}
+		if tx.hasEnded.Load() {
+			return nil, invalid(txEnded, nil)
+		}
 		s.isRead = true
 	}
 	switch {
@@ -83,7 +105,9 @@ func (tx *Tx) Get(ctx context.Context, table *Table, key Key) (*Item, error) {
 	case s.isWritten || s.read == nil:
 		return nil, &Error{Outcome: "refused", Code: "not_found", Reason: "the item does not exist"}
 	}
-	return &Item{Key: key, Siblings: []Sibling{*s.read}}, nil
+	value := *s.read
+	value.Data = slices.Clone(value.Data)
+	return &Item{Key: key, Siblings: []Sibling{value}}, nil
 }
 
 // Put stores a value. A condition refers to the item as it was before the transaction.
@@ -119,6 +143,9 @@ func (tx *Tx) slot(table *Table, key Key) *slot {
 }
 
 func (tx *Tx) write(table *Table, key Key, o writeOptions, change json.RawMessage) *slot {
+	if tx.hasEnded.Load() {
+		panic("gamut: " + txEnded)
+	}
 	s := tx.slot(table, key)
 	if s.isWritten {
 		if s.Change != nil || change != nil || o.condition != (condition{}) {

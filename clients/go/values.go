@@ -65,6 +65,18 @@ func (i *Item) Decode(target any) error {
 	return value.Decode(target)
 }
 
+// Timestamp is a time that is stored in UTC with nine fractional digits, so that an index sorts it
+// chronologically. A time.Time encodes itself with its zone and a varying number of digits.
+type Timestamp struct{ time.Time }
+
+// MarshalJSON implements json.Marshaler.
+func (t Timestamp) MarshalJSON() ([]byte, error) {
+	if _, err := t.UTC().MarshalJSON(); err != nil { // The year is out of range.
+		return nil, err
+	}
+	return t.UTC().AppendFormat(nil, `"2006-01-02T15:04:05.000000000Z"`), nil
+}
+
 // Step is an atomic update to a field of a document. Numbers can have any type that encoding/json
 // writes as a number, such as int64 or json.Number.
 type Step struct{ fields map[string]any }
@@ -223,39 +235,57 @@ func marshal(value any) ([]byte, error) {
 	encoded := bytes.TrimSuffix(out.Bytes(), []byte("\n"))
 	// The encoder replaces invalid UTF-8 with U+FFFD, which a valid value can also contain.
 	isSuspect := bytes.Contains(encoded, []byte(`\ufffd`)) || bytes.Contains(encoded, []byte("\ufffd"))
-	if isSuspect && hasInvalidString(reflect.ValueOf(value)) {
+	if isSuspect && contains(reflect.ValueOf(value), isInvalidString) {
 		return nil, invalid("not sent: a string is not valid UTF-8; use []byte for binary data", nil)
+	}
+	if bytes.Contains(encoded, []byte("{}")) && contains(reflect.ValueOf([]any{value}), isOpaque) {
+		return nil, invalid("not sent: a value without exported fields, such as an error, would be stored as {}; convert it first", nil)
 	}
 	return encoded, nil
 }
 
-// hasInvalidString reports whether a string that encoding/json takes from v is not valid UTF-8.
-func hasInvalidString(v reflect.Value) bool {
+func isInvalidString(v reflect.Value) bool {
+	return v.Kind() == reflect.String && !utf8.ValidString(v.String())
+}
+
+// isOpaque reports whether v is an interface value with a struct whose fields are all unexported.
+func isOpaque(v reflect.Value) bool {
+	if v.Kind() != reflect.Interface {
+		return false
+	}
+	v = reflect.Indirect(v.Elem())
+	return v.Kind() == reflect.Struct && v.NumField() > 0 && !encodesItself(v) &&
+		!slices.ContainsFunc(reflect.VisibleFields(v.Type()), reflect.StructField.IsExported)
+}
+
+// contains reports whether a value that encoding/json takes from v matches.
+func contains(v reflect.Value, matches func(reflect.Value) bool) bool {
 	if !v.IsValid() || encodesItself(v) {
 		return false
 	}
-	isInvalid := false
+	if matches(v) {
+		return true
+	}
+	isFound := false
 	switch v.Kind() {
-	case reflect.String:
-		return !utf8.ValidString(v.String())
 	case reflect.Pointer, reflect.Interface:
-		return hasInvalidString(v.Elem())
+		return contains(v.Elem(), matches)
 	case reflect.Slice, reflect.Array:
-		for i := 0; i < v.Len() && !isInvalid; i++ {
-			isInvalid = hasInvalidString(v.Index(i))
+		for i := 0; i < v.Len() && !isFound; i++ {
+			isFound = contains(v.Index(i), matches)
 		}
 	case reflect.Map:
-		for entry := v.MapRange(); !isInvalid && entry.Next(); {
-			isInvalid = hasInvalidString(entry.Key()) || hasInvalidString(entry.Value())
+		for entry := v.MapRange(); !isFound && entry.Next(); {
+			isFound = contains(entry.Key(), matches) || contains(entry.Value(), matches)
 		}
 	case reflect.Struct:
-		for i := 0; i < v.NumField() && !isInvalid; i++ {
+		for i := 0; i < v.NumField() && !isFound; i++ {
 			field := v.Type().Field(i)
 			isEncoded := (field.IsExported() || field.Anonymous) && field.Tag.Get("json") != "-"
-			isInvalid = isEncoded && hasInvalidString(v.Field(i))
+			isFound = isEncoded && contains(v.Field(i), matches)
 		}
 	}
-	return isInvalid
+	return isFound
 }
 
 func encodesItself(v reflect.Value) bool {

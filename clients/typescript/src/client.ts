@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { isGeneratorObject } from "node:util/types";
 import { hasCode, UnavailableError } from "./errors.js";
 import { type ConnectOptions, Pool } from "./http.js";
 import { stringify } from "./json.js";
@@ -25,6 +26,12 @@ export function connect(
 ): Client {
   checkOptions(options, ["credentials", "token", "timeoutMs", "attemptTimeoutMs"]);
   return new Client(new Cluster(new Pool(addresses, options), options));
+}
+
+/** Rejects a generator, whose code would run only after its transaction or lock has ended. */
+function executed<R>(result: R): R {
+  if (!isGeneratorObject(result)) return result;
+  throw new TypeError("the function returned a generator; complete its work before it returns");
 }
 
 /** A client of a cluster. An application needs only one. */
@@ -93,10 +100,11 @@ export class Client {
   async transaction<R>(body: (tx: Transaction) => R | Promise<R>): Promise<R> {
     const deadline = performance.now() + this.cluster.timeoutMs;
     for (let failures = 0; ; failures++) {
+      this.cluster.checkOpen();
       const transaction = new Transaction(this.cluster, this.currentSession);
       let finished: { result: R } | undefined;
       try {
-        finished = { result: await body(transaction) };
+        finished = { result: executed(await body(transaction)) };
       } catch (error) {
         if (!(await transaction.runsAgain(error))) throw error;
       }
@@ -113,7 +121,7 @@ export class Client {
 
   /** Acquires a lock, which the caller must release. See `withLock`. */
   async lock(name: string, options: LockOptions = {}): Promise<Lock> {
-    checkOptions(options, ["leaseMs", "waitMs", "owner"]);
+    checkOptions(options, ["leaseMs", "waitMs", "owner", "signal"]);
     return await new Lock(name, this.cluster, options).acquire();
   }
 
@@ -125,7 +133,7 @@ export class Client {
   ): Promise<R> {
     const lock = await this.lock(name, options);
     try {
-      const result = await body(lock);
+      const result = executed(await body(lock));
       if (!lock.isHeld) throw lock.lostError();
       return result;
     } finally {

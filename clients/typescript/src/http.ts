@@ -1,9 +1,11 @@
 // Connection settings, and single HTTP requests that are never repeated.
+import { X509Certificate } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import http from "node:http";
 import https from "node:https";
 import { join } from "node:path";
 import type { TLSSocket } from "node:tls";
+import { decode, type Response } from "./response.js";
 
 export interface ConnectOptions {
   /** A directory from `gamut user create --save`, with `ca.crt` and `token`. Enables TLS. */
@@ -30,12 +32,6 @@ export interface Attempt {
   signal?: AbortSignal;
 }
 
-export interface Response {
-  status: number;
-  headers: Record<string, string | undefined>;
-  body: Buffer;
-}
-
 export interface NoResponse {
   cause: Error;
   wasSent: boolean;
@@ -44,6 +40,8 @@ export interface NoResponse {
 
 // Load balancers and NAT gateways silently drop connections that are idle for longer.
 const IDLE_MS = 30_000;
+// Proxies add fields, and the default of 16 KiB must also fit a session token and a context.
+const HEADER_BYTES_MAX = 1 << 20;
 const ADDRESS = /^(?:https?:\/\/)?((\[[\da-f:.]+\]|[\w.-]+):(\d{1,5}))\/?$/i;
 
 function parseAddress(text: string): Address {
@@ -63,6 +61,12 @@ function loadCredentials(directory: string, token?: string): Credentials {
   const read = (name: string) => readFileSync(join(directory, name), "utf8").trim();
   const has = (name: string) => existsSync(join(directory, name));
   const ca = read("ca.crt");
+  try {
+    new X509Certificate(ca); // Empty data would select the system's CAs.
+  } catch (cause) {
+    const file = join(directory, "ca.crt");
+    throw new Error(`${file} contains no PEM certificate; copy the cluster's ca.crt`, { cause });
+  }
   return token === undefined && has("tls.key") && !has("token")
     ? { tls: { ca, cert: read("tls.crt"), key: read("tls.key") } }
     : { tls: { ca }, token: token?.trim() ?? read("token") };
@@ -70,9 +74,10 @@ function loadCredentials(directory: string, token?: string): Credentials {
 
 export class Pool {
   readonly addresses: Address[];
-  private readonly agent: http.Agent;
   private readonly isSecure: boolean;
-  private token?: string;
+  // Loggers cannot inspect these fields, both of which lead to the token.
+  readonly #agent: http.Agent;
+  #token?: string;
   /** Reads the credentials again. Undefined without a directory. */
   private reload?: () => void;
 
@@ -85,24 +90,25 @@ export class Pool {
     if (this.isSecure && texts.some((text) => /^http:\/\//i.test(text))) {
       throw new TypeError("an http:// address cannot be combined with TLS or a token");
     }
-    const options: https.AgentOptions = { keepAlive: true, timeout: IDLE_MS };
-    this.token = token?.trim();
-    this.agent = this.isSecure ? new https.Agent(options) : new http.Agent(options);
+    // A resumed TLS session would keep the client certificate and the CA from before a rotation.
+    const options: https.AgentOptions = { keepAlive: true, timeout: IDLE_MS, maxCachedSessions: 0 };
+    this.#token = token?.trim();
+    this.#agent = this.isSecure ? new https.Agent(options) : new http.Agent(options);
     if (credentials !== undefined) this.reloadOnConnect(() => loadCredentials(credentials, token));
   }
 
   /** Reads the credentials now, and again for each connection, because they may be rotated. */
   private reloadOnConnect(load: () => Credentials): void {
     let current = load();
-    this.token = current.token;
-    const agent = this.agent as unknown as {
+    this.#token = current.token;
+    const agent = this.#agent as unknown as {
       createConnection(options: object, ...rest: unknown[]): unknown;
     };
     const connect = agent.createConnection.bind(agent);
     const reload = (this.reload = () => {
       try {
         current = load();
-        this.token = current.token;
+        this.#token = current.token;
       } catch {
         // A file is being replaced.
       }
@@ -119,7 +125,11 @@ export class Pool {
    */
   refreshCredentials(): void {
     this.reload?.();
-    for (const socket of Object.values(this.agent.freeSockets).flat()) socket?.destroy();
+    this.closeIdle();
+  }
+
+  closeIdle(): void {
+    for (const socket of Object.values(this.#agent.freeSockets).flat()) socket?.destroy();
   }
 
   /** Whether the credentials come from a directory, in which they can be replaced. */
@@ -128,14 +138,31 @@ export class Pool {
   }
 
   send(address: Address, attempt: Attempt, timeoutMs: number): Promise<Response | NoResponse> {
-    const { method, path, headers, body, signal } = attempt;
-    if (this.token !== undefined) headers.authorization = `Bearer ${this.token}`;
+    const { method, path, body, signal } = attempt;
+    const headers: Attempt["headers"] = {
+      ...attempt.headers,
+      "accept-encoding": "identity",
+      "cache-control": "no-transform",
+    };
+    if (this.#token !== undefined) headers.authorization = `Bearer ${this.#token}`;
     const { host, port } = address;
-    const options = { host, port, method, path, headers, signal, agent: this.agent };
+    const options = {
+      host,
+      port,
+      method,
+      path,
+      headers,
+      signal,
+      agent: this.#agent,
+      maxHeaderSize: HEADER_BYTES_MAX,
+    };
     const request = (this.isSecure ? https : http).request(options);
     return new Promise((resolve) => {
       let wasSent = request.reusedSocket;
-      const timer = setTimeout(() => request.destroy(new Error("timed out")), timeoutMs);
+      const timer = setTimeout(() => {
+        fail(new Error("timed out"));
+        request.destroy();
+      }, timeoutMs);
       const fail = (cause: Error) => {
         clearTimeout(timer);
         const isUntrusted = Boolean((request.socket as TLSSocket | null)?.authorizationError);
@@ -156,12 +183,11 @@ export class Pool {
         response.on("data", (chunk: Buffer) => chunks.push(chunk));
         response.on("error", fail).on("end", () => {
           clearTimeout(timer);
-          const received = response.headers as Response["headers"];
-          resolve({
-            status: response.statusCode ?? 0,
-            headers: received,
-            body: Buffer.concat(chunks),
-          });
+          try {
+            resolve(decode(response, Buffer.concat(chunks)));
+          } catch (error) {
+            fail(new Error(`the response is incomplete or invalid: ${(error as Error).message}`));
+          }
         });
       });
       request.end(body);
@@ -169,6 +195,6 @@ export class Pool {
   }
 
   close(): void {
-    this.agent.destroy();
+    this.#agent.destroy();
   }
 }

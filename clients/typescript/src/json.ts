@@ -1,5 +1,6 @@
 // JSON without rounding: a number that a double cannot represent is a bigint or an ExactNumber.
 import { randomUUID } from "node:crypto";
+import { isBoxedPrimitive, isDate, isNativeError } from "node:util/types";
 
 const NUMBER = /^-?(0|[1-9]\d*)(?:\.(\d+))?(?:[eE]([-+]?\d+))?$/;
 const MAY_BE_INEXACT = /[\d.]{16}|\d[eE][-+]?\d{3}/;
@@ -9,8 +10,15 @@ const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const MARK = randomUUID();
 const MARKED = new RegExp(`"${MARK}([^"]+)"`, "g");
 
-// JSON.stringify would store these as {}.
-const OPAQUE = [Map, Set, Promise, ArrayBuffer, Blob];
+const CONTAINERS = [Map, Set, Promise, ArrayBuffer, Blob];
+
+/** Returns whether an object has content that JSON.stringify would omit. */
+function isOpaque(value: unknown): boolean {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
+  if (Object.prototype.toString.call(value) === "[object Object]") return false;
+  if (isNativeError(value) || CONTAINERS.some((type) => value instanceof type)) return true;
+  return !isBoxedPrimitive(value) && Object.keys(value).length === 0;
+}
 
 /** A decimal number that is stored with exactly these digits. */
 export class ExactNumber {
@@ -70,10 +78,9 @@ export function stringify(document: unknown): string {
       const original = this[name];
       if (typeof value === "number" && !Number.isFinite(value))
         throw new RangeError(`JSON cannot represent ${value}`);
-      if (
-        ArrayBuffer.isView(original) ||
-        (typeof value === "object" && OPAQUE.some((type) => value instanceof type))
-      ) {
+      if (value === null && isDate(original))
+        throw new RangeError("JSON cannot represent an invalid Date");
+      if (ArrayBuffer.isView(original) || isOpaque(value)) {
         throw new TypeError(
           `JSON cannot represent ${Object.prototype.toString.call(original)}; convert it first`,
         );

@@ -11,6 +11,8 @@ export interface LockOptions {
   waitMs?: number;
   /** The name that `gamut locks` shows. The default is the host name and process ID. */
   owner?: string;
+  /** Ends the wait and withdraws the claim. It has no effect once the lock is acquired. */
+  signal?: AbortSignal;
 }
 
 // A renewal guarantees the lock for this part of the lease, from when it was sent.
@@ -73,11 +75,20 @@ export class Lock {
 
   /** @internal */
   async acquire(): Promise<this> {
+    this.options.signal?.throwIfAborted();
+    this.cluster.checkOpen();
     this.cluster.locks.add(this);
     try {
       return await this.waitForClaim();
     } catch (error) {
-      this.cluster.locks.delete(this);
+      const wasNeverQueued = hasCode(error, "lock_held") && this.options.waitMs === 0;
+      if (wasNeverQueued) this.cluster.locks.delete(this);
+      else await this.release();
+      if (this.options.signal?.aborted) {
+        // The release may have overtaken the cancelled request for the lock.
+        const delayMs = Math.min(this.leaseMs, this.cluster.attemptTimeoutMs);
+        setTimeout(() => void this.abandon(), delayMs).unref();
+      }
       throw error;
     }
   }
@@ -89,9 +100,9 @@ export class Lock {
       try {
         await this.request(Math.min(waitUntil, performance.now() + WAIT_MAX_MS));
       } catch (error) {
-        if (error instanceof UnavailableError) await this.abandon();
         const isWaiting = hasCode(error, "lock_held") && performance.now() + 10 < waitUntil;
         if (!hasCode(error, "claim_gone") && !isWaiting) throw error;
+        if (isWaiting) await this.abandon(); // A node keeps a claim whose request was repeated.
       }
       if (this.isHeld) {
         void this.keep();
@@ -109,13 +120,15 @@ export class Lock {
 
   private async request(waitUntil: number): Promise<void> {
     const owner = this.options.owner ?? `${hostname()}/${process.pid}`;
+    const { signal } = this.options;
     let sentAt = 0;
     const response = await this.cluster.send({
       method: "POST",
       path: this.path,
       headers: {},
       waitUntil,
-      probe: () => this.extend(this.cluster.timeoutMs),
+      signal,
+      probe: () => this.extend(this.cluster.timeoutMs, signal),
       prepare: (request) => {
         sentAt = performance.now();
         const waitMillis = Math.max(0, Math.floor(waitUntil - sentAt));
@@ -132,7 +145,7 @@ export class Lock {
     // The response may have been delayed, so its validity counts from the request.
     const validUntil = sentAt + held.validMillis;
     const isShort = validUntil - performance.now() < this.leaseMs / 2;
-    this.validUntil = isShort ? await this.extend(this.leaseMs * GUARANTEED) : validUntil;
+    this.validUntil = isShort ? await this.extend(this.leaseMs * GUARANTEED, signal) : validUntil;
   }
 
   private async extend(timeoutMs: number, signal?: AbortSignal): Promise<number> {

@@ -1,5 +1,5 @@
 // Failover and exactly-once retries.
-import { setTimeout as sleep } from "node:timers/promises";
+import { sleep } from "./cancellation.js";
 import {
   afterLostAttempt,
   type ErrorDetails,
@@ -11,8 +11,9 @@ import {
   UnavailableError,
   UnknownOutcomeError,
 } from "./errors.js";
-import type { Address, Attempt, ConnectOptions, NoResponse, Pool, Response } from "./http.js";
+import type { Address, Attempt, ConnectOptions, NoResponse, Pool } from "./http.js";
 import { parse } from "./json.js";
+import { type Response, retryAfterMs } from "./response.js";
 import { Semaphore } from "./semaphore.js";
 
 const CLIENT_ID_MS = 3_600_000;
@@ -22,8 +23,9 @@ const SPREAD_RENEWED = 16_384;
 const SPREAD_MAX = 32_768;
 const POLL_MS = 5;
 const NO_CLIENT_ID =
-  "not sent: writes need a client ID, which only a majority of the catalog's replicas can grant;" +
-  " the request for one failed";
+  "writes need a client ID, which only a majority of the catalog's replicas can grant";
+// A pause between attempts notices within this time that the client was closed.
+const PAUSE_SLICE_MS = 500;
 // The time for a node's own timeout response to arrive.
 const GRACE_MS = 250;
 // A node that has not responded for this long when its caller gives up may be frozen.
@@ -116,6 +118,12 @@ export class Cluster {
     this.node = Math.floor(Math.random() * pool.addresses.length);
   }
 
+  /** Throws if the client is closed. `isLost` is whether a write may have been applied. */
+  checkOpen(isLost = false): void {
+    if (this.isClosed)
+      throw final(new RejectedError("the client is closed", "unavailable"), isLost);
+  }
+
   read(request: Request): Promise<Response> {
     return this.inTurn(request, () => this.send(request));
   }
@@ -148,6 +156,7 @@ export class Cluster {
   /** Waits for a client ID with room, and returns it with the first of `count` numbers. */
   private async number(count: number, deadline: number): Promise<[ClientId, number]> {
     for (;;) {
+      this.checkOpen();
       const id = this.usableId() ?? (await this.grant());
       const isFull = spread(id) >= SPREAD_MAX;
       const isDue = spread(id) > SPREAD_RENEWED || Date.now() > id.requestedAt + CLIENT_ID_MS / 2;
@@ -185,7 +194,8 @@ export class Cluster {
       })
       .catch((error: unknown) => {
         if (!(error instanceof UnavailableError)) throw error;
-        throw new UnavailableError(`${NO_CLIENT_ID}: ${error.message}`, error.code, error.details);
+        const message = `not sent: ${error.message} (${NO_CLIENT_ID})`;
+        throw new UnavailableError(message, error.code, error.details);
       })
       .finally(() => (this.granting = undefined));
     return this.granting;
@@ -204,8 +214,8 @@ export class Cluster {
     const reloadPauses = this.pool.hasCredentials ? [...RELOAD_PAUSES_MS] : [];
     const untrusted = new Set<number>();
     for (;;) {
-      if (this.isClosed && !request.isRelease)
-        throw final(new RejectedError("the client is closed", "unavailable"), isLost);
+      request.signal?.throwIfAborted();
+      if (!request.isRelease) this.checkOpen(isLost);
       const address = addresses[node] as Address;
       const budget = Math.min(limit, deadline - now);
       const wait = Math.max(0, (request.waitUntil ?? 0) - now);
@@ -219,19 +229,27 @@ export class Cluster {
         if (isSlow && this.node === node) this.node = (node + 1) % addresses.length;
         throw request.signal.reason;
       }
+      if (!request.isWrite && !request.isRelease) this.checkOpen();
       const error = failure(request, address, result, isLost);
       if (error === undefined) return result as Response;
-      if (probe && "cause" in result && performance.now() - now >= timeout * 0.9) {
+      const isTimedOut = "cause" in result && performance.now() - now >= timeout * 0.9;
+      if (probe && isTimedOut) {
         await probe().catch(() => undefined);
         [node, now] = [this.node, performance.now()];
         if (now >= deadline) throw final(error, isLost);
         continue;
       }
+      if (isTimedOut && result.wasSent) this.pool.closeIdle(); // They may be dead too.
       isLost ||= request.isWrite === true && error instanceof UnknownOutcomeError;
       if (isLost || ("status" in result && result.status === 200)) effectiveAt ??= now;
       failures++;
       let pause = failures < addresses.length ? 0 : backoff(failures);
-      if ("status" in result && result.status === 429) pause += retryAfterMs(result);
+      if ("status" in result && result.status === 429) {
+        pause += retryAfterMs(result) * (0.5 + Math.random() / 2);
+      } else if ("status" in result && result.status === 503 && pause > 0 && !error.details.code) {
+        // A proxy's estimate of an outage must leave time for another attempt.
+        pause += Math.min(retryAfterMs(result), (deadline - performance.now()) / 2);
+      }
       if ("cause" in result && result.isUntrusted) untrusted.add(node);
       if (untrusted.size === addresses.length) {
         throw final(
@@ -246,7 +264,8 @@ export class Cluster {
       this.node = node = (node + 1) % addresses.length;
       if (performance.now() + pause >= deadline) throw final(error, isLost);
       if (performance.now() - now >= wait + budget * 0.9) limit *= 2;
-      await sleep(pause, undefined, { signal: request.signal });
+      do await sleep(Math.min(pause, PAUSE_SLICE_MS), request.signal);
+      while ((pause -= PAUSE_SLICE_MS) > 0 && !this.isClosed);
       if (reloadPause !== undefined) this.pool.refreshCredentials();
       now = performance.now();
       if (now >= deadline) throw final(error, isLost);
@@ -269,10 +288,6 @@ function prepare(request: Request, budgetMs: number, ageMs: number): void {
   if (session) headers["gamut-session"] = session.token;
 }
 
-function retryAfterMs(response: Response): number {
-  return (Number(response.headers["retry-after"]) || 0) * (500 + 500 * Math.random());
-}
-
 function failure(
   request: Request,
   address: Address,
@@ -289,7 +304,11 @@ function failure(
   }
   if (request.session)
     request.session.token = result.headers["gamut-session"] ?? request.session.token;
-  if (result.status === 200 || result.status === 300) return request.check?.(result, isLost);
+  if (result.status === 200 || result.status === 300) {
+    if (result.mediaType !== "text/html") return request.check?.(result, isLost);
+    const message = `${address.authority} returned a web page; check the address and proxy`;
+    return new UnknownOutcomeError(message, "unknown_outcome");
+  }
   try {
     const error = json<ErrorDetails>(result);
     if (error.outcome === "refused" || error.outcome === "unknown") return fromJson(error);
@@ -297,7 +316,7 @@ function failure(
     // The response is from a proxy or another program.
   }
   const message = `${address.authority} returned HTTP status ${result.status}`;
-  return result.status >= 500 || result.status === 408 || result.status === 429
+  return result.status >= 500 || [408, 421, 429].includes(result.status)
     ? new UnknownOutcomeError(message, "unknown_outcome")
     : new RejectedError(`${message}; check that it is a node's HTTP port`, "invalid_request");
 }

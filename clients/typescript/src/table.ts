@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { iterate, sleep } from "./cancellation.js";
 import {
   afterLostAttempt,
   type ErrorDetails,
@@ -9,8 +9,8 @@ import {
   UnavailableError,
   UnknownOutcomeError,
 } from "./errors.js";
-import type { Response } from "./http.js";
 import { stringify } from "./json.js";
+import type { Response } from "./response.js";
 import { type Cluster, json, type Request, type Session, SILENCE_MS } from "./retry.js";
 import {
   type Bounds,
@@ -136,7 +136,7 @@ export class Table<T = unknown> {
     }
     if (response.status === 300) return parseItem(key, json(response));
     const { headers, body } = response;
-    const value = headers["content-type"]?.startsWith(JSON_TYPE) ? json<T>(response) : (body as T);
+    const value = response.mediaType === JSON_TYPE ? json<T>(response) : (body as T);
     const version = headers.etag?.slice(headers.etag.indexOf('"') + 1, -1) ?? "";
     const sibling = { value, version, expires: parseTime(headers["gamut-expires"]) };
     return new Item(key, [sibling], headers["gamut-context"]);
@@ -177,8 +177,13 @@ export class Table<T = unknown> {
   ): Promise<(Item<T> | undefined | GamutError)[]> {
     checkOptions(options, ["level"]);
     const { level } = options;
+    if (typeof keys === "string" || keys instanceof Uint8Array) {
+      throw new TypeError("getMany takes an array of keys; use get for a single key");
+    }
+    keys = keys.slice(); // The application may reuse its array during the call.
     const body = stringify({ keys: keys.map(keyJson) });
     const request = this.request("POST", target(`${this.path}/batch/get`, { level }), body);
+    this.cluster.checkOpen();
     const results = await batch(request, keys.length, () => this.cluster.read(request));
     return results.map((each, i) =>
       each instanceof GamutError
@@ -200,12 +205,13 @@ export class Table<T = unknown> {
       ttl: ttlText(options.ttlMs),
       fencedBy: fence(options),
     };
-    const items = [...entries].map(([key, value]) => ({
-      ...keyJson(key),
-      ...valueJson(value),
-      ...shared,
-    }));
+    const items = [...entries].map((entry) => {
+      if (typeof entry === "string") throw new TypeError("putMany takes [key, value] pairs");
+      const [key, value] = entry;
+      return { ...keyJson(key), ...valueJson(value), ...shared };
+    });
     const request = this.request("POST", `${this.path}/batch/put`, stringify({ items }));
+    this.cluster.checkOpen();
     const results = await batch(request, items.length, () =>
       this.cluster.write(request, items.length),
     );
@@ -214,14 +220,18 @@ export class Table<T = unknown> {
 
   /** Iterates over all matching items, fetching them page by page. */
   scan(options: ScanOptions = {}): AsyncGenerator<Item<T>> {
-    return items((token) => {
+    return iterate(this.cluster, (token, signal) => {
       checkOptions(options, SCAN_OPTIONS);
-      return this.scanPage({ ...options, limit: 1000, token });
+      return this.readScan({ ...options, limit: 1000, token }, signal);
     });
   }
 
   async scanPage(options: PageOptions = {}): Promise<Page<T>> {
     checkOptions(options, [...SCAN_OPTIONS, "limit", "token"]);
+    return await this.readScan(options);
+  }
+
+  private async readScan(options: PageOptions, signal?: AbortSignal): Promise<Page<T>> {
     if (options.sortPrefix !== undefined && options.within === undefined) {
       throw new TypeError("sortPrefix applies to one partition key; specify it with within");
     }
@@ -229,7 +239,7 @@ export class Table<T = unknown> {
       throw new TypeError("end must not be empty; omit it to scan to the last key");
     }
     const { level, limit, token } = options;
-    return await this.page(`${this.path}/items`, {
+    return await this.page(`${this.path}/items`, signal, {
       prefix: base64url(options.prefix),
       from: base64url(options.start),
       to: base64url(options.end),
@@ -250,7 +260,9 @@ export class Table<T = unknown> {
     );
     if ((equal ?? from ?? to) === undefined) throw new TypeError("specify equal, start or end");
     const path = `${this.path}/indexes/${encodeURIComponent(index)}/items`;
-    return items((token) => this.page(path, { equal, from, to, limit: 1000, token }));
+    return iterate(this.cluster, (token, signal) =>
+      this.page(path, signal, { equal, from, to, limit: 1000, token }),
+    );
   }
 
   /** Returns the changes after "start", "now" or a position, waiting up to `waitMs` for one. */
@@ -290,22 +302,24 @@ export class Table<T = unknown> {
   }
 
   /**
-   * Follows the change feed, also through outages, until the signal aborts it. "now" is the time at
-   * which the iteration begins.
+   * Follows the change feed until the signal aborts it. Once it has a position, it waits through
+   * outages. "now" is the time at which the iteration begins.
    */
-  async *changes(start: string, options: FeedOptions = {}): AsyncGenerator<ChangeEvent<T>> {
-    for (;;) {
-      let page;
+  changes(start: string, options: FeedOptions = {}): AsyncGenerator<ChangeEvent<T>> {
+    const read = async (position = start, signal: AbortSignal) => {
       try {
-        page = await this.readChanges(start, { ...options, waitMs: 5000 });
+        const page = await this.readChanges(position, { ...options, waitMs: SILENCE_MS, signal });
+        return { items: page.changes, token: page.position };
       } catch (error) {
-        if (!(error instanceof UnavailableError) || start === "now") throw error;
-        await sleep(500, undefined, { signal: options.signal });
-        continue;
+        if (!(error instanceof UnavailableError) || ["start", "now"].includes(position))
+          throw error;
+        const message = `cannot read the change feed of ${this.name}, retrying: ${error.message}`;
+        process.emitWarning(message, "GamutWarning");
+        await sleep(500, signal);
+        return { items: [], token: position };
       }
-      yield* page.changes;
-      start = page.position;
-    }
+    };
+    return iterate(this.cluster, read, options.signal);
   }
 
   private request(method: string, path: string, body?: string | Uint8Array): Request {
@@ -344,22 +358,21 @@ export class Table<T = unknown> {
     return json(await this.cluster.write(request));
   }
 
-  private async page(path: string, query: Query): Promise<Page<T>> {
-    const response = await this.cluster.read(this.request("GET", target(path, query)));
+  private async page(
+    path: string,
+    signal: AbortSignal | undefined,
+    query: Query,
+  ): Promise<Page<T>> {
+    const response = await this.cluster.read({
+      ...this.request("GET", target(path, query)),
+      signal,
+    });
     const page = json<{ items: ItemJson[]; token: string | null }>(response);
     return {
       items: page.items.map((each) => parseItem(parseKey(each), each)),
       token: page.token ?? undefined,
     };
   }
-}
-
-async function* items<T>(read: (token?: string) => Promise<Page<T>>): AsyncGenerator<Item<T>> {
-  let page: Page<T> | undefined;
-  do {
-    page = await read(page?.token);
-    yield* page.items;
-  } while (page.token !== undefined);
 }
 
 /** Repeats a batch until each item has a conclusive result, and keeps the first of them. */
@@ -392,7 +405,7 @@ async function batch(
 
 function parseChange<T>(change: ChangeJson): ChangeEvent<T> {
   const key = parseKey(change);
-  return {
+  const event = {
     key,
     before: change.before && parseItem(key, change.before),
     after: change.after && parseItem(key, change.after),
@@ -400,4 +413,6 @@ function parseChange<T>(change: ChangeJson): ChangeEvent<T> {
     time: new Date(change.time),
     position: change.position,
   };
+  // As in Item, the property is not enumerable, so a serialized event has its key once.
+  return Object.defineProperty(event, "keyBytes", { get: () => splitKey(key) }) as ChangeEvent<T>;
 }

@@ -14,6 +14,7 @@ import {
   type Key,
   keyJson,
   parseItem,
+  parseKey,
   type Ttl,
   ttlText,
   valueJson,
@@ -46,7 +47,14 @@ export class Transaction {
   ) {}
 
   /** Reads an item. The transaction commits only if the item is still unchanged. */
-  async get<T>(table: Table<T>, key: Key): Promise<Item<T> | undefined> {
+  get<T>(table: Table<T>, key: Key): Promise<Item<T> | undefined> {
+    const item = this.lookUp(table, key);
+    // A function may return without awaiting a read that it no longer needs.
+    item.catch(() => undefined);
+    return item;
+  }
+
+  private async lookUp<T>(table: Table<T>, key: Key): Promise<Item<T> | undefined> {
     const slot = this.slot(table.name, key);
     const { action } = slot;
     if (action?.change)
@@ -54,6 +62,7 @@ export class Transaction {
     if (action) return action.delete ? undefined : parseItem(key, parse(stringify(action)));
     slot.read ??= this.read(slot);
     const item = await slot.read;
+    this.checkActive();
     slot.version = item?.version ?? null;
     return (
       item &&
@@ -117,10 +126,17 @@ export class Transaction {
     }
   }
 
-  private slot(table: string, key: Key): Slot {
+  private checkActive(): void {
     if (this.isFinished) throw new Error("the transaction has ended; await all of its steps");
-    const id = JSON.stringify([table, keyJson(key)]);
-    const slot = this.slots.get(id) ?? { table, key, condition: {} };
+    this.cluster.checkOpen();
+  }
+
+  private slot(table: string, key: Key): Slot {
+    this.checkActive();
+    const encoded = keyJson(key);
+    const id = JSON.stringify([table, encoded]);
+    // The key is a copy, so that the application can reuse its buffer.
+    const slot = this.slots.get(id) ?? { table, key: parseKey(encoded), condition: {} };
     this.slots.set(id, slot);
     return slot;
   }

@@ -37,34 +37,38 @@ export interface Sibling<T> {
 
 /** An item with its values. Only leaderless and multi-leader tables have several. */
 export class Item<T> {
+  /** The only value. Throws a SiblingsError if there are several. */
+  declare readonly value: T;
+  /** The version of the only value, for `ifVersion`. */
+  declare readonly version: string;
+  declare readonly expires: Date | undefined;
+
   constructor(
     readonly key: Key,
     readonly siblings: readonly Sibling<T>[],
     readonly context?: string,
-  ) {}
-
-  /** The only value. Throws a SiblingsError if there are several. */
-  get value(): T {
-    return this.single().value;
+  ) {
+    const [first, second] = siblings;
+    if (first !== undefined && second === undefined) {
+      // Unlike getters, own properties are part of JSON.stringify(item) and { ...item }.
+      this.value = first.value;
+      this.version = first.version;
+      this.expires = first.expires;
+      return;
+    }
+    const get = () => {
+      throw new SiblingsError(
+        `the key has ${siblings.length} concurrent values;` +
+          " merge item.siblings, and write the result with item.context",
+        "siblings",
+      );
+    };
+    Object.defineProperties(this, { value: { get }, version: { get }, expires: { get } });
   }
 
-  /** The version of the only value, for `ifVersion`. */
-  get version(): string {
-    return this.single().version;
-  }
-
-  get expires(): Date | undefined {
-    return this.single().expires;
-  }
-
-  private single(): Sibling<T> {
-    const [first, second] = this.siblings;
-    if (first !== undefined && second === undefined) return first;
-    throw new SiblingsError(
-      `the key has ${this.siblings.length} concurrent values;` +
-        " merge item.siblings, and write the result with item.context",
-      "siblings",
-    );
+  /** The partition key and the sort key as bytes. `key` has text for valid UTF-8. */
+  get keyBytes(): [Buffer, Buffer] {
+    return splitKey(this.key);
   }
 }
 
@@ -84,6 +88,8 @@ export interface Changed {
 /** A change to one item. `after` is undefined if the item was deleted or has expired. */
 export interface ChangeEvent<T> {
   key: Key;
+  /** The partition key and the sort key as bytes. `key` has text for valid UTF-8. */
+  readonly keyBytes: [Buffer, Buffer];
   before?: Item<T>;
   after?: Item<T>;
   version: string;
@@ -198,6 +204,9 @@ export function keyJson(key: Key): KeyJson {
 
 export function valueJson(value: unknown): ItemJson {
   if (value === undefined) throw new TypeError("a value must not be undefined");
+  if (typeof value === "function" || typeof value === "symbol") {
+    throw new TypeError(`JSON cannot represent ${typeof value}`);
+  }
   return value instanceof Uint8Array
     ? { base64: toBuffer(value).toString("base64") }
     : { document: value };

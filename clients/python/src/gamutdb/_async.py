@@ -2,16 +2,18 @@
 
 import asyncio
 import time
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
-from contextlib import AbstractAsyncContextManager, closing, nullcontext
+from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Iterable, Mapping
+from contextlib import AbstractAsyncContextManager, closing, nullcontext, suppress
 from itertools import count
 from math import inf
 from typing import Any, Self, TypeVar, Unpack
 
 from ._config import Config, ConnectOptions
-from ._errors import GamutError, UnavailableError
-from ._http import AsyncPool, Attempt, NoResponse, Response
+from ._errors import GamutError
+from ._http import AsyncPool, Attempt, NoResponse
+from ._iterators import AsyncioIterator, raise_pending_cancellation
 from ._locks import Lease
+from ._responses import Response
 from ._retry import Cluster, Operation, Session
 from ._tables import TableOperations, create_table
 from ._transactions import NamedTable, TransactionBuffer
@@ -31,6 +33,9 @@ from ._values import (
 
 T = TypeVar("T")
 
+# An event loop has only weak references to its tasks.
+_cleanups: set[asyncio.Task[None]] = set()
+
 
 def connect_async(*addresses: str, **options: Unpack[ConnectOptions]) -> "AsyncClient":
     """Returns a client that fails over between nodes, given as `HOST:PORT` of their HTTP ports.
@@ -39,6 +44,25 @@ def connect_async(*addresses: str, **options: Unpack[ConnectOptions]) -> "AsyncC
     """
     config = Config(addresses, options)
     return AsyncClient(Cluster(config), AsyncPool(config), None)
+
+
+async def _complete(cleanup: Callable[[], Awaitable[None]]) -> None:
+    """Runs an idempotent cleanup, which continues if the caller is cancelled."""
+
+    async def run() -> None:
+        # Before asyncio.run returns, it cancels every task once and waits for it.
+        with suppress(asyncio.CancelledError):
+            return await cleanup()
+        await cleanup()
+
+    await asyncio.shield(_start(run()))
+
+
+def _start(cleanup: Coroutine[Any, Any, None]) -> asyncio.Task[None]:
+    task = asyncio.create_task(cleanup)
+    _cleanups.add(task)
+    task.add_done_callback(_cleanups.discard)
+    return task
 
 
 class AsyncClient:
@@ -83,11 +107,12 @@ class AsyncClient:
         for failures in count():
             transaction = AsyncTransaction(self)
             try:
-                result = await body(transaction)
+                result = await transaction._execute(body)
             except Exception as error:
                 if await self._run(transaction._runs_again(error, deadline, failures)):
                     continue
                 raise
+            transaction._check_executed(body, result)
             if await self._run(transaction._commit(deadline, failures)):
                 break
         return result
@@ -103,11 +128,15 @@ class AsyncClient:
         if self._session is None:
             self._cluster.is_closed = True
             deadline = time.monotonic() + self._cluster.config.timeout
-            releases = [lease._revoke(deadline) for lease in self._cluster.leases]
-            try:
-                await asyncio.gather(*map(self._run_concurrently, releases))
-            finally:
-                self._pool.close()
+            self._pool.abort()
+            await _complete(lambda: self._close(deadline))
+
+    async def _close(self, deadline: float) -> None:
+        releases = [lease._revoke(deadline) for lease in self._cluster.leases]
+        try:
+            await asyncio.gather(*map(self._run_concurrently, releases))
+        finally:
+            self._pool.close()
 
     async def __aenter__(self) -> Self:
         return self
@@ -131,6 +160,7 @@ class AsyncClient:
     async def _run_concurrently(self, operation: Operation[T]) -> T:
         result: Response | NoResponse | None = None
         with closing(operation):
+            await raise_pending_cancellation()
             while True:
                 try:
                     step = operation.send(result)
@@ -193,7 +223,7 @@ class AsyncTable:
 
     def scan(self, **options: Unpack[ScanOptions]) -> AsyncIterator[Item]:
         """Iterates over all matching items, fetching them page by page."""
-        return _items(lambda token: self.scan_page(limit=1000, token=token, **options))
+        return AsyncioIterator(self._operations.scan(options), self._client._run)
 
     async def scan_page(
         self, *, limit: int = 100, token: str | None = None, **options: Unpack[ScanOptions]
@@ -202,11 +232,7 @@ class AsyncTable:
 
     def query(self, index: str, **options: Unpack[QueryOptions]) -> AsyncIterator[Item]:
         """Iterates over the items that an index finds. Use a tuple for several fields."""
-        return _items(
-            lambda token: self._client._run(
-                self._operations.query_page(index, options, 1000, token)
-            )
-        )
+        return AsyncioIterator(self._operations.query(index, options), self._client._run)
 
     async def read_changes(
         self, start: str, *, wait: float = 0, partition: int | None = None
@@ -215,34 +241,13 @@ class AsyncTable:
         operation = self._operations.read_changes(start, wait, partition)
         return await self._client._run_concurrently(operation)
 
-    async def changes(
-        self, start: str, *, partition: int | None = None
-    ) -> AsyncIterator[ChangeEvent]:
-        """Follows the change feed indefinitely, also through outages.
+    def changes(self, start: str, *, partition: int | None = None) -> AsyncIterator[ChangeEvent]:
+        """Follows the change feed indefinitely. Once it has a position, it waits through outages.
 
         `"now"` is the time at which the iteration begins.
         """
-        while True:
-            try:
-                page = await self.read_changes(start, wait=5, partition=partition)
-            except UnavailableError:
-                if start == "now":
-                    raise
-                await asyncio.sleep(0.5)
-                continue
-            for each in page.changes:
-                yield each
-            start = page.position
-
-
-async def _items(read: Callable[[str | None], Awaitable[Page]]) -> AsyncIterator[Item]:
-    page = await read(None)
-    for each in page.items:
-        yield each
-    while page.token is not None:
-        page = await read(page.token)
-        for each in page.items:
-            yield each
+        cursor = self._operations.changes(start, partition)
+        return AsyncioIterator(cursor, self._client._run_concurrently)
 
 
 class AsyncTransaction(TransactionBuffer):
@@ -255,6 +260,12 @@ class AsyncTransaction(TransactionBuffer):
     async def get(self, table: NamedTable | str, key: Key) -> Item | None:
         """Reads an item. The transaction commits only if the item is still unchanged."""
         return await self._client._run(self._get(table, key))
+
+    async def _execute(self, body: Callable[["AsyncTransaction"], Awaitable[T]]) -> T:
+        try:
+            return await body(self)
+        finally:
+            self._is_finished = True
 
 
 class AsyncLock(Lease):
@@ -269,13 +280,22 @@ class AsyncLock(Lease):
         self._run = client._run_concurrently
 
     async def __aenter__(self) -> Self:
+        self._check_unused()
         try:
             await self._run(self._acquire())
-        except asyncio.CancelledError:
-            await self._run(self._release())
+        except GeneratorExit:
+            raise  # The event loop no longer runs this coroutine.
+        except BaseException as error:
+            if not isinstance(error, GamutError):
+                _start(self._run(self._release_again()))
+            await self._withdraw()
             raise
         self._keeper = asyncio.create_task(self._keep())
         return self
+
+    async def _withdraw(self) -> None:
+        self._valid_until = 0
+        await _complete(lambda: self._run(self._release()))
 
     async def _keep(self) -> None:
         while self.is_held:
@@ -286,6 +306,6 @@ class AsyncLock(Lease):
     async def __aexit__(self, error: type[BaseException] | None, *_: object) -> None:
         was_held = self.is_held
         self._keeper.cancel()
-        await self._run(self._release())
+        await self._withdraw()
         if not was_held and error is None:
             raise self._lost_error()

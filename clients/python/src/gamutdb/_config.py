@@ -2,11 +2,12 @@
 
 import os
 import ssl
-from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TypedDict
 from urllib.parse import urlsplit
+
+from ._errors import is_interruption
 
 
 class ConnectOptions(TypedDict, total=False):
@@ -31,6 +32,8 @@ class Address:
 
 class Config:
     def __init__(self, addresses: tuple[str, ...], options: ConnectOptions):
+        # Error trackers record local variables, so none may contain the token.
+        self.token = self._given_token = options.pop("token", None)
         unknown = options.keys() - ConnectOptions.__optional_keys__
         if unknown:
             raise TypeError(f"unknown options: {', '.join(sorted(unknown))}")
@@ -45,7 +48,6 @@ class Config:
         if not (0 < self.timeout <= 300 and self.attempt_timeout > 0):
             raise ValueError("timeouts must be positive and at most 300 seconds")
         self.decimals = options.get("decimals", False)
-        self.token = self._given_token = options.get("token")
         self.tls: ssl.SSLContext | None = None
         self.credentials = options.get("credentials")
         if self.credentials is not None:
@@ -59,11 +61,25 @@ class Config:
     def reload(self) -> None:
         """Reads the credentials again, which may have been rotated."""
         if self.credentials is not None:
-            with suppress(OSError, ValueError):  # A file is being replaced.
+            try:
                 self._load(Path(self.credentials))
+            except (OSError, ValueError) as error:  # A file is being replaced.
+                if is_interruption(error):
+                    raise
+
+    def authorization(self) -> str:
+        """Returns the header line for the token, if there is one."""
+        if self.token and not self.token.isprintable():
+            raise ValueError("the token contains a control character")
+        return f"Authorization: Bearer {self.token}\r\n" if self.token else ""
 
     def _load(self, directory: Path) -> None:
-        tls = ssl.create_default_context(cadata=(directory / "ca.crt").read_text("utf-8-sig"))
+        authorities = (directory / "ca.crt").read_text("utf-8-sig")
+        if "CERTIFICATE-----" not in authorities:  # Empty data would select the system's CAs.
+            raise ValueError(
+                f"{directory / 'ca.crt'} contains no PEM certificate; copy the cluster's ca.crt"
+            )
+        tls = ssl.create_default_context(cadata=authorities)
         if self._given_token is None:
             if (directory / "tls.key").exists() and not (directory / "token").exists():
                 tls.load_cert_chain(directory / "tls.crt", directory / "tls.key")

@@ -1,6 +1,7 @@
 """Exceptions, and their mapping from the error codes of the HTTP API."""
 
 from collections.abc import Mapping
+from traceback import walk_tb
 from typing import Any
 
 
@@ -85,6 +86,21 @@ def from_json(error: Mapping[str, Any]) -> GamutError:
 
 def is_retryable(error: GamutError) -> bool:
     return isinstance(error, UnknownOutcomeError | UnavailableError)
+
+
+def is_interruption(error: BaseException) -> bool:
+    """Returns whether a signal handler raised the error, which must then reach the application.
+
+    The type does not show this: handlers often raise `TimeoutError`, as sockets do. A handler is
+    recognized by its argument, the frame that it has interrupted.
+    """
+    return any(
+        argument is frame.f_back
+        for frame, _ in list(walk_tb(error.__traceback__))[1:]
+        if frame.f_back is not None
+        for value in list(frame.f_locals.values())
+        for argument in (value if type(value) is tuple else (value,))
+    )
 
 
 def is_client_id_expired(error: GamutError) -> bool:

@@ -6,16 +6,16 @@ import select
 import socket
 from collections import defaultdict
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from time import monotonic
 from typing import cast
 
-from httptools import HttpParserError, HttpParserUpgrade, HttpResponseParser
+from httptools import HttpParserError, HttpParserUpgrade
 
 from ._config import Address, Config
+from ._errors import is_interruption
+from ._responses import Reader, Response
 
-# Load balancers and NAT gateways silently drop connections that are idle for longer.
-_IDLE_SECONDS = 30
 # Each call in progress occupies a connection. Further calls of the asyncio client wait.
 _CALLS_MAX = 128
 _FAILURES = (OSError, HttpParserError, HttpParserUpgrade)
@@ -27,56 +27,19 @@ UNAUTHENTICATED = 401
 @dataclass(slots=True)
 class Attempt:
     address: Address
-    data: bytes
+    data: memoryview
+    """Unlike bytes, a view does not reveal the token in tracebacks with local variables."""
     timeout: float
-
-
-@dataclass(slots=True)
-class Response:
-    status: int = 0
-    headers: dict[str, str] = field(default_factory=dict)
-    body: bytes = b""
+    outlasts_close: bool
+    """Whether the attempt continues when the client is closed, because its outcome matters."""
+    expects_timeout: bool
+    """Otherwise, a timeout suggests that the idle connections to the address are dead too."""
 
 
 @dataclass(slots=True)
 class NoResponse:
     cause: Exception
     was_sent: bool
-
-
-class _Reader:
-    """Parses the responses of one connection."""
-
-    def __init__(self) -> None:
-        self._parser = HttpResponseParser(self)
-        self._response = Response()
-        self._body: list[bytes] = []
-        self._complete: Response | None = None
-        self.is_reusable = True
-        self.used_at = monotonic()
-
-    def feed(self, data: bytes) -> Response | None:
-        if not data:
-            raise ConnectionError("the connection was closed before the response was complete")
-        self._parser.feed_data(data)
-        complete, self._complete = self._complete, None
-        return complete
-
-    def on_header(self, name: bytes, value: bytes) -> None:
-        self._response.headers[name.decode("latin-1").lower()] = value.decode("latin-1")
-
-    def on_body(self, body: bytes) -> None:
-        self._body.append(body)
-
-    def on_message_complete(self) -> None:
-        self._response.status = self._parser.get_status_code()
-        self._response.body = b"".join(self._body)
-        self._complete, self._response, self._body = self._response, Response(), []
-        self.is_reusable = self._parser.should_keep_alive()
-        self.used_at = monotonic()
-
-    def is_fresh(self) -> bool:
-        return self.is_reusable and monotonic() - self.used_at < _IDLE_SECONDS
 
 
 def _is_readable(connection: socket.socket) -> bool:
@@ -92,8 +55,10 @@ class Pool:
 
     def __init__(self, config: Config):
         self._config = config
-        self._idle: defaultdict[Address, list[tuple[socket.socket, _Reader]]] = defaultdict(list)
+        self._idle: defaultdict[Address, list[tuple[socket.socket, Reader]]] = defaultdict(list)
         self._pid = os.getpid()
+        self._abortable: set[socket.socket] = set()
+        self._is_aborted = False
         self.is_closed = False
 
     def send(self, attempt: Attempt) -> Response | NoResponse:
@@ -101,17 +66,28 @@ class Pool:
         try:
             connection, reader = self._reuse(attempt.address) or self._open(attempt)
         except OSError as error:
+            if is_interruption(error):
+                raise
             return NoResponse(error, was_sent=False)
         response = None
         try:
+            if not attempt.outlasts_close:
+                self._abortable.add(connection)
+                if self._is_aborted:
+                    return NoResponse(ConnectionAbortedError(), was_sent=False)
             connection.settimeout(attempt.timeout)
             connection.sendall(attempt.data)
             while (response := reader.feed(connection.recv(65536))) is None:
                 connection.settimeout(max(0.001, deadline - monotonic()))
             return response
         except _FAILURES as error:
+            if is_interruption(error):
+                raise
+            if isinstance(error, TimeoutError) and not attempt.expects_timeout:
+                self._close_idle(attempt.address)
             return NoResponse(error, was_sent=True)
         finally:
+            self._abortable.discard(connection)
             if response is not None and reader.is_reusable and not self.is_closed:
                 self._idle[attempt.address].append((connection, reader))
             else:
@@ -119,9 +95,10 @@ class Pool:
             if response is not None and response.status == UNAUTHENTICATED:
                 self._close_idle()
 
-    def _reuse(self, address: Address) -> tuple[socket.socket, _Reader] | None:
+    def _reuse(self, address: Address) -> tuple[socket.socket, Reader] | None:
         if self._pid != os.getpid():
             self._close_idle()
+            self._abortable.clear()
             self._pid = os.getpid()
         while True:
             try:
@@ -132,20 +109,29 @@ class Pool:
                 return connection, reader
             connection.close()
 
-    def _open(self, attempt: Attempt) -> tuple[socket.socket, _Reader]:
+    def _open(self, attempt: Attempt) -> tuple[socket.socket, Reader]:
         host = attempt.address.host
         connection = socket.create_connection((host, attempt.address.port), attempt.timeout)
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self._config.reload()
         if self._config.tls:
             connection = self._config.tls.wrap_socket(connection, server_hostname=host)
-        return connection, _Reader()
+        return connection, Reader()
 
-    def _close_idle(self) -> None:
-        for connections in list(self._idle.values()):
+    def _close_idle(self, address: Address | None = None) -> None:
+        for connections in [self._idle[address]] if address else list(self._idle.values()):
             with suppress(IndexError):  # Other threads also take connections.
                 while True:
                     connections.pop()[0].close()
+
+    def abort(self) -> None:
+        """Ends the current and future attempts that do not outlast the client."""
+        self._is_aborted = True
+        if self._pid == os.getpid():
+            for connection in self._abortable.copy():
+                with suppress(OSError):
+                    # The override in SSLSocket would disable TLS under the other thread.
+                    socket.socket.shutdown(connection, socket.SHUT_RDWR)
 
     def close(self) -> None:
         self.is_closed = True
@@ -156,7 +142,7 @@ class _AsyncConnection(asyncio.Protocol):
     transport: asyncio.Transport
 
     def __init__(self) -> None:
-        self.reader = _Reader()
+        self.reader = Reader()
         self.waiter: asyncio.Future[Response | NoResponse] | None = None
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
@@ -171,6 +157,9 @@ class _AsyncConnection(asyncio.Protocol):
                 self.waiter.set_result(response)
         except _FAILURES as error:
             self.fail(error)
+
+    def eof_received(self) -> None:
+        self.data_received(b"")
 
     def connection_lost(self, exc: Exception | None) -> None:
         self.fail(exc or ConnectionError("the connection was closed"))
@@ -190,6 +179,8 @@ class AsyncPool:
         self._idle: defaultdict[Address, list[_AsyncConnection]] = defaultdict(list)
         self._loop: asyncio.AbstractEventLoop | None = None
         self._calls = asyncio.Semaphore(_CALLS_MAX)
+        self._abortable: set[_AsyncConnection] = set()
+        self._is_aborted = False
         self.is_closed = False
 
     def calls(self) -> asyncio.Semaphore:
@@ -201,7 +192,7 @@ class AsyncPool:
         loop = asyncio.get_running_loop()
         if loop is not self._loop:
             # Connections do not outlive their loop, as after a second asyncio.run.
-            self._loop, self._idle = loop, defaultdict(list)
+            self._loop, self._idle, self._abortable = loop, defaultdict(list), set()
             self._calls = asyncio.Semaphore(_CALLS_MAX)
         return loop
 
@@ -223,17 +214,26 @@ class AsyncPool:
         connection.waiter = waiter
         timer = loop.call_at(deadline, connection.fail, TimeoutError("timed out"))
         try:
+            if not attempt.outlasts_close:
+                self._abortable.add(connection)
+                if self._is_aborted:
+                    return NoResponse(ConnectionAbortedError(), was_sent=False)
             connection.transport.write(attempt.data)
             result = await waiter
         finally:
             timer.cancel()
+            self._abortable.discard(connection)
             is_complete = waiter.done() and not waiter.cancelled()
             if is_complete and connection.reader.is_reusable and not self.is_closed:
                 self._idle[address].append(connection)
             else:
                 connection.transport.abort()
-        if isinstance(result, Response) and result.status == UNAUTHENTICATED:
-            self._close_idle()
+        if isinstance(result, Response):
+            if result.status == UNAUTHENTICATED:
+                self._close_idle()
+        elif isinstance(result.cause, TimeoutError) and not attempt.expects_timeout:
+            for idle in self._idle.pop(address, []):
+                idle.transport.abort()
         return result
 
     def _reuse(self, address: Address) -> _AsyncConnection | None:
@@ -244,6 +244,13 @@ class AsyncPool:
                 return connection
             connection.transport.abort()
         return None
+
+    def abort(self) -> None:
+        """Ends the current and future attempts that do not outlast the client."""
+        self._enter_loop()
+        self._is_aborted = True
+        for connection in self._abortable:
+            connection.fail(ConnectionAbortedError())
 
     def close(self) -> None:
         self.is_closed = True

@@ -50,17 +50,14 @@ class Lease:
         is_ours = self._pid == os.getpid() and not self._cluster.is_closed
         return is_ours and monotonic() < self._valid_until
 
-    def _acquire(self) -> Operation[None]:
+    def _check_unused(self) -> None:
         if self._claim:
             raise RuntimeError("a lock object can be acquired once; call lock() again")
-        self._cluster.leases.add(self)
-        try:
-            yield from self._wait_for_claim()
-        except Exception:
-            self._cluster.leases.discard(self)
-            raise
 
-    def _wait_for_claim(self) -> Operation[None]:
+    def _acquire(self) -> Operation[None]:
+        """Waits for the lock. After any exception, the caller must run `_release`."""
+        self._cluster.check_open()
+        self._cluster.leases.add(self)
         wait_until = monotonic() + self._wait
         while True:
             self._claim = secrets.token_hex(16)
@@ -68,11 +65,13 @@ class Lease:
                 if (yield from self._request(min(wait_until, monotonic() + _WAIT_MAX))):
                     return
             except GamutError as error:
-                if isinstance(error, UnavailableError):
-                    yield from self._release()
                 is_waiting = error.code == "lock_held" and monotonic() + 0.01 < wait_until
                 if error.code != "claim_gone" and not is_waiting:
+                    if error.code == "lock_held" and self._wait <= 0:  # It was never queued.
+                        self._cluster.leases.discard(self)
                     raise
+                if is_waiting:  # A node keeps a claim whose request was repeated.
+                    yield from self._delete_claim()
             if monotonic() > wait_until + self._cluster.config.timeout:
                 raise UnavailableError(f"the lease of lock {self.name} expired", "unavailable")
 
@@ -126,14 +125,21 @@ class Lease:
         self._valid_until = 0
         if self not in self._cluster.leases or not self._claim:
             return
+        yield from self._delete_claim(deadline)
+        self._cluster.leases.discard(self)
+
+    def _release_again(self) -> Operation[None]:
+        """Repeats a release that may have overtaken the cancelled request for the lock."""
+        yield min(self._lease, self._cluster.config.attempt_timeout)
+        if self._claim and not self._cluster.is_closed:
+            yield from self._delete_claim()
+
+    def _delete_claim(self, deadline: float = inf) -> Operation[None]:
         request = Request("DELETE", f"{self._path}/{self._claim}", is_release=True)
         remaining = max(0.001, deadline - monotonic())
         request.timeout = min(self._lease, self._cluster.config.timeout, remaining)
-        try:
-            with suppress(GamutError):  # The lease ends by itself.
-                yield from self._cluster.send(request)
-        finally:
-            self._cluster.leases.discard(self)
+        with suppress(GamutError):  # The lease ends by itself.
+            yield from self._cluster.send(request)
 
     def _revoke(self, deadline: float) -> Operation[None]:
         """Signals the loss of the lock and then releases it, because the client is closed."""

@@ -29,7 +29,8 @@ from ._errors import (
     is_client_id_expired,
     is_retryable,
 )
-from ._http import Attempt, NoResponse, Response
+from ._http import Attempt, NoResponse
+from ._responses import Response
 
 if TYPE_CHECKING:
     from ._locks import Lease
@@ -43,10 +44,10 @@ _SPREAD_RENEWED = 16_384
 # Further writes wait for the next ID. This is half of what a partition keeps for one client.
 _SPREAD_MAX = 32_768
 _POLL_SECONDS = 0.005
-_NO_CLIENT_ID = (
-    "not sent: writes need a client ID, which only a majority of the catalog's replicas can grant;"
-    " the request for one failed"
-)
+_NO_CLIENT_ID = "writes need a client ID, which only a majority of the catalog's replicas can grant"
+_UNTRANSFORMED = "Accept-Encoding: identity\r\nCache-Control: no-transform\r\n"
+# A pause between attempts notices within this time that the client was closed.
+_PAUSE_SLICE_SECONDS = 0.5
 # The time for a node's own timeout response to arrive.
 _GRACE_SECONDS = 0.25
 # A node that has not responded for this long when its caller gives up may be frozen.
@@ -152,6 +153,11 @@ class Cluster:
         """The locks that are held or awaited."""
         self.is_closed = False
 
+    def check_open(self, is_lost: bool = False) -> None:
+        """Fails if the client is closed. `is_lost` is whether a write may have been applied."""
+        if self.is_closed:
+            raise _final(RejectedError("the client is closed", "unavailable"), is_lost)
+
     def write(self, request: Request, count: int = 1) -> Operation[Response]:
         """Sends a write of `count` items with an operation ID, so that it is applied once."""
         timeout = request.timeout or self.config.timeout
@@ -177,6 +183,7 @@ class Cluster:
     def _number(self, count: int, deadline: float) -> Operation[tuple[_ClientId, int]]:
         """Waits for a client ID with room, and returns it with the first of `count` numbers."""
         while True:
+            self.check_open()
             client, now = self._id, monotonic()
             if client is None or client.pid != os.getpid() or time() >= client.usable_until:
                 if now < min(self._granting_until, deadline):
@@ -203,7 +210,11 @@ class Cluster:
         try:
             response = yield from self.send(request)
         except UnavailableError as error:
-            raise UnavailableError(f"{_NO_CLIENT_ID}: {error}", error.code, error.details) from None
+            message = f"not sent: {error} ({_NO_CLIENT_ID})"
+            raise UnavailableError(message, error.code, error.details) from None
+        except GeneratorExit:
+            self._granting_until = 0  # Other writes must not wait for a cancelled request.
+            raise
         self._id = _ClientId(self.loads(response.body)["client"], requested_at)
         self._granting_until = 0
 
@@ -218,9 +229,10 @@ class Cluster:
         reload_pauses = list(_RELOAD_PAUSES) if self.config.credentials is not None else []
         # When the first attempt was sent that may have been applied, also in part.
         effective_at: float | None = None
+        outlasts_close = request.is_write or request.is_release
         while True:
-            if self.is_closed and not request.is_release:
-                raise _final(RejectedError("the client is closed", "unavailable"), is_lost)
+            if not request.is_release:
+                self.check_open(is_lost)
             budget = min(limit, deadline - now)
             age = 0 if effective_at is None else max(1e-6, now - effective_at)
             data = self._encode(request, addresses[node], budget, age)
@@ -230,12 +242,14 @@ class Cluster:
             if request.is_strict:
                 timeout = min(timeout, max(0.001, deadline - now))
             try:
-                result = yield Attempt(addresses[node], data, timeout)
+                result = yield Attempt(addresses[node], data, timeout, outlasts_close, bool(probe))
             except GeneratorExit:  # The call was cancelled or interrupted.
                 if monotonic() - now >= wait + _SLOW_SECONDS and self._node == node:
                     self._node = (node + 1) % len(addresses)
                 raise
             assert result is not None
+            if not outlasts_close:
+                self.check_open()
             error = self._failure(request, addresses[node], result, is_lost)
             if error is None:
                 assert isinstance(result, Response)
@@ -256,8 +270,11 @@ class Cluster:
             if isinstance(result, NoResponse):
                 if isinstance(result.cause, ssl.SSLCertVerificationError):
                     untrusted.add(node)
-            elif result.status == 429 and result.headers.get("retry-after", "").isdigit():
-                pause += int(result.headers["retry-after"]) * random.uniform(0.5, 1)
+            elif result.status == 429:
+                pause += result.retry_after() * random.uniform(0.5, 1)
+            elif result.status == 503 and pause and not error.details:
+                # A proxy's estimate of an outage must leave time for another attempt.
+                pause += min(result.retry_after(), (deadline - monotonic()) / 2)
             if len(untrusted) == len(addresses):
                 error = RejectedError(f"{error}; check ca.crt", "untrusted_certificate")
             is_expired = request.is_write and is_client_id_expired(error)
@@ -270,14 +287,17 @@ class Cluster:
                 raise _final(error, is_lost)
             if monotonic() - now >= wait + budget * 0.9:
                 limit *= 2
-            yield pause
+            while pause > _PAUSE_SLICE_SECONDS and not self.is_closed:
+                yield _PAUSE_SLICE_SECONDS
+                pause -= _PAUSE_SLICE_SECONDS
+            yield min(pause, _PAUSE_SLICE_SECONDS)
             if error.code == "unauthenticated":
                 self.config.reload()
             now = monotonic()
             if now >= deadline:
                 raise _final(error, is_lost)
 
-    def _encode(self, request: Request, address: Address, budget: float, age: float) -> bytes:
+    def _encode(self, request: Request, address: Address, budget: float, age: float) -> memoryview:
         if request.prepare:
             request.prepare(request)
         headers = request.headers
@@ -287,14 +307,13 @@ class Cluster:
             headers["Gamut-Attempt-Age-Millis"] = str(int(age * 1000) + (age > 0))
         if request.session:
             headers["Gamut-Session"] = request.session.token
-        if self.config.token:
-            headers["Authorization"] = "Bearer " + self.config.token
         if request.method != "GET":
             headers["Content-Length"] = str(len(request.body))
         if not "".join(headers.values()).isprintable():
             raise ValueError("a token, version or context contains a control character")
         lines = "".join([f"{name}: {value}\r\n" for name, value in headers.items()])
-        return f"{request.method} {request.target} HTTP/1.1\r\n{lines}\r\n".encode() + request.body
+        head = f"{request.method} {request.target} HTTP/1.1\r\n{lines}{_UNTRANSFORMED}"
+        return memoryview(f"{head}{self.config.authorization()}\r\n".encode() + request.body)
 
     def _failure(
         self, request: Request, address: Address, result: Response | NoResponse, is_lost: bool
@@ -310,6 +329,9 @@ class Cluster:
         if request.session and "gamut-session" in result.headers:
             request.session.token = result.headers["gamut-session"]
         if result.status in (200, 300):
+            if result.media_type == "text/html":
+                message = f"{address.authority} returned a web page; check the address and proxy"
+                return UnknownOutcomeError(message, "unknown_outcome")
             return request.check(result, is_lost) if request.check else None
         return self._error(address, result)
 
@@ -321,7 +343,7 @@ class Cluster:
         except (ValueError, KeyError, TypeError):
             pass  # The response is from a proxy or another program.
         message = f"{address.authority} returned HTTP status {response.status}"
-        if response.status >= 500 or response.status in (408, 429):
+        if response.status >= 500 or response.status in (408, 421, 429):
             return UnknownOutcomeError(message, "unknown_outcome")
         return RejectedError(f"{message}; check that it is a node's HTTP port", "invalid_request")
 

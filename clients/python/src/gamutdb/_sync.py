@@ -11,9 +11,11 @@ from math import inf
 from typing import Any, Self, TypeVar, Unpack
 
 from ._config import Config, ConnectOptions
-from ._errors import GamutError, UnavailableError
-from ._http import Attempt, NoResponse, Pool, Response
+from ._errors import GamutError
+from ._http import Attempt, NoResponse, Pool
+from ._iterators import BlockingIterator
 from ._locks import Lease
+from ._responses import Response
 from ._retry import Cluster, Operation, Session
 from ._tables import TableOperations, create_table
 from ._transactions import NamedTable, TransactionBuffer
@@ -41,6 +43,15 @@ def connect(*addresses: str, **options: Unpack[ConnectOptions]) -> "Client":
     """
     config = Config(addresses, options)
     return Client(Cluster(config), Pool(config), None)
+
+
+def _complete(cleanup: Callable[[], None]) -> None:
+    """Runs an idempotent cleanup. If it is interrupted, a thread completes it."""
+    try:
+        cleanup()
+    except BaseException:
+        threading.Thread(target=cleanup, name="gamut-cleanup", daemon=False).start()
+        raise
 
 
 class Client:
@@ -82,13 +93,14 @@ class Client:
         for failures in count():
             transaction = Transaction(self)
             try:
-                result = body(transaction)
+                result = transaction._execute(body)
             except Exception as error:
                 if self._run(transaction._runs_again(error, deadline, failures)):
                     continue
                 raise
             if inspect.isawaitable(result):
                 raise TypeError("an asynchronous transaction requires connect_async")
+            transaction._check_executed(body, result)
             if self._run(transaction._commit(deadline, failures)):
                 break
         return result
@@ -104,11 +116,15 @@ class Client:
         if self._session is None:
             self._cluster.is_closed = True
             deadline = time.monotonic() + self._cluster.config.timeout
-            try:
-                for lease in self._cluster.leases.copy():
-                    self._run_concurrently(lease._revoke(deadline))
-            finally:
-                self._pool.close()
+            _complete(lambda: self._close(deadline))
+
+    def _close(self, deadline: float) -> None:
+        self._pool.abort()
+        try:
+            for lease in self._cluster.leases.copy():
+                self._run_concurrently(lease._revoke(deadline))
+        finally:
+            self._pool.close()
 
     def __enter__(self) -> Self:
         return self
@@ -192,7 +208,7 @@ class Table:
 
     def scan(self, **options: Unpack[ScanOptions]) -> Iterator[Item]:
         """Iterates over all matching items, fetching them page by page."""
-        return _items(lambda token: self.scan_page(limit=1000, token=token, **options))
+        return BlockingIterator(self._operations.scan(options), self._client._run)
 
     def scan_page(
         self, *, limit: int = 100, token: str | None = None, **options: Unpack[ScanOptions]
@@ -201,11 +217,7 @@ class Table:
 
     def query(self, index: str, **options: Unpack[QueryOptions]) -> Iterator[Item]:
         """Iterates over the items that an index finds. Use a tuple for several fields."""
-        return _items(
-            lambda token: self._client._run(
-                self._operations.query_page(index, options, 1000, token)
-            )
-        )
+        return BlockingIterator(self._operations.query(index, options), self._client._run)
 
     def read_changes(
         self, start: str, *, wait: float = 0, partition: int | None = None
@@ -215,28 +227,12 @@ class Table:
         return self._client._run_concurrently(operation)
 
     def changes(self, start: str, *, partition: int | None = None) -> Iterator[ChangeEvent]:
-        """Follows the change feed indefinitely, also through outages.
+        """Follows the change feed indefinitely. Once it has a position, it waits through outages.
 
         `"now"` is the time at which the iteration begins.
         """
-        while True:
-            try:
-                page = self.read_changes(start, wait=5, partition=partition)
-            except UnavailableError:
-                if start == "now":
-                    raise
-                time.sleep(0.5)
-                continue
-            yield from page.changes
-            start = page.position
-
-
-def _items(read: Callable[[str | None], Page]) -> Iterator[Item]:
-    page = read(None)
-    yield from page.items
-    while page.token is not None:
-        page = read(page.token)
-        yield from page.items
+        cursor = self._operations.changes(start, partition)
+        return BlockingIterator(cursor, self._client._run_concurrently)
 
 
 class Transaction(TransactionBuffer):
@@ -250,6 +246,12 @@ class Transaction(TransactionBuffer):
         """Reads an item. The transaction commits only if the item is still unchanged."""
         return self._client._run(self._get(table, key))
 
+    def _execute(self, body: Callable[["Transaction"], T]) -> T:
+        try:
+            return body(self)
+        finally:
+            self._is_finished = True
+
 
 class Lock(Lease):
     """A distributed lock. Leaving its `with` block raises `LockLostError` if it was lost."""
@@ -262,13 +264,22 @@ class Lock(Lease):
         self._released = threading.Event()
 
     def __enter__(self) -> Self:
+        self._check_unused()
         try:
             self._run(self._acquire())
-        except KeyboardInterrupt:
-            self._run(self._release())
+            threading.Thread(target=self._keep, name=f"gamut-lock-{self.name}", daemon=True).start()
+            return self
+        except BaseException as error:
+            _complete(self._withdraw)
+            if not isinstance(error, GamutError):
+                threading.Thread(
+                    target=self._run, args=[self._release_again()], daemon=True
+                ).start()
             raise
-        threading.Thread(target=self._keep, name=f"gamut-lock-{self.name}", daemon=True).start()
-        return self
+
+    def _withdraw(self) -> None:
+        self._released.set()
+        self._run(self._release())
 
     def _keep(self) -> None:
         try:
@@ -282,7 +293,6 @@ class Lock(Lease):
         if self._pid != os.getpid():
             return  # The lock belongs to the parent process.
         was_held = self.is_held
-        self._released.set()
-        self._run(self._release())
+        _complete(self._withdraw)
         if not was_held and error is None:
             raise self._lost_error()

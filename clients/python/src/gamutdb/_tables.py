@@ -1,5 +1,6 @@
 """The operations on a table, as requests of the HTTP API."""
 
+import logging
 import re
 from base64 import urlsafe_b64encode
 from collections.abc import Callable, Iterable, Mapping
@@ -11,16 +12,19 @@ from . import _json
 from ._errors import (
     GamutError,
     RejectedError,
+    UnavailableError,
     UnknownOutcomeError,
     after_lost_attempt,
     from_json,
     is_retryable,
 )
-from ._http import Response
+from ._iterators import Cursor
+from ._responses import Response
 from ._retry import SILENCE_SECONDS, Cluster, Operation, Request, Session
 from ._values import (
     Change,
     Changed,
+    ChangeEvent,
     ChangePage,
     Item,
     Key,
@@ -46,6 +50,7 @@ from ._values import (
     value_json,
 )
 
+_LOG = logging.getLogger("gamutdb")
 _PLAIN_KEY = re.compile(r"[A-Za-z0-9_:@-][A-Za-z0-9_:@.-]*")
 _JSON = "application/json"
 _SCAN_PARAMETERS = {
@@ -96,6 +101,7 @@ def create_table(
 class TableOperations:
     def __init__(self, cluster: Cluster, name: str, session: Session | None):
         self._cluster = cluster
+        self._name = name
         self._path = "/v1/tables/" + quote(name, safe="")
         self._session = session
 
@@ -119,7 +125,7 @@ class TableOperations:
         if response.status == 300:
             return parse_item(key, self._cluster.loads(response.body))
         headers = response.headers
-        is_document = headers.get("content-type", "").startswith(_JSON)
+        is_document = response.media_type == _JSON
         value = self._cluster.loads(response.body) if is_document else response.body
         version = headers.get("etag", "").removeprefix("W/").strip('"')
         sibling = Sibling(value, version, parse_time(headers.get("gamut-expires")))
@@ -164,6 +170,8 @@ class TableOperations:
     def get_many(
         self, keys: Iterable[Key], level: str | None
     ) -> Operation[list[Item | None | GamutError]]:
+        if isinstance(keys, str | bytes | bytearray):
+            raise TypeError("get_many takes a collection of keys; use get for a single key")
         keys = list(keys)
         target = _target(f"{self._path}/batch/get", present(level=level))
         request = Request("POST", target, body=_json.dumps({"keys": list(map(key_json, keys))}))
@@ -189,6 +197,7 @@ class TableOperations:
         self, request: Request, count: int, send: Callable[[Request], Operation[Response]]
     ) -> Operation[list[Any]]:
         """Repeats a batch until each item has a conclusive result, and keeps the first of them."""
+        self._cluster.check_open()
         settled: dict[int, Any] = {}
 
         def check(response: Response, is_lost: bool) -> GamutError | None:
@@ -212,6 +221,19 @@ class TableOperations:
                 raise
             return [settled.get(i, error) for i in range(count)]
         return [settled[i] for i in range(count)]
+
+    def scan(self, options: ScanOptions) -> Cursor[Item]:
+        return self._items(lambda token: self.scan_page(1000, token, options))
+
+    def query(self, index: str, options: QueryOptions) -> Cursor[Item]:
+        return self._items(lambda token: self.query_page(index, options, 1000, token))
+
+    def _items(self, read_page: Callable[[str | None], Operation[Page]]) -> Cursor[Item]:
+        def read(token: str | None) -> Operation[tuple[list[Item], str | None]]:
+            page = yield from read_page(token)
+            return page.items, page.token
+
+        return Cursor(self._cluster, read)
 
     def scan_page(self, limit: int, token: str | None, options: ScanOptions) -> Operation[Page]:
         check_options(options, ScanOptions.__optional_keys__)
@@ -245,6 +267,21 @@ class TableOperations:
         response = yield from self._cluster.send(Request("GET", target, session=self._session))
         page = self._cluster.loads(response.body)
         return Page([parse_item(parse_key(each), each) for each in page["items"]], page["token"])
+
+    def changes(self, start: str, partition: int | None) -> Cursor[ChangeEvent]:
+        def read(position: str | None) -> Operation[tuple[list[ChangeEvent], str | None]]:
+            position = position or start
+            try:
+                page = yield from self.read_changes(position, SILENCE_SECONDS, partition)
+                return page.changes, page.position
+            except UnavailableError as error:
+                if position in ("start", "now"):
+                    raise
+                _LOG.warning("cannot read the change feed of %s, retrying: %s", self._name, error)
+            yield 0.5
+            return [], position
+
+        return Cursor(self._cluster, read)
 
     def read_changes(self, start: str, wait: float, partition: int | None) -> Operation[ChangePage]:
         if not start:

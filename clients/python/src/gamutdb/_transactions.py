@@ -1,12 +1,13 @@
 """Optimistic transactions: buffered writes, committed if the items that were read are unchanged."""
 
+import inspect
 from copy import deepcopy
 from dataclasses import replace
 from time import monotonic
 from typing import Any, Protocol, Unpack
 
 from . import _json
-from ._errors import ConditionError, GamutError, RejectedError, UnavailableError
+from ._errors import ConditionError, GamutError, RejectedError, UnavailableError, is_interruption
 from ._retry import Cluster, Operation, Request, Session, backoff
 from ._tables import TableOperations
 from ._values import (
@@ -52,6 +53,7 @@ class TransactionBuffer:
     """One run of a transaction. Its writes take effect at the commit."""
 
     def __init__(self, cluster: Cluster, session: Session | None):
+        cluster.check_open()
         self._cluster = cluster
         self._session = session
         self._is_finished = False
@@ -81,12 +83,34 @@ class TransactionBuffer:
         """Changes a document without reading it. It must be the only write to its key."""
         self._write(table, key, {"change": deepcopy(change_json(change, None))}, {})
 
+    def _check_active(self) -> None:
+        if self._is_finished:
+            raise RuntimeError("the transaction has ended; use it only inside its function")
+        self._cluster.check_open()
+
+    def _check_executed(self, body: object, result: object) -> None:
+        """Rejects a function that returns a generator or coroutine instead of doing its work."""
+        frame = None
+        if inspect.isgenerator(result):
+            frame = result.gi_frame
+        elif inspect.isasyncgen(result):
+            frame = result.ag_frame
+        elif inspect.iscoroutine(result):
+            frame = result.cr_frame
+        if frame and (
+            inspect.isgeneratorfunction(body)
+            or any(each is self for each in frame.f_locals.values())
+        ):
+            raise TypeError(
+                f"the transaction's function returned an unfinished {type(result).__name__}, so"
+                " nothing was written; complete all reads and writes before it returns"
+            )
+
     def _write(
         self, table: NamedTable | str, key: Key, action: dict[str, Any], condition: Condition
     ) -> _Slot:
         check_options(condition, Condition.__optional_keys__)
-        if self._is_finished:
-            raise RuntimeError("the transaction has ended")
+        self._check_active()
         slot = _slot(table, key)
         earlier = self._actions.get(slot)
         if earlier is not None and ("change" in earlier or "change" in action or condition):
@@ -96,6 +120,7 @@ class TransactionBuffer:
         return slot
 
     def _get(self, table: NamedTable | str, key: Key) -> Operation[Item | None]:
+        self._check_active()
         slot = _slot(table, key)
         if slot in self._values:
             written = self._values[slot]
@@ -104,6 +129,7 @@ class TransactionBuffer:
             raise ValueError(f"{key!r} cannot be read after a change in the same transaction")
         if slot not in self._reads:
             item = yield from self._read(slot)
+            self._check_active()
             self._reads.setdefault(slot, item)
         item = deepcopy(self._reads[slot])
         return item and replace(item, key=key)
@@ -134,7 +160,6 @@ class TransactionBuffer:
 
     def _commit(self, deadline: float, failures: int) -> Operation[bool]:
         """Returns False if the transaction must run again."""
-        self._is_finished = True
         slots = list({**self._actions, **self._reads})
         if not slots:
             return True
@@ -153,9 +178,8 @@ class TransactionBuffer:
 
     def _runs_again(self, error: Exception, deadline: float, failures: int) -> Operation[bool]:
         """Returns whether the function may have failed because its reads do not fit together."""
-        self._is_finished = True
         try:
-            if isinstance(error, GamutError) or len(self._reads) < 2:
+            if isinstance(error, GamutError) or len(self._reads) < 2 or is_interruption(error):
                 return False
             if not (yield from self._has_changed()):
                 return False

@@ -74,6 +74,11 @@ class Item:
     """Pass this to a write to replace exactly these siblings."""
 
     @property
+    def key_bytes(self) -> tuple[bytes, bytes]:
+        """The partition key and the sort key as bytes. `key` has text for valid UTF-8."""
+        return split_key(self.key)
+
+    @property
     def value(self) -> Any:
         """The only value. Raises `SiblingsError` if there are several."""
         return self._single().value
@@ -124,6 +129,11 @@ class ChangeEvent:
     version: str
     time: datetime
     position: str
+
+    @property
+    def key_bytes(self) -> tuple[bytes, bytes]:
+        """The partition key and the sort key as bytes. `key` has text for valid UTF-8."""
+        return split_key(self.key)
 
 
 @dataclass(frozen=True, slots=True)
