@@ -6,7 +6,6 @@ import dev.gamut.base.Text;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,12 +28,12 @@ final class CommandsPage {
   /// The file of each group in `gamut --help`, by the first command of the group.
   private static final Map<String, String> FILES =
       Map.of(
-          "demo", "local-cluster.md",
+          "local", "local-cluster.md",
           "get", "data.md",
           "table", "tables.md",
-          "serve", "operations.md",
+          "status", "operations.md",
           "lock", "locks-and-flags.md",
-          "simulate", "testing.md",
+          "lab", "testing.md",
           "levels", "benchmarking.md");
 
   private static final Pattern MARKUP = Pattern.compile("`[^`]*`|[<*\\[]");
@@ -55,7 +54,9 @@ final class CommandsPage {
       if (below.getCommandSpec().usageMessage().footer().length > 0) {
         found.add(below);
       }
-      collect(below, found);
+      if (Commands.withPrefix(below.getCommandName()).isEmpty()) {
+        collect(below, found);
+      }
     }
   }
 
@@ -65,31 +66,28 @@ final class CommandsPage {
     CommandsPage index = new CommandsPage();
     index.introduction(commands);
     Map<String, String> pages = new TreeMap<>();
-    groups(commands)
-        .forEach(
-            (first, members) -> {
-              String title = requireNonNull(Main.GROUPS.get(first));
-              String file = requireNonNull(FILES.get(first), first);
-              index.contents(title, file, members);
-              pages.put(file, new CommandsPage().group(title, members));
-            });
+    for (Commands.Group group : Commands.GROUPS) {
+      List<CommandLine> members =
+          commands.stream()
+              .filter(command -> group.names().contains(topLevelName(command)))
+              .toList();
+      String file = requireNonNull(FILES.get(group.names().getFirst()), group.title());
+      index.contents(group.title(), file, members);
+      pages.put(file, new CommandsPage().group(group, members));
+    }
     pages.put("index.md", index.page.toString());
     return pages;
   }
 
-  private static Map<String, List<CommandLine>> groups(List<CommandLine> commands) {
-    Map<String, List<CommandLine>> groups = new LinkedHashMap<>();
-    String first = "";
-    for (CommandLine command : commands) {
-      String word = command.getCommandSpec().qualifiedName().split(" ", 3)[1];
-      first = Main.GROUPS.containsKey(word) ? word : first;
-      groups.computeIfAbsent(first, _ -> new ArrayList<>()).add(command);
-    }
-    return groups;
+  private static String topLevelName(CommandLine command) {
+    return command.getCommandSpec().qualifiedName().split(" ", 3)[1];
   }
 
-  private String group(String title, List<CommandLine> commands) {
-    page.append("# Commands: ").append(title).append("\n\n");
+  private String group(Commands.Group group, List<CommandLine> commands) {
+    page.append("# Commands: ").append(group.title()).append("\n\n");
+    if (!group.prefix().isEmpty()) {
+      page.append(Text.format("These are also subcommands of `gamut %s`.%n", group.prefix()));
+    }
     page.append("See the [command-line reference](index.md) for common options and exit codes.\n");
     commands.forEach(this::section);
     return page.toString();

@@ -36,7 +36,7 @@ final class MainTest {
     for (CommandLine command : commands) {
       String name = command.getCommandSpec().qualifiedName();
       // The demo has no answer: it is a story for people.
-      boolean answers = !name.equals("gamut demo");
+      boolean answers = !command.getCommandName().equals("demo");
       assertEquals(answers, command.getCommandSpec().findOption("--output") != null, name);
       assertTrue(command.getCommandSpec().findOption("--help") != null, name);
     }

@@ -12,11 +12,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.ExecutionException;
 import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
@@ -76,16 +77,15 @@ final class Errors {
 
   private static String unmatched(CommandLine command, UnmatchedArgumentException failure) {
     String unknown = failure.getUnmatched().getFirst();
-    List<String> known = new ArrayList<>();
-    boolean option = unknown.startsWith("-");
-    if (option) {
-      command.getCommandSpec().options().forEach(o -> known.addAll(List.of(o.names())));
-    } else {
-      known.addAll(command.getSubcommands().keySet());
+    CommandSpec spec = command.getCommandSpec();
+    if (unknown.startsWith("-")) {
+      return "unknown option "
+          + unknown
+          + NameSuggestions.hint(unknown, spec.optionsMap().keySet());
     }
-    String what =
-        option ? "unknown option " : known.isEmpty() ? "unexpected argument " : "unknown command ";
-    return what + unknown + NameSuggestions.hint(unknown, known);
+    return spec.subcommands().isEmpty()
+        ? "unexpected argument " + unknown
+        : CommandSuggestions.unknown(spec.name(), unknown, spec.subcommands().keySet());
   }
 
   private static int execution(Exception failure, CommandLine command, ParseResult result) {
@@ -94,7 +94,7 @@ final class Errors {
     }
     boolean json = asksForJson(result.originalArgs());
     if (failure instanceof CommandException expected) {
-      return say(command, json, expected);
+      return say(command, json, withCommandHint(expected, result));
     }
     if (failure instanceof BackupException expected) {
       return say(command, json, CommandException.of(expected));
@@ -123,6 +123,29 @@ final class Errors {
     String message = "internal error: " + failure;
     String remedy = "This is a bug in Gamut. Please report it with the stack trace above.";
     return say(command, json, CommandException.unknown(message, remedy));
+  }
+
+  /// Explains a missing table whose name was probably meant as a subcommand, as in `losses list`.
+  private static CommandException withCommandHint(CommandException failure, ParseResult root) {
+    ParseResult result = root.asCommandLineList().getLast().getParseResult();
+    if (result.matchedPositionals().isEmpty() || failure.exit() != ExitCode.REFUSED) {
+      return failure;
+    }
+    CommandSpec spec = result.commandSpec();
+    Set<String> subcommands = spec.subcommands().keySet();
+    String word = String.join(" ", result.matchedPositionals().getFirst().originalStringValues());
+    if (!failure.text().startsWith("table " + word + " does not exist")
+        || !CommandSuggestions.isVerb(word, subcommands)) {
+      return failure;
+    }
+    return failure.adding(
+        "`"
+            + spec.qualifiedName()
+            + "` has no subcommand "
+            + word
+            + " either"
+            + NameSuggestions.to(word, subcommands).map(name -> ", but it has " + name).orElse("")
+            + ".");
   }
 
   /// The exceptions of files say which file, and only their names say what is wrong with it.

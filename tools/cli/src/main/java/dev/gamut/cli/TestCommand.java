@@ -9,14 +9,14 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Unmatched;
 
 /// The launcher runs the suite itself, because it must work when nothing compiles; this is its page
 /// of help, and its way in for whoever comes through Java.
 @Command(
     name = "test",
     description = {
-      "Run Gamut's own test suite.",
+      "Run Gamut's own test suite, in a source checkout.",
       "",
       "By default, runs the first tier: unit tests, architecture rules, short"
           + " simulations and a local cluster. It takes under 10 minutes on two cores. A"
@@ -64,15 +64,15 @@ final class TestCommand implements Callable<Integer> {
   @Option(names = "--all-defects", description = "Run only the tests that detect injected bugs.")
   private boolean allDefects;
 
-  @Parameters(paramLabel = "ARGUMENT", description = "Arguments for Maven.", hidden = true)
-  private List<String> arguments = new ArrayList<>();
+  /// The arguments for Maven.
+  @Unmatched private List<String> arguments = new ArrayList<>();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     Path launcher = Path.of(System.getProperty("gamut.home", ""), "gamut").toAbsolutePath();
-    if (!Files.isExecutable(launcher)) {
+    if (!Files.isRegularFile(launcher.resolveSibling("tools/launcher/test.sh"))) {
       throw CommandException.unavailable(
-          "the test suite requires a source checkout, but " + launcher + " does not exist",
+          "the test suite requires a source checkout",
           "Run `./gamut test` in a checkout of the sources.");
     }
     List<String> command = new ArrayList<>(List.of(launcher.toString(), "test"));

@@ -36,8 +36,8 @@ final class CompletionTest {
   void commandsOptionsValuesAndNodesAreCompleted() throws IOException, InterruptedException {
     assumeTrue(Files.isExecutable(BASH));
     Files.writeString(folder.resolve("cluster.json"), "{\"nodes\":[{\"id\":1},{\"id\":2}]}");
-    assertEquals("status start stop", complete("st"));
-    assertEquals("status start stop", complete("--output", "json", "st"));
+    assertEquals("start stop status", complete("st"));
+    assertEquals("start stop status", complete("--output", "json", "st"));
     assertEquals("create", complete("table", "c"));
     assertEquals("--level", complete("get", "cities", "--le"));
     assertEquals("text json", complete("put", "--output", "''"));

@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /// What one command line gave.
 public record Run(int exit, String out, String err) {
@@ -15,9 +16,14 @@ public record Run(int exit, String out, String err) {
 
   /// With the standard output elsewhere.
   public static Run into(PrintWriter out, String... typed) {
-    String[] arguments = Main.order(typed);
     StringWriter err = new StringWriter();
-    int exit = Main.commandLine(out, new PrintWriter(err), arguments).execute(arguments);
+    int exit;
+    try {
+      String[] arguments = CommandResolver.resolve(typed);
+      exit = Main.commandLine(out, new PrintWriter(err), arguments).execute(arguments);
+    } catch (CommandException unresolved) {
+      exit = Errors.report(new PrintWriter(err), unresolved, List.of(typed));
+    }
     return new Run(exit, "", err.toString());
   }
 }

@@ -104,13 +104,13 @@ public final class ScheduleCommand implements Runnable {
   }
 
   @Command(
-      name = "remove",
+      name = "drop",
       description =
           "Stop scheduled backups and continuous archiving. Existing backups are not deleted.",
       footer = {
         "",
         "Example:",
-        "  gamut backup schedule remove",
+        "  gamut backup schedule drop",
         "",
         "Exit codes: 0 removed, or no schedule was set; 1 not permitted; 4 not applied."
       })

@@ -35,8 +35,8 @@ import picocli.CommandLine.Spec;
     subcommands = {
       FlagCommand.SetCommand.class,
       FlagCommand.ListCommand.class,
-      FlagCommand.GetCommand.class,
-      FlagCommand.RemoveCommand.class
+      FlagCommand.ShowCommand.class,
+      FlagCommand.DropCommand.class
     })
 public final class FlagCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -182,17 +182,17 @@ public final class FlagCommand implements Runnable {
   }
 
   @Command(
-      name = "get",
+      name = "show",
       description = "Show a flag, or evaluate it for one key.",
       footer = {
         "",
         "Examples:",
-        "  gamut flag get new-checkout",
-        "  gamut flag get new-checkout --key alice",
+        "  gamut flag show new-checkout",
+        "  gamut flag show new-checkout --key alice",
         "",
         "Exit codes: 0 success; 1 the flag was not found; 4 timed out."
       })
-  static final class GetCommand extends DataCommand {
+  static final class ShowCommand extends DataCommand {
     @Parameters(paramLabel = "FLAG", description = "The flag name.")
     private String name = "";
 
@@ -221,17 +221,17 @@ public final class FlagCommand implements Runnable {
   }
 
   @Command(
-      name = "remove",
+      name = "drop",
       description = "Remove a flag. Applications that still read it see it as off.",
       footer = {
         "",
         "Example:",
-        "  gamut flag remove feed-images",
+        "  gamut flag drop feed-images",
         "",
         "Exit codes: 0 removed; 1 the flag was not found; 3 the outcome is unknown; 4 not"
             + " applied."
       })
-  static final class RemoveCommand extends DataCommand {
+  static final class DropCommand extends DataCommand {
     @Parameters(paramLabel = "FLAG", description = "The flag name.")
     private String name = "";
 

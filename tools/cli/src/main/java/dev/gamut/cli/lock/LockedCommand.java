@@ -208,6 +208,8 @@ public abstract class LockedCommand implements Callable<Integer> {
         "  gamut lock backup -- ./nightly.sh",
         "  gamut lock backup --no-wait -- ./nightly.sh",
         "  gamut lock imports --permits 4 --wait 10m --lease 30s -- ./import.sh cities.csv",
+        "  gamut lock list",
+        "  gamut lock release imports",
         "",
         "Exit codes: the program's exit code, or 128 plus the signal number if a signal"
             + " terminated it; 1 the lock is held by another client, or was lost; 2 invalid"

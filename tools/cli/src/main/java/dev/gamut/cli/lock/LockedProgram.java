@@ -20,6 +20,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// half of that time: so that it is gone before anybody else gets the lock.
 ///
 /// @param command the program and its arguments
-record LockedProgram(List<String> command) {
+public record LockedProgram(List<String> command) {
   private static final Duration MARGIN_MAX = Duration.ofSeconds(5);
 
   /// How a program ended.
@@ -49,29 +50,31 @@ record LockedProgram(List<String> command) {
     }
   }
 
-  LockedProgram {
+  public LockedProgram {
     command = List.copyOf(command);
   }
 
   /// Refuses a program that is not there, before anybody waits for a lock to run it.
   void requireThere() {
     String name = command.getFirst();
-    String path = System.getenv("PATH");
-    boolean isThere = false;
-    if (name.contains(File.separator)) {
-      isThere = isProgram(Path.of(name));
-    } else if (path != null) {
-      for (String folder : path.split(File.pathSeparator, -1)) {
-        isThere |= isProgram(Path.of(folder, name));
-      }
-    }
-    if (!isThere) {
+    if (!exists(name)) {
       throw CommandException.usage(
           "program " + name + " was not found or is not executable",
           name.contains(File.separator)
               ? "Check that the file exists and is executable: chmod +x " + name
               : "It is not on the PATH. To run a file in the current directory, use ./" + name);
     }
+  }
+
+  /// Returns whether a path, or a name on the `PATH`, is an executable file.
+  public static boolean exists(String name) {
+    if (name.contains(File.separator)) {
+      return isProgram(Path.of(name));
+    }
+    String path = System.getenv("PATH");
+    return path != null
+        && Stream.of(path.split(File.pathSeparator, -1))
+            .anyMatch(directory -> isProgram(Path.of(directory, name)));
   }
 
   private static boolean isProgram(Path file) {

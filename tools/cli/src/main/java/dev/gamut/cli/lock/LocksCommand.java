@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Examples:",
-      "  gamut locks",
+      "  gamut lock list",
       "  gamut locks --output json",
       "",
       "Exit codes: 0 success; 4 timed out."
@@ -63,12 +63,12 @@ public final class LocksCommand extends DataCommand {
       footer = {
         "",
         "Examples:",
-        "  gamut locks release backup",
+        "  gamut lock release nightly",
         "  gamut locks release imports --token 42",
         "",
         "Exit codes: 0 released; 1 the lock is not held; 3 the outcome is unknown; 4 timed out."
       })
-  static final class ReleaseCommand extends DataCommand {
+  public static final class ReleaseCommand extends DataCommand {
     @Parameters(paramLabel = "NAME", description = "The lock name.")
     private String name = "";
 

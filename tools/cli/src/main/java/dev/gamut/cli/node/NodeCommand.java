@@ -10,6 +10,7 @@ import dev.gamut.cli.data.Tables;
 import dev.gamut.cli.local.LocalCluster;
 import dev.gamut.cli.local.LocalMembers;
 import dev.gamut.cli.local.LocalNode;
+import dev.gamut.cli.local.NodeListCommand;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.LossSafety;
@@ -28,9 +29,10 @@ import picocli.CommandLine.Spec;
 /// `gamut node`.
 @Command(
     name = "node",
-    description = "Add, drain, remove and replace nodes without downtime.",
+    description = "List, add, drain, remove and replace nodes without downtime.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
+      NodeListCommand.class,
       AddCommand.class,
       NodeCommand.DrainCommand.class,
       NodeCommand.RemoveCommand.class,

@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  gamut repair carts --status",
+      "  gamut repair status carts",
       "  gamut repair carts --output json",
       "",
       "Exit codes: 0 all replicas are up to date, apart from writes in flight; 1 a replica lags,"

@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
       UserCommand.AlterCommand.class,
       UserCommand.GrantCommand.class,
       UserCommand.RevokeCommand.class,
-      UserCommand.DeleteCommand.class
+      UserCommand.DropCommand.class
     })
 public final class UserCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -339,16 +339,16 @@ public final class UserCommand implements Runnable {
   }
 
   @Command(
-      name = "delete",
+      name = "drop",
       description = "Delete a user and invalidate its token immediately.",
       footer = {
         "",
         "Example:",
-        "  gamut user delete ann",
+        "  gamut user drop ann",
         "",
         "Exit codes: 0 deleted; 1 user not found; 3 the outcome is unknown; 4 not applied."
       })
-  static final class DeleteCommand extends DataCommand {
+  static final class DropCommand extends DataCommand {
     @Parameters(paramLabel = "USER", description = "The user name.")
     private String name = "";
 
