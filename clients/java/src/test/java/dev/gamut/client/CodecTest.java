@@ -26,6 +26,26 @@ final class CodecTest {
 
   record Note(String title, int stars, boolean done, Optional<String> text, List<String> tags) {}
 
+  private static final class Opaque {
+    int count = 1;
+  }
+
+  private static final class Marker {}
+
+  private interface Shape {}
+
+  private record Circle(int radius) implements Shape {}
+
+  @Test
+  void anObjectIsNotStoredWithoutItsFields() {
+    assertEquals(1, new Opaque().count);
+    assertThrows(CodecException.class, () -> Codec.json(Opaque.class).encode(new Opaque()));
+    assertThrows(
+        CodecException.class, () -> Codec.jsonList(Object.class).encode(List.of(new Opaque())));
+    assertThrows(CodecException.class, () -> Codec.json(Shape.class).encode(new Circle(1)));
+    assertEquals("{}", Codec.json(Marker.class).encode(new Marker()).asText());
+  }
+
   @Test
   void fieldsMayComeAndGo() {
     Codec<Point> points = Codec.json(Point.class);
