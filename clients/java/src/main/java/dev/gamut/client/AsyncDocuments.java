@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// A non-blocking view of [Documents]. Thread-safe.
 ///
@@ -18,6 +19,8 @@ import java.util.function.UnaryOperator;
 ///
 /// A future completes exceptionally with the exception that the corresponding method of [Documents]
 /// throws.
+///
+/// Canceling a future interrupts its call. A write that was sent may still be applied.
 public final class AsyncDocuments<T> {
   private final Documents<T> documents;
   private final Executor threads;
@@ -31,12 +34,30 @@ public final class AsyncDocuments<T> {
             : work -> Thread.startVirtualThread(observed.carry(work));
   }
 
-  private <R> CompletableFuture<R> run(Supplier<R> call) {
-    return CompletableFuture.supplyAsync(call, threads);
+  private <R extends @Nullable Object> CompletableFuture<R> run(Supplier<R> call) {
+    CompletableFuture<R> future = new CompletableFuture<>();
+    return future.completeAsync(
+        () -> {
+          Thread worker = Thread.currentThread();
+          var unused =
+              future.whenComplete(
+                  (result, failure) -> {
+                    if (future.isCancelled()) {
+                      worker.interrupt();
+                    }
+                  });
+          return call.get();
+        },
+        threads);
   }
 
+  @SuppressWarnings("NullAway") // Null is the only value of Void.
   private CompletableFuture<Void> run(Runnable call) {
-    return CompletableFuture.runAsync(call, threads);
+    return run(
+        () -> {
+          call.run();
+          return null;
+        });
   }
 
   /// Reads the object stored under the key. See [Documents#get(String)].

@@ -8,12 +8,26 @@ import org.jspecify.annotations.Nullable;
 
 /// A call whose reply completes a future, on the loop.
 final class AsyncSubmission<T> extends Submission {
-  final CompletableFuture<T> future = new CompletableFuture<>();
+  final CompletableFuture<T> future;
   private final Function<Reply, T> result;
 
-  AsyncSubmission(Call call, ObservedCalls.@Nullable Observed observed, Function<Reply, T> result) {
+  AsyncSubmission(
+      Mailbox mailbox,
+      Call call,
+      ObservedCalls.@Nullable Observed observed,
+      Function<Reply, T> result) {
     super(call, observed);
     this.result = result;
+    future =
+        new CompletableFuture<>() {
+          @Override
+          public boolean cancel(boolean mayInterrupt) {
+            if (!isDone()) {
+              mailbox.cancel(AsyncSubmission.this);
+            }
+            return super.cancel(mayInterrupt);
+          }
+        };
     if (observed != null) {
       // Whoever cancels the future, or gives it a time limit, no longer waits for the reply.
       var unused = future.whenComplete((unused2, failure) -> observed.ended(null, failure));

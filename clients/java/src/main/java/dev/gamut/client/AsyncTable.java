@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// Futures complete on the client's own thread, so their callbacks must not block. For blocking
 /// work, use the `…Async` methods of `CompletableFuture`. If a call could not be executed, its
 /// future completes exceptionally with a [GamutException].
+///
+/// Canceling a future stops the retries of its write. A write that was sent may still be applied.
 public final class AsyncTable {
   private final Gamut gamut;
   private final String name;

@@ -320,7 +320,7 @@ public final class ChangeConsumer {
         Changes changes, int partition, PartitionProgress progress, HeldLock lock) {
       while (isOurs(partition, lock) || !changes.isPositionExact()) {
         boolean isMidEntry = !changes.isPositionExact();
-        ChangeEvent change = changes.poll(POLL).orElse(null);
+        ChangeEvent change = changes.take(POLL).orElse(null);
         if (change != null && progress.isSymbolic()) {
           // After a crash, now would be later.
           progress.advanceTo(change.readBefore());

@@ -1,9 +1,11 @@
 package dev.gamut.client;
 
+import dev.gamut.base.Invariant;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Supplier;
 
@@ -22,59 +24,87 @@ final class ChangePublisher implements Flow.Publisher<ChangeEvent> {
 
   @Override
   public void subscribe(Flow.Subscriber<? super ChangeEvent> subscriber) {
-    subscriber.onSubscribe(new Subscription(subscriber, pages.get()));
+    Subscription subscription =
+        new Subscription(Invariant.requireGiven(subscriber, "subscriber"), pages.get());
+    subscription.signal(() -> subscriber.onSubscribe(subscription));
+    subscription.start();
   }
 
-  /// Its state is for the client's loop alone.
+  /// Follows the Reactive Streams rules. The page and the demand are used only on the loop.
   private final class Subscription implements Flow.Subscription {
     private final Flow.Subscriber<? super ChangeEvent> subscriber;
     private final ChangePages source;
     private final ArrayDeque<TableChange> page = new ArrayDeque<>();
     private long wanted;
     private boolean isAsking;
-    private boolean isEnded;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    /// Delays requests until `onSubscribe` has returned, because signals must not overlap.
+    private final CompletableFuture<Void> subscribed = new CompletableFuture<>();
 
     Subscription(Flow.Subscriber<? super ChangeEvent> subscriber, ChangePages source) {
       this.subscriber = subscriber;
       this.source = source;
     }
 
+    void start() {
+      gamut.resources.add(ended, ending -> end(Results.failure(ending.reply())));
+      subscribed.complete(null);
+    }
+
     @Override
     public void request(long count) {
-      gamut
-          .world()
-          .loop()
-          .post(
-              () -> {
-                if (count <= 0) {
-                  end(
-                      new IllegalArgumentException(
-                          "invalid request for " + count + " changes; the count must be positive"));
-                  return;
-                }
-                wanted = wanted + count < 0 ? Long.MAX_VALUE : wanted + count;
-                give();
-              });
+      var unused = subscribed.thenRun(() -> gamut.world().loop().post(() -> addDemand(count)));
+    }
+
+    private void addDemand(long count) {
+      if (count <= 0) {
+        end(
+            new IllegalArgumentException(
+                "invalid request for " + count + " changes; the count must be positive"));
+        return;
+      }
+      wanted = wanted + count < 0 ? Long.MAX_VALUE : wanted + count;
+      give();
     }
 
     @Override
     public void cancel() {
+      ended.complete(null);
       source.close();
-      gamut.world().loop().post(() -> isEnded = true);
     }
 
     private void give() {
-      while (!isEnded && wanted > 0 && !page.isEmpty()) {
+      while (!ended.isDone() && wanted > 0 && !page.isEmpty()) {
         wanted--;
-        subscriber.onNext(new ChangeEvent(page.remove()));
+        signal(() -> subscriber.onNext(new ChangeEvent(page.remove())));
       }
-      if (!isEnded && wanted > 0 && !isAsking) {
+      if (!ended.isDone() && wanted > 0 && !isAsking) {
         isAsking = true;
         var unused = source.next(WAIT).thenAccept(this::arrived);
       }
     }
 
+    /// Calls the subscriber. If it throws, its subscription ends, and the client is not affected.
+    void signal(Runnable call) {
+      try {
+        call.run();
+      } catch (Throwable e) {
+        gamut
+            .scheduler()
+            .logger()
+            .log(
+                System.Logger.Level.WARNING,
+                "a change feed subscriber threw an exception; its subscription has ended",
+                e);
+        end(e);
+      }
+    }
+
     private void arrived(Reply reply) {
+      if (ended.isDone()) {
+        return;
+      }
       isAsking = false;
       if (reply instanceof Reply.Changes changes) {
         page.addAll(changes.changes());
@@ -85,10 +115,9 @@ final class ChangePublisher implements Flow.Publisher<ChangeEvent> {
     }
 
     private void end(Throwable why) {
-      if (!isEnded) {
-        isEnded = true;
+      if (ended.complete(null)) {
         source.close();
-        subscriber.onError(why);
+        signal(() -> subscriber.onError(why));
       }
     }
   }

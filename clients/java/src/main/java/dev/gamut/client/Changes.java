@@ -10,10 +10,9 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 
 /// A blocking reader of a table's change feed. See [Table#changes]. The changes of a key are
-/// delivered in the order in which they were made. Not thread-safe.
+/// delivered in the order in which they were made. Not thread-safe, except for [#close].
 ///
 /// The reader waits while nodes are unreachable. If it cannot continue, its methods throw a
 /// [GamutException], such as a [GamutException.ChangesGoneException] or a
@@ -37,18 +36,26 @@ public final class Changes implements Iterable<ChangeEvent>, AutoCloseable {
   /// Finds out where now is. What is written from then on comes, whenever the first change is asked
   /// for.
   Changes begun() {
+    try {
+      findPosition();
+      return this;
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  private void findPosition() {
     long untilNanos = gamut.scheduler().nanoTime() + gamut.deadline().toNanos();
     while (position.kind() == ChangePosition.Kind.NOW) {
-      Reply.Changes read = await(pages.next(Duration.ZERO));
+      Reply.Changes read = fetch(Duration.ZERO);
       page.addAll(read.changes());
       position = page.isEmpty() ? read.position() : page.element().read();
       if (position.kind() == ChangePosition.Kind.NOW && gamut.scheduler().nanoTime() > untilNanos) {
-        close();
         throw new GamutException.UnavailableException(
             "cannot determine the current position of the change feed: " + read.trouble());
       }
     }
-    return this;
   }
 
   /// Returns the next change, waiting until one is available.
@@ -61,10 +68,20 @@ public final class Changes implements Iterable<ChangeEvent>, AutoCloseable {
     }
   }
 
-  /// Returns the next change, or empty if none arrives within `wait`.
+  /// Returns the next change, or empty if none arrives within `wait`. After an interrupt, the
+  /// reader can be used again, and no change is lost.
   public Optional<ChangeEvent> poll(Duration wait) {
+    gamut.requireCanBlock();
+    return take(wait);
+  }
+
+  /// Polls for a change, but also returns a buffered one to an interrupted thread.
+  Optional<ChangeEvent> take(Duration wait) {
+    if (pages.isClosed()) {
+      throw Results.failure(ChangePages.CLOSED);
+    }
     if (page.isEmpty()) {
-      Reply.Changes read = await(pages.next(wait));
+      Reply.Changes read = fetch(wait);
       page.addAll(read.changes());
       isCaughtUp = read.isCaughtUp();
       if (page.isEmpty()) {
@@ -104,20 +121,20 @@ public final class Changes implements Iterable<ChangeEvent>, AutoCloseable {
     return isPositionExact;
   }
 
-  private Reply.Changes await(CompletableFuture<Reply> read) {
-    while (true) {
-      try {
-        return Results.as(Reply.Changes.class, gamut.scheduler().get(read, LOOK.toNanos()));
-      } catch (TimeoutException e) {
-        if (gamut.isClosed()) {
-          throw new GamutException.ClosedException("the client is closed");
-        }
-      } catch (ExecutionException e) {
-        throw new GamutException.BrokenException(e, false);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new GamutException.InterruptedCallException("interrupted while waiting for a change");
+  private Reply.Changes fetch(Duration wait) {
+    gamut.requireCanBlock();
+    CompletableFuture<Reply> read = pages.next(wait);
+    try {
+      return Results.as(Reply.Changes.class, gamut.scheduler().get(read));
+    } catch (ExecutionException e) {
+      throw new GamutException.BrokenException(e, false);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      if (!read.cancel(false) && read.join() instanceof Reply.Changes arrived) {
+        page.addAll(arrived.changes());
+        isCaughtUp = false;
       }
+      throw new GamutException.InterruptedCallException("interrupted while waiting for a change");
     }
   }
 
@@ -137,7 +154,7 @@ public final class Changes implements Iterable<ChangeEvent>, AutoCloseable {
     };
   }
 
-  /// Closes the reader and stops fetching changes.
+  /// Closes the reader. Waiting and later reads throw a [GamutException.ClosedException].
   @Override
   public void close() {
     pages.close();

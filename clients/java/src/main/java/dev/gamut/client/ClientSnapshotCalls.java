@@ -1,5 +1,6 @@
 package dev.gamut.client;
 
+import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.snapshot.ClusterSnapshot;
@@ -8,6 +9,7 @@ import dev.gamut.model.Catalog;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /// Gives snapshots the connection of an application, and reports failures as [GamutException]s.
@@ -41,12 +43,36 @@ record ClientSnapshotCalls(Gamut gamut) implements SnapshotCalls {
 
   @Override
   public CompletableFuture<Reply> submit(Call call) {
-    return gamut.send(call);
+    CompletableFuture<Reply> reply = gamut.send(call);
+    if (call instanceof BackupCall.CloseViews) {
+      gamut.resources.add(reply, ending -> {});
+    }
+    return reply;
   }
 
   @Override
   public Reply ask(Call call) {
-    return gamut.call(call);
+    return call instanceof BackupCall.OpenViews ? openViews(call) : gamut.call(call);
+  }
+
+  /// Opens views, and closes them again if the caller is interrupted before it receives them.
+  private Reply openViews(Call call) {
+    CompletableFuture<Reply> opened = gamut.send(call);
+    try {
+      return gamut.scheduler().get(opened);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof GamutException cause ? cause : new IllegalStateException(e);
+    } catch (InterruptedException e) {
+      gamut.resources.add(opened.thenAccept(this::closeViews), ending -> {});
+      Thread.currentThread().interrupt();
+      throw new GamutException.InterruptedCallException("interrupted while taking a snapshot");
+    }
+  }
+
+  private void closeViews(Reply reply) {
+    if (reply instanceof Reply.Views opened) {
+      var unused = submit(new BackupCall.CloseViews(opened.views(), timeoutNanos()));
+    }
   }
 
   @Override

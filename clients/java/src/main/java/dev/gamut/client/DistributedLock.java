@@ -156,6 +156,10 @@ public final class DistributedLock {
   }
 
   private Attempt ask(long waitNanos) {
+    gamut.requireCanBlock();
+    if (gamut.isClosed()) {
+      throw Results.failure(Mailbox.CLOSED);
+    }
     UUID random = gamut.scheduler().randomUuid();
     Claim claim =
         claim(new ClaimId(random.getMostSignificantBits(), random.getLeastSignificantBits()));
@@ -163,21 +167,23 @@ public final class DistributedLock {
     CompletableFuture<Attempt> asked =
         gamut.send(
             new LockCall.Acquire(claim, waitNanos, timeout), reply -> answered(claim, reply));
+    gamut.resources.add(asked, ending -> withdraw(claim));
     try {
       return await(asked);
     } catch (GamutException e) {
-      var unused = gamut.send(new LockCall.Release(claim.id(), timeout));
+      withdraw(claim);
       // An answer may be on its way, or the claim may be made only now.
-      var unused2 = asked.thenAccept(Attempt::giveUp);
+      var unused = asked.thenAccept(Attempt::giveUp);
       throw e;
     }
   }
 
+  private void withdraw(Claim claim) {
+    var release = new LockCall.Release(claim.id(), gamut.deadline().toNanos());
+    gamut.resources.add(gamut.send(release), ending -> {});
+  }
+
   private Attempt await(CompletableFuture<Attempt> asked) {
-    if (gamut.world().loop().isCurrent() && !gamut.scheduler().isSimulated()) {
-      throw new IllegalStateException(
-          "cannot wait for a lock on the client's own thread; use another thread");
-    }
     try {
       return gamut.scheduler().get(asked);
     } catch (InterruptedException e) {
@@ -192,6 +198,9 @@ public final class DistributedLock {
   /// On the client's loop, so that the lease is kept from the first moment on.
   private Attempt answered(Claim claim, Reply reply) {
     if (reply instanceof Reply.Written) {
+      if (gamut.isClosed()) {
+        throw Results.failure(Mailbox.CLOSED);
+      }
       // Whether it got the lock does not matter any more: it is given up.
       throw new GamutException.UnavailableException(
           "the nodes that store the locks did not respond in time; check them with"

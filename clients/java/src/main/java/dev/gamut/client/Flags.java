@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,13 +39,17 @@ public final class Flags {
   private final Watch watch;
   private final AtomicBoolean isListening = new AtomicBoolean();
   private final String program = UUID.randomUUID().toString();
+
+  /// Released when the flags have been loaded or the client has ended.
   private final CountDownLatch heard = new CountDownLatch(1);
+
   private final AtomicBoolean isToldUnknown = new AtomicBoolean();
   private final Listeners<Set<String>> listeners = new Listeners<>();
   private final Listeners<Boolean> contacts = new Listeners<>();
   private final AtomicLong firstAskedNanos = new AtomicLong();
   private volatile Map<String, Flag> known = Map.of();
   private volatile boolean isKnown;
+  private volatile boolean isReady;
 
   /// Has somebody hear each catalog from then on, and whether the cluster is in reach.
   interface Watch {
@@ -59,12 +64,20 @@ public final class Flags {
   Flags listening() {
     if (!isListening.get() && isListening.compareAndSet(false, true)) {
       watch.begin(this::take, this::contact);
+      CompletableFuture<Void> ended = new CompletableFuture<>();
+      gamut.resources.add(
+          ended,
+          ending -> {
+            heard.countDown();
+            ended.complete(null);
+          });
     }
     return this;
   }
 
   private void contact(boolean isThere) {
     if (isThere) {
+      isReady = true;
       heard.countDown();
     }
     contacts.tell(isThere);
@@ -136,7 +149,7 @@ public final class Flags {
   /// Returns whether the flags have been loaded from the cluster since this client subscribed to
   /// them.
   public boolean isReady() {
-    return heard.getCount() == 0;
+    return isReady;
   }
 
   /// Registers a listener for connectivity changes. It receives `false` when no node has responded
@@ -152,6 +165,9 @@ public final class Flags {
   /// @return whether they were loaded within the given time
   public boolean awaitReady(Duration time) {
     ClientOptions.requireTime(time, "time");
+    if (!isReady) {
+      gamut.requireOtherThread();
+    }
     return await(time.toNanos());
   }
 
@@ -203,7 +219,7 @@ public final class Flags {
 
   private boolean await(long nanos) {
     try {
-      return heard.await(nanos, TimeUnit.NANOSECONDS);
+      return heard.await(nanos, TimeUnit.NANOSECONDS) && isReady;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return isReady();

@@ -21,6 +21,7 @@ import dev.gamut.model.Right;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.ClientApi;
 import dev.gamut.world.ClientWorld;
 import dev.gamut.world.Credentials;
 import dev.gamut.world.Steps;
@@ -55,6 +56,9 @@ import org.jspecify.annotations.Nullable;
 public final class Gamut implements AutoCloseable, Locks {
   static final Duration CHANGE_DEADLINE = Duration.ofSeconds(15);
 
+  /// How long [#close] waits for locks and snapshots to be released.
+  private static final Duration RELEASE_WAIT = Duration.ofSeconds(3);
+
   private final ClientWorld world;
   private final ClientCore core;
   private final RerunQueue reruns;
@@ -67,6 +71,11 @@ public final class Gamut implements AutoCloseable, Locks {
   private final Listeners.ChannelEvents channels = new Listeners.ChannelEvents();
   private final Flags flags;
   final RunningConsumers consumers = new RunningConsumers();
+  final OpenResources resources = new OpenResources();
+
+  /// Null for gateways and tools, which report outages to their own callers.
+  private final @Nullable OutageLog outages;
+
   private final @Nullable CallLoops loops;
 
   /// Null when nobody listens.
@@ -83,6 +92,7 @@ public final class Gamut implements AutoCloseable, Locks {
     longestDeadline = options.longestDeadline();
     loops = options.hasLoopNotices() ? CallLoops.logged() : null;
     observed = options.observedCalls();
+    outages = options.api() == ClientApi.JAVA ? new OutageLog(scheduler) : null;
     steps = new ThreadSteps(world.loop());
     Steps coreSteps = scheduler instanceof SimulatedScheduler simulated ? simulated.steps() : steps;
     ClientCore.Dependencies dependencies =
@@ -99,6 +109,7 @@ public final class Gamut implements AutoCloseable, Locks {
 
   private void broken(Throwable cause) {
     mailbox.broken(cause);
+    resources.endAll(new OpenResources.Ending(new Reply.Broken(cause), Thread.currentThread()));
     steps.end();
     ended.countDown();
   }
@@ -397,13 +408,39 @@ public final class Gamut implements AutoCloseable, Locks {
     requireGiven(table, "table");
     requireGiven(from, "from");
     BiConsumer<Call, Consumer<Reply>> calls =
-        (call, done) -> (principal == null ? core : core.of(principal)).submit(call, done);
+        (call, done) ->
+            (principal == null ? core : core.of(principal))
+                .submit(
+                    call,
+                    outages == null ? done : done.andThen(reply -> outages.observe(table, reply)));
     return new ChangePages(
         this, new ChangeReader(calls, world.loop(), world.clock(), table, from, only));
   }
 
   boolean isClosed() {
     return isClosed.get();
+  }
+
+  /// Returns whether the caller is the client's own thread, which must not block.
+  boolean isOwnThread() {
+    return !scheduler.isSimulated() && world.loop().isCurrent();
+  }
+
+  void requireOtherThread() {
+    if (isOwnThread()) {
+      throw new IllegalStateException(
+          "a blocking call on the client's own thread would deadlock; use the"
+              + " future's …Async methods");
+    }
+  }
+
+  /// Throws an exception unless the calling thread can start a blocking call.
+  void requireCanBlock() {
+    requireOtherThread();
+    if (Thread.currentThread().isInterrupted()) {
+      throw new GamutException.InterruptedCallException(
+          "not sent: the calling thread was interrupted");
+    }
   }
 
   /// Returns the status of each node, or the reason why the node did not report it.
@@ -464,18 +501,17 @@ public final class Gamut implements AutoCloseable, Locks {
     if (TestMode.ENABLED && scheduler instanceof SimulatedScheduler simulated) {
       return simulated.reply(send(call));
     }
-    if (world.loop().isCurrent()) {
-      throw new IllegalStateException(
-          "a blocking call on the client's own thread would deadlock; use the"
-              + " future's …Async methods");
-    }
-    if (Thread.currentThread().isInterrupted()) {
-      throw new GamutException.InterruptedCallException(
-          "not sent: the calling thread was interrupted");
-    }
+    requireCanBlock();
     BlockingSubmission submission = new BlockingSubmission(call, observe(call));
     mailbox.submit(submission);
-    return loops == null ? submission.await() : submission.await(loops);
+    try {
+      Reply reply = loops == null ? submission.await() : submission.await(loops);
+      // Closing the connections must not look like an outage.
+      return isClosed() && Results.canReportOutage(reply) ? Mailbox.CLOSED : reply;
+    } catch (GamutException.InterruptedCallException e) {
+      mailbox.cancel(submission);
+      throw e;
+    }
   }
 
   /// Submits a low-level call without waiting. The future completes on the client's own thread.
@@ -500,33 +536,43 @@ public final class Gamut implements AutoCloseable, Locks {
   public CompletableFuture<Reply> send(
       Call call, @Nullable CompletionStage<?> givenUp, @Nullable String principal) {
     requireGiven(call, "call");
-    Cancellation cancellation = givenUp == null ? null : new Cancellation();
-    var submission = new AsyncSubmission<>(call, observe(call), reply -> reply);
-    submission.cancellation = cancellation;
+    var submission = new AsyncSubmission<>(mailbox, call, observe(call), reply -> reply);
+    if (givenUp != null) {
+      submission.cancellation = new Cancellation();
+    }
     submission.principal = principal;
     mailbox.submit(submission);
-    if (givenUp != null && cancellation != null) {
-      var unused =
-          givenUp.whenComplete((unused2, unused3) -> world.loop().post(cancellation::cancel));
+    if (givenUp != null) {
+      var unused = givenUp.whenComplete((unused2, unused3) -> mailbox.cancel(submission));
     }
     return submission.future;
   }
 
   <T> CompletableFuture<T> send(Call call, Function<Reply, T> result) {
     requireGiven(call, "call");
-    AsyncSubmission<T> submission = new AsyncSubmission<>(call, observe(call), result);
+    AsyncSubmission<T> submission = new AsyncSubmission<>(mailbox, call, observe(call), result);
     mailbox.submit(submission);
     return submission.future;
   }
 
-  /// Closes the client. Running consumers first stop and save their positions. Calls in flight then
-  /// end, with an unknown outcome if they may have been applied, and all connections are closed.
+  /// Closes the client. Running consumers first stop and save their positions. Lock holders are
+  /// notified, and their locks are released. Calls in flight then end, with an unknown outcome if
+  /// they may have been applied, and all connections are closed.
+  ///
+  /// On the client's own thread, this method returns immediately and closes it in the background.
   @Override
   public void close() {
+    if (isOwnThread()) {
+      scheduler.start(this::close);
+      return;
+    }
     consumers.stopAll();
     if (isClosed.getAndSet(true)) {
       return;
     }
+    var ending = new OpenResources.Ending(Mailbox.CLOSED, Thread.currentThread());
+    world.loop().post(() -> resources.endAll(ending));
+    scheduler.awaitUninterruptibly(resources.drained(), RELEASE_WAIT);
     mailbox.close();
     world
         .loop()

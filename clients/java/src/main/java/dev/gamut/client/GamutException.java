@@ -300,8 +300,7 @@ public abstract sealed class GamutException extends RuntimeException {
   }
 
   /// Thrown when the calling thread is interrupted. The thread's interrupt status remains set. If
-  /// the thread was waiting for a response, the call continues in the background, and a write may
-  /// still be applied.
+  /// the thread was waiting for a response, a write is not retried, but may still be applied.
   public static final class InterruptedCallException extends GamutException {
     private static final long serialVersionUID = 1;
 

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// lease, or if it is forcibly released. When a lease expires, the holder is notified before
 /// another client can acquire the lock, unless the holder's process is paused. In that case, and
 /// after [Locks#release], only [#fencingToken] protects its writes.
+///
+/// Closing the client also counts as a loss. The lock is then released, once a task that was passed
+/// to [#run] has ended.
 public final class HeldLock implements AutoCloseable {
   /// For how long closing waits for the cluster; after that the lease ends by itself.
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
@@ -42,6 +45,12 @@ public final class HeldLock implements AutoCloseable {
 
   /// Who is interrupted when it is lost; guarded by `turn`.
   private @Nullable Thread worker;
+
+  /// Whether the client has ended while a task was running; guarded by `turn`.
+  private boolean releasesAfterTask;
+
+  /// Completes when closing the client has nothing left to release.
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   private HeldLock(Gamut gamut, Claim claim, long token) {
     this.gamut = gamut;
@@ -65,6 +74,7 @@ public final class HeldLock implements AutoCloseable {
               @Override
               public void lost(String why) {
                 lose(why);
+                ended.complete(null);
               }
             });
   }
@@ -75,7 +85,20 @@ public final class HeldLock implements AutoCloseable {
   static HeldLock begin(Gamut gamut, Claim claim, long token, long askedNanos) {
     HeldLock lock = new HeldLock(gamut, claim, token);
     lock.keeper.start(askedNanos);
+    gamut.resources.add(lock.ended, lock::endWithClient);
     return lock;
+  }
+
+  /// Releases the lock, but not while its task is still running on another thread.
+  private void endWithClient(OpenResources.Ending ending) {
+    lose(String.valueOf(Results.failure(ending.reply()).getMessage()));
+    synchronized (turn) {
+      if (worker != null && !worker.equals(ending.closer())) {
+        releasesAfterTask = true;
+        return;
+      }
+    }
+    var unused = giveUp();
   }
 
   private static Reply tell(Consumer<Reply> listener, Reply reply) {
@@ -144,14 +167,14 @@ public final class HeldLock implements AutoCloseable {
   }
 
   /// Runs a task on the calling thread and interrupts it if the lock is lost. If the lock is
-  /// already lost, the task does not run.
+  /// already lost or closed, the task does not run.
   ///
   /// @return whether the lock was held until the task finished. If not, an exception from the task
   ///   is logged instead of propagated
   public boolean run(Consumer<HeldLock> task) {
     requireGiven(task, "task");
     synchronized (turn) {
-      if (lost != null) {
+      if (lost != null || isClosed) {
         return false;
       }
       worker = Thread.currentThread();
@@ -172,22 +195,33 @@ public final class HeldLock implements AutoCloseable {
               "a task failed after losing lock '" + name() + "'",
               failure);
     } finally {
-      synchronized (turn) {
-        worker = null;
-        if (lost != null) {
-          // The interrupt was for the task alone.
-          Thread.interrupted();
-        }
-      }
+      finishTask();
     }
     return lost == null;
+  }
+
+  private void finishTask() {
+    synchronized (turn) {
+      worker = null;
+      if (lost != null) {
+        // The interrupt was for the task alone.
+        Thread.interrupted();
+      }
+      if (!releasesAfterTask) {
+        return;
+      }
+    }
+    var unused = giveUp();
   }
 
   /// Releases the lock, so that the next waiter acquires it immediately. If the cluster is
   /// unreachable, the lock is released when its lease expires.
   @Override
   public void close() {
-    gamut.scheduler().awaitUninterruptibly(giveUp(), CLOSE_MAX.multipliedBy(2));
+    CompletableFuture<Boolean> released = giveUp();
+    if (!gamut.isOwnThread()) {
+      gamut.scheduler().awaitUninterruptibly(released, CLOSE_MAX.multipliedBy(2));
+    }
   }
 
   /// Releases it without waiting.
@@ -201,7 +235,7 @@ public final class HeldLock implements AutoCloseable {
     gamut.world().loop().post(keeper::stop);
     return gamut
         .send(new LockCall.Release(claim.id(), CLOSE_MAX.toNanos()))
-        .handle((unused, unused2) -> true);
+        .handle((unused, unused2) -> ended.complete(null));
   }
 
   @Override

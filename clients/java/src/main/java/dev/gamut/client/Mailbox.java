@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// answered by its own thread. Nor does anybody once the loop broke: the calls that the core has
 /// not answered are kept in a list of the loop's own, so that [#broken] can tell them.
 final class Mailbox {
-  private static final Reply CLOSED =
+  static final Reply CLOSED =
       new Reply.Failed(new Failure(Failure.Reason.CLOSED, "the client is closed"));
 
   private final AtomicReference<@Nullable Submission> newest = new AtomicReference<>();
@@ -51,6 +51,11 @@ final class Mailbox {
         loop.post(drain);
       }
     }
+  }
+
+  /// Stops sending and retrying the writes of a call. Thread-safe.
+  void cancel(Submission submission) {
+    loop.post(submission.cancellation::cancel);
   }
 
   /// Hands everything that has arrived to the core, in the order of arrival.

@@ -97,7 +97,12 @@ final class Replacement {
           AsyncTable async = attempt.table().async();
           List<CompletableFuture<WriteResult>> sent =
               keys.stream().map(key -> async.delete(key, deleting(attempt))).toList();
-          sent.forEach(each -> requireKnown(await(each)));
+          try {
+            sent.forEach(each -> requireKnown(await(each)));
+          } catch (GamutException.InterruptedCallException e) {
+            sent.forEach(each -> each.cancel(false));
+            throw e;
+          }
         });
   }
 

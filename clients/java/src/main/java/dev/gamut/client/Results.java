@@ -64,9 +64,16 @@ final class Results {
     throw failure(reply);
   }
 
+  static boolean canReportOutage(Reply reply) {
+    return reply instanceof Reply.Statuses
+        || (reply instanceof Reply.Failed(Failure failure)
+            && failure.reason() == Failure.Reason.UNAVAILABLE);
+  }
+
   static GamutException failure(Reply reply) {
     return switch (reply) {
       case Reply.Failed(Failure failure) -> GamutException.of(failure);
+      case Reply.Broken(Throwable cause) -> new GamutException.BrokenException(cause, true);
       case Reply.ChangesGone(Failure failure, ChangePosition oldest) ->
           new GamutException.ChangesGoneException(failure.message(), oldest);
       case Reply.Written(Outcome.Unknown(Outcome.Cause cause), var unused) ->

@@ -13,8 +13,8 @@ abstract class Submission implements Consumer<Reply> {
   /// Null when nobody follows the call.
   final ObservedCalls.@Nullable Observed observed;
 
-  /// What gives it up; null for nothing. Set before it is submitted.
-  @Nullable Cancellation cancellation;
+  /// Stops the writes of the call. Set before it is submitted.
+  Cancellation cancellation = Cancellation.local();
 
   /// In whose name; null for the client itself. Set before it is submitted.
   @Nullable String principal;

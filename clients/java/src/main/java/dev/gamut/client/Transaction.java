@@ -87,6 +87,7 @@ public final class Transaction {
 
   private <T> TransactionTable<T> in(Table table, Codec<T> codec) {
     requireGiven(table, "table");
+    requireActive();
     if (tables.add(table.name()) && TransactionTables.fault(table.known().spec()) != null) {
       // The table may have been converted since this client last saw it.
       String fault = TransactionTables.fault(table.spec());
@@ -97,12 +98,21 @@ public final class Transaction {
     return new TransactionTable<>(this, table, codec);
   }
 
-  private Touched touch(Table table, Key key) {
+  /// Rejects all further use, however this attempt has ended.
+  void end() {
+    isEnded = true;
+  }
+
+  private void requireActive() {
     if (isEnded) {
       throw new IllegalStateException(
           "the transaction has ended; do not use it or its tables outside the"
               + " transaction function");
     }
+  }
+
+  private Touched touch(Table table, Key key) {
+    requireActive();
     return items.computeIfAbsent(new ItemKey(table.name(), key), unused -> new Touched());
   }
 

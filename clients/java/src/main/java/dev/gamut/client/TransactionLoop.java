@@ -55,6 +55,8 @@ final class TransactionLoop {
           if (isOfCall(e) || transaction.wasConsistent()) {
             throw e;
           }
+        } finally {
+          transaction.end();
         }
         if (observed != null) {
           observed.runsAnew(transaction.trouble());

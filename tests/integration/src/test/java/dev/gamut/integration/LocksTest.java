@@ -107,11 +107,13 @@ final class LocksTest {
   @Test
   void aHolderThatIsGoneLosesItsLockWithItsLease() {
     long began;
-    try (Gamut dying = Gamut.connect(cluster.addresses().getFirst())) {
+    try (StallingClient client = new StallingClient(cluster)) {
+      Gamut dying = client.gamut;
       // Connects first, so that the measured time is that of the lease.
       dying.lock("warm-up").acquire(SOON).close();
       began = System.nanoTime();
       dying.lock("orphan").withLease(Duration.ofSeconds(1)).acquire(SOON);
+      client.breakLoop();
     }
     try (HeldLock next = gamut.lock("orphan").acquire(SOON)) {
       long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);

@@ -121,6 +121,7 @@ public final class ChangeReader {
   }
 
   private void begin(long waitNanos, Consumer<Reply> done) {
+    cancelTimer();
     reader = done;
     isPatient = waitNanos > 0;
     isGathering = false;

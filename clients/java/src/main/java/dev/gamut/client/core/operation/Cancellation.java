@@ -9,12 +9,28 @@ import java.util.List;
 public final class Cancellation {
   private final List<PendingOperation> writes = new ArrayList<>();
   private boolean isCancelled;
+  private boolean isLocal;
+
+  /// Returns a cancellation for a caller in this process. Retries do not wait for it to arrive.
+  public static Cancellation local() {
+    Cancellation cancellation = new Cancellation();
+    cancellation.isLocal = true;
+    return cancellation;
+  }
+
+  boolean isLocal() {
+    return isLocal;
+  }
 
   boolean isCancelled() {
     return isCancelled;
   }
 
   void add(PendingOperation write) {
+    // A lock request can poll indefinitely.
+    if (!writes.isEmpty() && writes.getLast().isDone()) {
+      writes.removeLast();
+    }
     writes.add(write);
   }
 

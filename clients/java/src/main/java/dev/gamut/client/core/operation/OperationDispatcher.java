@@ -226,7 +226,9 @@ public final class OperationDispatcher {
   }
 
   void send(PendingOperation pending, RequestChannel peer, @Nullable Route route, long nowNanos) {
-    if (pending.cancellation != null && nowNanos - pending.wantedAtNanos > WANTED_NANOS) {
+    if (pending.cancellation != null
+        && !pending.cancellation.isLocal()
+        && nowNanos - pending.wantedAtNanos > WANTED_NANOS) {
       awaitCancellation(pending, nowNanos);
       return;
     }

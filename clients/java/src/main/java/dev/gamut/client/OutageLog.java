@@ -1,0 +1,34 @@
+package dev.gamut.client;
+
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.Reply;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Logs that a client's change feeds are waiting for the cluster, at most once a minute. They would
+/// otherwise look idle. Used only on the client's loop.
+final class OutageLog {
+  private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final Scheduler scheduler;
+  private @Nullable Long loggedNanos;
+
+  OutageLog(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  void observe(String table, Reply reply) {
+    if (reply instanceof Reply.Failed(Failure failure)
+        && failure.reason() == Failure.Reason.UNAVAILABLE
+        && (loggedNanos == null || scheduler.nanoTime() - loggedNanos >= INTERVAL_NANOS)) {
+      loggedNanos = scheduler.nanoTime();
+      scheduler
+          .logger()
+          .log(
+              System.Logger.Level.WARNING,
+              "the change feed of table {0} is waiting for the cluster: {1}",
+              table,
+              failure.message());
+    }
+  }
+}
