@@ -14,6 +14,8 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.ChannelOutputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -28,6 +30,7 @@ import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
@@ -115,7 +118,22 @@ final class Http1FastPath extends ChannelDuplexHandler {
 
   private ChannelFuture closeIfLast(ChannelFuture written) {
     lastWrite = written;
-    return isLastResponse ? written.addListener(ChannelFutureListener.CLOSE) : written;
+    if (isLastResponse) {
+      return written.addListener(ChannelFutureListener.CLOSE);
+    }
+    return isEnding ? written.addListener(_ -> endOutput(written.channel())) : written;
+  }
+
+  /// Signals the end of the stream. Armeria closes the socket three seconds later: closing it now,
+  /// with unread input, could reset it before the client has read the response (RFC 9112 §9.6).
+  private static void endOutput(Channel channel) {
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    ChannelFuture sent = tls == null ? channel.newSucceededFuture() : tls.closeOutbound();
+    var _ =
+        sent.addListener(
+            _ -> {
+              var _ = ((DuplexChannel) channel).shutdownOutput();
+            });
   }
 
   private boolean mustWait(Object message) {
@@ -303,7 +321,10 @@ final class Http1FastPath extends ChannelDuplexHandler {
     if (Http2FastPath.install(context.pipeline(), fastPath)) {
       context.pipeline().remove(this);
     }
-    context.fireUserEventTriggered(event);
+    // Armeria logs a warning for events that it does not expect.
+    if (!(event instanceof ChannelOutputShutdownEvent)) {
+      context.fireUserEventTriggered(event);
+    }
   }
 
   @Override
