@@ -22,6 +22,7 @@ CERT_MANAGER = f"{TLS},tls.certManager.enabled=true,tls.certManager.issuerRef.na
 MONITOR = "serviceMonitor.enabled=true,serviceMonitor.tokenSecret=prometheus"
 OPTIONAL = (
     "memory=1000000,loops=2,redis.enabled=true,allowedOrigins={https://a.example,https://b.example},"
+    "redis.databases={jobs,cache},"
     "backupKeySecret=backup-key,"
     "extraEnv[0].name=A,extraEnv[0].value=b,image.pullSecrets={registry},podLabels.a=b,"
     "podAnnotations.a=b,nodeSelector.a=b,tolerations[0].operator=Exists,priorityClassName=high,"
@@ -182,6 +183,7 @@ class ChartTest(unittest.TestCase):
             "GAMUT_MEMORY": "1000000",
             "GAMUT_LOOPS": "2",
             "GAMUT_REDIS_PORT": "7410",
+            "GAMUT_REDIS_DATABASES": "jobs,cache",
             "GAMUT_ALLOWED_ORIGINS": "https://a.example,https://b.example",
             "A": "b",
         }

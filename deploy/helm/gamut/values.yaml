@@ -34,6 +34,8 @@ backupKeySecret: ""
 redis:
   # Serves the Redis protocol on port 7410.
   enabled: false
+  # The tables for databases 0, 1 and so on. If empty: redis, and redis-1 to redis-15.
+  databases: []
 
 # Each node's volume. These settings cannot be changed by an upgrade.
 persistence:

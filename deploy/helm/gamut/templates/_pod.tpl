@@ -81,6 +81,10 @@ spec:
         {{- if .Values.redis.enabled }}
         - name: GAMUT_REDIS_PORT
           value: "7410"
+        {{- with .Values.redis.databases }}
+        - name: GAMUT_REDIS_DATABASES
+          value: {{ join "," . | quote }}
+        {{- end }}
         {{- end }}
         {{- if .Values.tls.enabled }}
         - name: GAMUT_TLS

@@ -212,6 +212,9 @@ public final class NodeOptions {
       if (acceptsPlain() && !root.path("tls").has("folder")) {
         throw new ConfigException("--tls-accept-plain requires --tls");
       }
+      if (has(Setting.REDIS_DATABASES) && !root.path("redis").has("port")) {
+        throw new ConfigException("--redis-databases requires --redis-port");
+      }
     }
     // An invalid value may not come from the file.
     boolean isOnlyFile = !discoversIdentity() && values.size() == 1;

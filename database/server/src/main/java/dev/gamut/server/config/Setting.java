@@ -25,6 +25,7 @@ public enum Setting {
   TLS(Type.PATH, "tls.folder"),
   TLS_ACCEPT_PLAIN(Type.BOOLEAN, "tls.acceptPlain"),
   REDIS_PORT(Type.INTEGER, "redis.port"),
+  REDIS_DATABASES(Type.LIST, "redis.databases"),
   ALLOWED_ORIGINS(Type.LIST, "allowedOrigins"),
   LOG_FORMAT(Type.TEXT, "logFormat"),
   SHUTDOWN_DELAY(Type.TEXT, "shutdownDelay");

@@ -105,6 +105,7 @@ final class NodeOptionsTest {
           SINGLE_NODE=1 LOG_FORMAT=xml           | must be text or json
           SINGLE_NODE=1 SHUTDOWN_DELAY=soon      | a duration such as 5s
           SINGLE_NODE=1 TLS_ACCEPT_PLAIN=true    | requires --tls
+          SINGLE_NODE=1 REDIS_DATABASES=jobs     | requires --redis-port
           """)
   void anInvalidSettingIsNamed(String flags, String expected) {
     String message =
@@ -128,5 +129,14 @@ final class NodeOptionsTest {
       String row = "| `" + setting.flag() + "` | `" + setting.variable() + "` |";
       assertTrue(page.contains(row), row);
     }
+  }
+
+  @Test
+  void redisDatabasesNeedNoConfigurationFile() throws IOException {
+    NodeOptions options =
+        options("SINGLE_NODE=true REDIS_PORT=7410", Map.of("GAMUT_REDIS_DATABASES", "jobs,cache"));
+    assertEquals(
+        new RedisConfig(7410, List.of("jobs", "cache")),
+        NodeOptions.parse(options.arguments()).read().redis());
   }
 }

@@ -70,6 +70,14 @@ final class ServeOptions {
   private @Nullable String redisPort;
 
   @Option(
+      names = "--redis-databases",
+      paramLabel = "TABLE,...",
+      description =
+          "The tables that Redis clients see as databases 0, 1 and so on. Must be the same on all"
+              + " nodes. Default: redis, and redis-1 to redis-15.")
+  private @Nullable String redisDatabases;
+
+  @Option(
       names = "--site",
       paramLabel = "SITE",
       description = "The node's zone, data center or region. Default: none.")
@@ -144,6 +152,7 @@ final class ServeOptions {
     put(flags, Setting.HTTP_PORT, httpPort);
     put(flags, Setting.MOVED_FROM, movedFrom);
     put(flags, Setting.REDIS_PORT, redisPort);
+    put(flags, Setting.REDIS_DATABASES, redisDatabases);
     put(flags, Setting.SITE, site);
     put(flags, Setting.DATA_DIRECTORY, dataDirectory);
     put(flags, Setting.MEMORY, memory);
