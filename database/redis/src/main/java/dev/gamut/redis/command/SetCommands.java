@@ -6,6 +6,7 @@ import dev.gamut.redis.data.Dictionary;
 import dev.gamut.redis.data.Keyspace;
 import dev.gamut.redis.data.RedisValue;
 import dev.gamut.redis.protocol.Arguments;
+import dev.gamut.redis.protocol.Numbers;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
@@ -16,9 +17,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /// Commands for sets.
 final class SetCommands {
+  /// The default of `set-max-intset-entries` in Redis.
+  private static final int SORTED_COUNT_MAX = 512;
+
   private SetCommands() {}
 
   /// Computes members from sets.
@@ -31,11 +36,7 @@ final class SetCommands {
     table.write("srem", -3, Keys.ONE, (keys, in) -> change(keys, in, false));
     table.write("spop", -2, Keys.ONE, SetCommands::pop);
     table.write("smove", 4, Keys.TWO, SetCommands::move);
-    table.read(
-        "smembers",
-        2,
-        Keys.ONE,
-        (keys, in) -> Resp.strings(Resp.Shape.SET, members(keys, in).fields()));
+    table.read("smembers", 2, Keys.ONE, (keys, in) -> reply(members(keys, in).fields()));
     table.read("scard", 2, Keys.ONE, (keys, in) -> Resp.of(members(keys, in).size()));
     table.read(
         "sismember", 3, Keys.ONE, (keys, in) -> Resp.of(members(keys, in).contains(in.next())));
@@ -50,11 +51,7 @@ final class SetCommands {
   }
 
   private static void addOperator(CommandTable table, String name, Operator operator) {
-    table.read(
-        name,
-        -2,
-        Keys.ALL,
-        (keys, in) -> Resp.strings(Resp.Shape.SET, operator.apply(sets(keys, in.rest()))));
+    table.read(name, -2, Keys.ALL, (keys, in) -> reply(operator.apply(sets(keys, in.rest()))));
     table.write(
         name + "store",
         -3,
@@ -65,6 +62,33 @@ final class SetCommands {
           keys.replace(destination, RedisValue.Members.of(members));
           return Resp.of(members.size());
         });
+  }
+
+  private static Resp reply(Collection<Bytes> members) {
+    return Resp.strings(Resp.Shape.SET, inReplyOrder(members));
+  }
+
+  /// Sorts a small set of integers, as Redis does.
+  private static Collection<Bytes> inReplyOrder(Collection<Bytes> members) {
+    if (members.size() > SORTED_COUNT_MAX) {
+      return members;
+    }
+    Map<Long, Bytes> sorted = new TreeMap<>();
+    for (Bytes member : members) {
+      Long number = Numbers.integerOrNull(member);
+      if (number == null) {
+        return members;
+      }
+      sorted.put(number, member);
+    }
+    return sorted.values();
+  }
+
+  private static Dictionary.Page inReplyOrder(Dictionary.Page page) {
+    List<Bytes> members = page.entries().stream().map(Map.Entry::getKey).toList();
+    return new Dictionary.Page(
+        inReplyOrder(members).stream().map(each -> Map.entry(each, Bytes.EMPTY)).toList(),
+        page.cursor());
   }
 
   private static List<Dictionary> sets(Keyspace keys, List<Bytes> names) {
@@ -176,7 +200,8 @@ final class SetCommands {
 
   private static Resp scan(Keyspace keys, Arguments in) {
     Dictionary members = members(keys, in);
-    return ScanOptions.read(in).scan(members::scan, false);
+    return ScanOptions.read(in)
+        .scan((cursor, count) -> inReplyOrder(members.scan(cursor, count)), false);
   }
 
   private static Resp countCommon(Keyspace keys, Arguments in) {

@@ -290,23 +290,12 @@ final class LuaLibrary {
               + undefined(name));
     }
     LuaTable own = copy(shared, new LuaTable());
-    return strict(name.equals("math") ? LuaMath.withRandom(own, random) : own, name + ".");
+    return name.equals("math") ? LuaMath.withRandom(own, random) : own;
   }
 
   private static String undefined(String name) {
     return "'"
         + name
         + "' is not defined (docs/reference/redis-commands.md lists what scripts can use)";
-  }
-
-  /// What is missing is an error that names it.
-  private static LuaTable strict(LuaTable table, String prefix) {
-    LuaValue missing =
-        function(
-            in -> {
-              throw new LuaError(undefined(prefix + in.arg(2)));
-            });
-    table.setmetatable(LuaValue.tableOf(new LuaValue[] {LuaValue.INDEX, missing}));
-    return table;
   }
 }

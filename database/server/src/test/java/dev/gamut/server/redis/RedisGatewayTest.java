@@ -311,11 +311,11 @@ final class RedisGatewayTest {
   @Test
   void aScriptReachesNothingButTheDatabase() throws IOException {
     for (String name :
-        List.of(
-            "os", "io", "require", "load", "dofile", "luajava", "getmetatable", "string.dump")) {
+        List.of("os", "io", "require", "load", "dofile", "luajava", "getmetatable")) {
       assertHas("'" + name + "' is not defined", client.ask("eval 'return " + name + "' 0"));
     }
 
+    assertEquals(":1", client.ask("eval 'return string.dump == nil' 0"));
     client.ask("eval 'string.len = nil left = 1' 0");
     assertEquals(":2", client.ask("eval \"return ('ab'):len() * string.len('a')\" 0"));
     assertHas("'left' is not defined", client.ask("eval 'return left' 0"));
