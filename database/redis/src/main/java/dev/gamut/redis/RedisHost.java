@@ -52,6 +52,9 @@ public interface RedisHost {
   /// any thread. The partition's state is that of the last [#findLeader].
   boolean isDiskFull(PartitionId partition);
 
+  /// Returns the milliseconds since 1970.
+  long wallMillis();
+
   /// Returns the clock for one attempt on a table; from any thread.
   KeyClock clock(TableSpec table);
 

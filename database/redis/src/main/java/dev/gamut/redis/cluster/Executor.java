@@ -298,6 +298,11 @@ final class Executor {
 
   private void end(String reason, boolean isInDoubt) {
     isRunning = true;
+    if (isStarted) {
+      Message.Handover handover = new Message.Handover(table.name(), engine.handover());
+      owner.handedOver(handover);
+      peers.broadcast(handover);
+    }
     attachments
         .values()
         .forEach(each -> send(each, new Message.Moved(each.number, successor, reason, isInDoubt)));

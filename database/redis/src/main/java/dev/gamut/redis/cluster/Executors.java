@@ -9,6 +9,7 @@ import dev.gamut.redis.command.Publication;
 import dev.gamut.redis.executor.Engine;
 import dev.gamut.redis.executor.SessionId;
 import dev.gamut.redis.executor.Shared;
+import dev.gamut.redis.executor.WatchHandover;
 import dev.gamut.wire.RequestRules;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The executors of a node. One starts when a gateway asks for a database whose partition this node
 /// leads, and stops when the node no longer does.
@@ -38,6 +40,9 @@ final class Executors implements Shared {
   /// The pops that gateways have recently delivered. An executor that takes over has not seen their
   /// acknowledgments, and would otherwise restore their elements. Guarded by itself.
   private final SequencedSet<Message.Delivered> delivered = new LinkedHashSet<>();
+
+  /// By table. Guarded by itself.
+  private final Map<String, WatchHandover> handovers = new TreeMap<>();
 
   Executors(RedisHost host, Peers peers, CommandTable commands, Broker broker, Tuning tuning) {
     this.host = host;
@@ -125,6 +130,19 @@ final class Executors implements Shared {
 
   long cacheBytes() {
     return tuning.cacheBytes() / Math.max(1, running.size());
+  }
+
+  void handedOver(Message.Handover message) {
+    synchronized (handovers) {
+      handovers.put(message.table(), message.watches());
+    }
+  }
+
+  @Override
+  public @Nullable WatchHandover lastHandover(String table) {
+    synchronized (handovers) {
+      return handovers.get(table);
+    }
   }
 
   void delivered(Message.Delivered pop) {

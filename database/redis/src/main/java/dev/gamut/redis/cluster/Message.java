@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.Publication;
+import dev.gamut.redis.executor.WatchHandover;
 import dev.gamut.redis.protocol.Resp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +93,15 @@ sealed interface Message {
   record LoadScript(Bytes text) implements Message {}
 
   record FlushScripts() implements Message {}
+
+  /// An entry of the sender's script cache, at the start of a link.
+  record CachedScript(Bytes text, long loadedMicros) implements Message {}
+
+  /// Follows the last [CachedScript].
+  record LastScriptFlush(long micros) implements Message {}
+
+  /// The sender has stopped executing a database.
+  record Handover(String table, WatchHandover watches) implements Message {}
 
   /// A script that the sender's next jobs can call, until [ReleaseScripts] or the end of the link.
   record PinScript(Bytes text) implements Message {}

@@ -8,6 +8,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.redis.command.CommandTable;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.Publication;
+import dev.gamut.redis.executor.WatchHandover;
 import dev.gamut.redis.protocol.RespCodec;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +71,9 @@ final class MessageCodec {
       case Message.Synced(long quietNanos) -> out.u8(17).varint(quietNanos);
       case Message.PinScript(Bytes text) -> out.u8(18).bytes(text);
       case Message.ReleaseScripts() -> out.u8(19);
+      case Message.CachedScript it -> out.u8(20).bytes(it.text()).i64(it.loadedMicros());
+      case Message.LastScriptFlush(long micros) -> out.u8(21).i64(micros);
+      case Message.Handover it -> it.watches().write(out.u8(22).text(it.table()));
     }
   }
 
@@ -115,6 +119,9 @@ final class MessageCodec {
       case 17 -> new Message.Synced(in.varint());
       case 18 -> new Message.PinScript(in.bytes().copy());
       case 19 -> new Message.ReleaseScripts();
+      case 20 -> new Message.CachedScript(in.bytes().copy(), in.i64());
+      case 21 -> new Message.LastScriptFlush(in.i64());
+      case 22 -> new Message.Handover(in.text(), WatchHandover.read(in));
       default -> null;
     };
   }

@@ -22,12 +22,13 @@ import dev.gamut.redis.protocol.AttemptAborted;
 import dev.gamut.redis.protocol.Resp;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the jobs of a database whose table the local catalog lacks. It confirms that the table
 /// does not exist, answers from an empty keyspace, and creates the table for the first job that
-/// writes. A blocked command does not, or an idle worker would recreate a dropped table, and
-/// neither does a [Requeue].
+/// writes or watches. A blocked command does not, or an idle worker would recreate a dropped table,
+/// and neither does a [Requeue].
 final class MissingTable {
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
   private static final long CREATE_NANOS = 15_000_000_000L;
@@ -128,6 +129,9 @@ final class MissingTable {
                 return;
               }
               switch (trial) {
+                // Only an executor can track a missing key.
+                case Trial.Replied(Resp reply) when job instanceof Job.Watch ->
+                    create(ticket, _ -> reply);
                 case Trial.Replied(Resp reply) -> {
                   forwarder.answer(ticket, reply);
                   next.run();
@@ -136,7 +140,7 @@ final class MissingTable {
                   forwarder.park(ticket, details);
                   next.run();
                 }
-                case Trial.NeedsTable() -> create(ticket);
+                case Trial.NeedsTable() -> create(ticket, error -> error);
               }
             });
   }
@@ -167,14 +171,15 @@ final class MissingTable {
     return RedisService.defaultTable(table, host.catalog());
   }
 
-  private void create(Ticket ticket) {
+  /// @param onError returns the job's reply if the table cannot be created
+  private void create(Ticket ticket, UnaryOperator<Resp> onError) {
     host.call(
         ticket.principal,
         new Call.CreateTable(specification(), CREATE_NANOS),
         reply -> {
           Resp error = RedisService.creationError(table, reply);
           if (error != null && forwarder.isUnsent(ticket)) {
-            forwarder.answer(ticket, error);
+            forwarder.answer(ticket, onError.apply(error));
           }
           if (error == null) {
             forwarder.restartTimeouts();

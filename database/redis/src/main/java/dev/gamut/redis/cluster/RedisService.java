@@ -15,7 +15,7 @@ import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.Tuning;
 import dev.gamut.redis.command.CommandTable;
 import dev.gamut.redis.command.Publication;
-import dev.gamut.redis.lua.LuaScript;
+import dev.gamut.redis.command.ScriptCache;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.wire.RequestRules;
@@ -26,7 +26,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The part of a node's Redis interface that works across the cluster. It runs on one event loop,
@@ -105,6 +104,7 @@ public final class RedisService {
   /// Starts the periodic work.
   public void start() {
     if (!isClosed) {
+      commands.scripts().cache().advanceTo(host.wallMillis() * 1_000);
       peers.tick(port != 0);
       executors.tick();
       forwarders.values().forEach(Forwarder::tick);
@@ -234,6 +234,11 @@ public final class RedisService {
     public void established(NodeId peer, long downNanos) {
       peers.send(peer, new Message.Hello(port));
       broker.established(peer, downNanos);
+      ScriptCache.Snapshot cached = commands.scripts().cache().snapshot();
+      for (ScriptCache.Entry each : cached.entries()) {
+        peers.send(peer, new Message.CachedScript(each.script().text(), each.loadedMicros()));
+      }
+      peers.send(peer, new Message.LastScriptFlush(cached.flushedMicros()));
     }
 
     @Override
@@ -261,12 +266,18 @@ public final class RedisService {
         case Message.Hello(int itsPort) -> ports.put(peer, itsPort);
         case Message.Subscribed change -> broker.subscriptions.change(peer, change);
         case Message.Publish(Publication publication) -> broker.deliver(publication);
-        case Message.LoadScript(Bytes text) -> loadScript(text, _ -> {});
+        case Message.LoadScript(Bytes text) -> ifCompiles(() -> commands.scripts().load(text));
+        case Message.CachedScript(Bytes text, long micros) ->
+            ifCompiles(
+                () -> commands.scripts().cache().merge(commands.scripts().compile(text), micros));
+        case Message.LastScriptFlush(long micros) -> commands.scripts().cache().mergeFlush(micros);
+        case Message.Handover handover -> executors.handedOver(handover);
         case Message.FlushScripts() -> {
           commands.scripts().flush();
           scripts.releaseAll();
         }
-        case Message.PinScript(Bytes text) -> loadScript(text, each -> scripts.pinned(peer, each));
+        case Message.PinScript(Bytes text) ->
+            ifCompiles(() -> scripts.pinned(peer, commands.scripts().load(text)));
         case Message.ReleaseScripts() -> scripts.released(peer);
         case Message.Delivered pop -> executors.delivered(pop);
         case Message.Sync() -> peers.send(peer, new Message.Synced(broker.quietNanos()));
@@ -274,9 +285,9 @@ public final class RedisService {
       }
     }
 
-    private void loadScript(Bytes text, Consumer<LuaScript> loaded) {
+    private static void ifCompiles(Runnable load) {
       try {
-        loaded.accept(commands.scripts().load(text));
+        load.run();
       } catch (RedisError _) {
         // Only a later release can compile it, and EVALSHA replies with NOSCRIPT.
       }

@@ -59,7 +59,9 @@ final class BitCommands {
     RedisError.require(value <= 1, otherwise);
     Bytes held = StringParts.orEmpty(keys, key);
     int after = value == 1 ? byteOf(held, bit) | mask(bit) : byteOf(held, bit) & ~mask(bit);
-    StringParts.overwrite(keys, key, bit / Byte.SIZE, Bytes.wrap(new byte[] {(byte) after}));
+    if (bit / Byte.SIZE >= held.length() || isSet(held, bit) != (value == 1)) {
+      StringParts.overwrite(keys, key, bit / Byte.SIZE, Bytes.wrap(new byte[] {(byte) after}));
+    }
     return Resp.of(isSet(held, bit));
   }
 

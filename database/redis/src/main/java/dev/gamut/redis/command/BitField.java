@@ -35,8 +35,14 @@ record BitField(
     RedisError.require(end <= Limits.VALUE_SIZE_MAX, "string exceeds maximum allowed size (1 MiB)");
     Bytes held = StringParts.orEmpty(keys, key);
     byte[] bytes = Arrays.copyOf(held.toByteArray(), (int) Math.max(end, held.length()));
-    List<Resp> replies = fields.stream().map(each -> each.apply(bytes)).toList();
-    if (end > 0) {
+    List<Resp> replies = new ArrayList<>();
+    boolean isChanged = end > held.length();
+    for (BitField field : fields) {
+      long before = field.bits(bytes);
+      replies.add(field.apply(bytes));
+      isChanged |= field.bits(bytes) != before;
+    }
+    if (isChanged) {
       keys.update(key, Bytes.wrap(bytes));
     }
     return Resp.array(replies);
@@ -82,12 +88,16 @@ record BitField(
     return number * unit;
   }
 
-  private Resp apply(byte[] bytes) {
-    long old = 0;
+  private long bits(byte[] bytes) {
+    long bits = 0;
     for (int i = 0; i < width; i++) {
-      old = old << 1 | (BitCommands.isSet(Bytes.wrap(bytes), offset + i) ? 1 : 0);
+      bits = bits << 1 | (BitCommands.isSet(Bytes.wrap(bytes), offset + i) ? 1 : 0);
     }
-    old = wrap(old);
+    return bits;
+  }
+
+  private Resp apply(byte[] bytes) {
+    long old = wrap(bits(bytes));
     if (operation.equals("get")) {
       return Resp.of(old);
     }

@@ -34,14 +34,15 @@ public final class Execution {
       return 0;
     }
 
-    /// Starts watching a missing key, and returns a mark for [#mayHaveExisted].
-    default long markMissing(Bytes key) {
+    /// Starts tracking the changes of a key, and returns a mark for [#stateSince]; 0 if changes are
+    /// not tracked.
+    default long mark(Bytes key) {
       return 0;
     }
 
-    /// Returns whether a missing key may have existed since it was marked.
-    default boolean mayHaveExisted(Bytes key, long mark) {
-      return false;
+    /// Returns whether a key has changed since it was marked.
+    default WatchState stateSince(Bytes key, long mark) {
+      return mark == 0 ? WatchState.UNCHANGED : WatchState.UNKNOWN;
     }
   }
 

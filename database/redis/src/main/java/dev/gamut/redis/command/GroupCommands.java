@@ -34,8 +34,7 @@ final class GroupCommands {
     }
 
     void save(Keyspace keys) {
-      stream.saveGroups();
-      keys.update(key, stream);
+      keys.slot(key).updateGroups(stream);
     }
   }
 

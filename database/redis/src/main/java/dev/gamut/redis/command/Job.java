@@ -57,7 +57,7 @@ public sealed interface Job {
 
   /// The state of a key when it was watched.
   ///
-  /// @param mark see [Execution.Environment#markMissing]
+  /// @param mark see [Execution.Environment#mark]
   record Watched(Bytes key, Version version, long mark) {
     private void write(ByteWriter out) {
       version.write(out.bytes(key).i64(mark));
@@ -69,11 +69,20 @@ public sealed interface Job {
       return new Watched(key, Version.read(in), mark);
     }
 
-    private boolean isUnchanged(Execution execution) {
+    private WatchState state(Execution execution) {
       KeySlot slot = execution.keys().slot(key);
-      return !slot.isChanged()
-          && slot.version().equals(version)
-          && (slot.exists() || !execution.environment().mayHaveExisted(key, mark));
+      if (slot.isTouched()) {
+        return WatchState.CHANGED;
+      }
+      if (slot.version().equals(version)) {
+        return slot.exists() ? WatchState.UNCHANGED : execution.environment().stateSince(key, mark);
+      }
+      boolean hasOnlyGroupChanges =
+          mark != 0
+              && !version.equals(Version.NONE)
+              && slot.isStream()
+              && execution.environment().stateSince(key, mark) == WatchState.UNCHANGED;
+      return hasOnlyGroupChanges ? WatchState.UNCHANGED : WatchState.CHANGED;
     }
   }
 
@@ -89,7 +98,7 @@ public sealed interface Job {
           keys,
           key -> {
             KeySlot slot = execution.keys().slot(key);
-            long mark = slot.exists() ? 0 : execution.environment().markMissing(key);
+            long mark = slot.exists() && !slot.isStream() ? 0 : execution.environment().mark(key);
             new Watched(key, slot.version(), mark).write(out);
           });
       return Resp.of(out.take());
@@ -127,8 +136,14 @@ public sealed interface Job {
                       .filter(each -> !each.command().replaces())
                       .flatMap(each -> each.keys().stream()))
               .toList());
-      if (!watched.stream().allMatch(each -> each.isUnchanged(execution))) {
+      List<WatchState> states = watched.stream().map(each -> each.state(execution)).toList();
+      if (states.contains(WatchState.CHANGED)) {
         return Resp.NIL_ARRAY;
+      }
+      if (states.contains(WatchState.UNKNOWN)) {
+        throw AttemptAborted.tryAgain(
+            "a watched key can no longer be checked, because the leader or the table has changed"
+                + " or too many keys are watched: repeat the transaction from WATCH");
       }
       List<Resp> replies = new ArrayList<>(commands.size());
       ItemSource.NotRead missed = null;

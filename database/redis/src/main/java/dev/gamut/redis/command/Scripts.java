@@ -7,18 +7,14 @@ import dev.gamut.redis.protocol.Arguments;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// `EVAL`, and the cache of the scripts that this node knows by their SHA-1 digest. Thread-safe.
+/// The commands that load and run Lua scripts. Thread-safe.
 public final class Scripts {
   private static final int SIZE_MAX = 256 << 10;
-
-  /// Of all cached scripts. Clients send an evicted script again.
-  private static final int TOTAL_SIZE_MAX = 2 << 20;
 
   /// About what a compiled script takes beside its text.
   private static final int OVERHEAD = 1 << 10;
@@ -45,20 +41,22 @@ public final class Scripts {
           "info",
           "pubsub");
 
-  /// The most recently used is last.
-  private final LinkedHashMap<String, LuaScript> known = new LinkedHashMap<>(16, 0.75f, true);
-
-  private long totalSize;
+  private final ScriptCache cache = new ScriptCache();
 
   Scripts() {}
 
   void addTo(CommandTable table) {
     Keys declared = Keys.COUNTED_SECOND;
     table.add("eval", -3, true, declared, (of, in) -> run(load(in.next()), of, in, false));
-    table.add("evalsha", -3, true, declared, (of, in) -> run(find(in.nextWord()), of, in, false));
+    table.add(
+        "evalsha", -3, true, declared, (of, in) -> run(cache.find(in.nextWord()), of, in, false));
     table.add("eval_ro", -3, false, declared, (of, in) -> run(load(in.next()), of, in, true));
     table.add(
-        "evalsha_ro", -3, false, declared, (of, in) -> run(find(in.nextWord()), of, in, true));
+        "evalsha_ro",
+        -3,
+        false,
+        declared,
+        (of, in) -> run(cache.find(in.nextWord()), of, in, true));
     table.read("script", -2, Keys.NONE, (_, in) -> manage(in));
   }
 
@@ -79,7 +77,7 @@ public final class Scripts {
         // The command reports the error when it runs.
       }
     }
-    return pinCommand(job, this::find);
+    return pinCommand(job, cache::find);
   }
 
   /// An `EVALSHA` that keeps its script, whatever a cache evicts before it runs. Otherwise the
@@ -129,32 +127,27 @@ public final class Scripts {
   ///
   /// @throws RedisError if it is invalid
   public LuaScript load(Bytes text) {
-    RedisError.require(text.length() <= SIZE_MAX, "a script is limited to 256 KiB");
-    LuaScript script = find(LuaScript.sha1(text));
-    if (script == null) {
-      script = LuaScript.compile(text);
-      add(script);
-    }
+    LuaScript script = compile(text);
+    cache.add(script);
     return script;
   }
 
-  private synchronized @Nullable LuaScript find(String name) {
-    return known.get(name);
+  /// Compiles a script, without adding it to the cache.
+  ///
+  /// @throws RedisError if it is invalid
+  public LuaScript compile(Bytes text) {
+    RedisError.require(text.length() <= SIZE_MAX, "a script is limited to 256 KiB");
+    LuaScript script = cache.find(LuaScript.sha1(text));
+    return script == null ? LuaScript.compile(text) : script;
   }
 
-  private synchronized void add(LuaScript script) {
-    if (known.putIfAbsent(script.name(), script) == null) {
-      totalSize += sizeOf(script);
-      while (totalSize > TOTAL_SIZE_MAX) {
-        totalSize -= sizeOf(known.pollFirstEntry().getValue());
-      }
-    }
+  public ScriptCache cache() {
+    return cache;
   }
 
   /// Empties the cache.
-  public synchronized void flush() {
-    known.clear();
-    totalSize = 0;
+  public void flush() {
+    cache.flush();
   }
 
   /// Implements `SCRIPT` for this node's cache.
@@ -169,7 +162,9 @@ public final class Scripts {
       }
       case "exists" ->
           Resp.array(
-              in.rest().stream().map(name -> Resp.of(find(Arguments.word(name)) != null)).toList());
+              in.rest().stream()
+                  .map(name -> Resp.of(cache.find(Arguments.word(name)) != null))
+                  .toList());
       case "flush" -> {
         var _ = in.take("sync") || in.take("async");
         RedisError.require(!in.hasNext(), "SCRIPT FLUSH only support SYNC|ASYNC option");

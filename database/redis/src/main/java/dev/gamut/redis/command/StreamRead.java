@@ -149,8 +149,7 @@ final class StreamRead {
     entries.forEach(entry -> deliver(stream, group, member, entry.id()));
     Resp reply =
         after == null ? StreamCommands.reply(entries) : history(stream, group, member, after);
-    stream.saveGroups();
-    keys.update(name, stream);
+    keys.slot(name).updateGroups(stream);
     return reply;
   }
 

@@ -24,6 +24,7 @@ public final class KeySlot {
   private boolean isDecoded;
   private boolean isUsed;
   private boolean isChanged;
+  private boolean isTouched;
   private @Nullable RedisValue value;
 
   /// Milliseconds since 1970; 0 for none.
@@ -86,6 +87,7 @@ public final class KeySlot {
     valueBytes = chargeGrowth(valueBytes, value == null ? 0 : ItemFormat.memoryOf(value));
     isDecoded = true;
     isChanged = true;
+    isTouched |= value != null || found != null;
     keys.changed(this);
   }
 
@@ -98,6 +100,25 @@ public final class KeySlot {
   void update(RedisValue after) {
     boolean isNew = value() == null || Defect.FORGET_REDIS_DEADLINE.isPlanted();
     replace(after, isNew ? keys.clock().usualDeadline() : deadline);
+  }
+
+  /// Stores a stream whose consumer groups have changed. As in Redis, `WATCH` ignores this unless
+  /// it creates the key.
+  public void updateGroups(StreamValue stream) {
+    boolean isOtherwiseTouched = isTouched || !exists();
+    stream.saveGroups();
+    update(stream);
+    isTouched = isOtherwiseTouched;
+  }
+
+  /// Returns whether the key holds a stored stream, without decoding a small collection.
+  public boolean isStream() {
+    return exists() && foundCollection() != null && value() instanceof StreamValue;
+  }
+
+  /// Returns whether a command has changed the key in a way that `WATCH` detects.
+  public boolean isTouched() {
+    return isTouched;
   }
 
   /// Returns whether a later read has found the same item, or again none.

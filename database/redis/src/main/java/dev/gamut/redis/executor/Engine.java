@@ -152,6 +152,12 @@ public final class Engine {
     }
   }
 
+  /// Returns what the next executor needs for open transactions. No group may run during or after
+  /// the call.
+  public WatchHandover handover() {
+    return state.watched.handover(state.access.origin(), state.access.lastCommit());
+  }
+
   /// @param inDoubt the attempt that may have been committed
   private static Result resigned(String reason, @Nullable Attempt inDoubt, List<Output> outputs) {
     Resp unknown = new Resp.Fault("UNKNOWN the command may have been executed: " + reason);

@@ -7,6 +7,7 @@ import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.Tuning;
 import dev.gamut.redis.command.Execution;
 import dev.gamut.redis.command.Publication;
+import dev.gamut.redis.command.WatchState;
 
 /// What an executor keeps in memory between groups. Only the running group accesses it.
 final class EngineState implements Execution.Environment {
@@ -20,10 +21,12 @@ final class EngineState implements Execution.Environment {
   final WatchedKeys watched;
   final Sessions sessions = new Sessions();
   final Waiters waiters = new Waiters();
+  private final String table;
 
   /// Must be called on the loop.
   EngineState(RedisHost host, Shared shared, Tuning tuning, Table table) {
     this.host = host;
+    this.table = table.name();
     this.shared = shared;
     this.tuning = tuning;
     this.random = RandomSource.seeded(host.entropy().nextLong());
@@ -39,12 +42,14 @@ final class EngineState implements Execution.Environment {
   }
 
   @Override
-  public long markMissing(Bytes key) {
+  public long mark(Bytes key) {
     return watched.mark(key);
   }
 
   @Override
-  public boolean mayHaveExisted(Bytes key, long mark) {
-    return !watched.hasMark(key, mark);
+  public WatchState stateSince(Bytes key, long mark) {
+    WatchHandover last = shared.lastHandover(table);
+    return watched.stateSince(
+        key, mark, last != null && access.directlyFollows(last) ? last : null);
   }
 }

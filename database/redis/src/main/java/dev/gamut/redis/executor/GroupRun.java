@@ -227,6 +227,7 @@ final class GroupRun {
     WriteSet all = set.with(replies);
     state.access.intent = attempt.keys.needsExecutor() ? Intent.ONE_PARTITION : Intent.BATCH;
     committing = attempt;
+    state.watched.committing(attempt.keys.slots());
     TableAccess.Commit outcome =
         all.size() + ItemWrite.OVERHEAD * 2 > state.tuning.entryBytes()
             ? new TableAccess.Commit.Rejected("the commit is too large", true)

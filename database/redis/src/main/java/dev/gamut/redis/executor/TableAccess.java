@@ -71,6 +71,12 @@ final class TableAccess {
   private final Table table;
   private long token;
 
+  /// The log indexes of the first and the last write of [#fence], and of the last confirmed commit.
+  private long firstIndex;
+
+  private long fenceIndex;
+  private long lastCommit;
+
   /// What the commits declare, for the check before a table is converted.
   Intent intent = Intent.BATCH;
 
@@ -133,7 +139,10 @@ final class TableAccess {
       reply = deleteNothing(fenced(new Condition.Always()));
       Version version = written(reply);
       if (version != null) {
-        cache.reset(version.dot().sequence());
+        firstIndex = first.dot().sequence();
+        fenceIndex = version.dot().sequence();
+        lastCommit = fenceIndex;
+        cache.reset(fenceIndex);
         return;
       }
       if (!(reply instanceof Reply.Failed(Failure failure)
@@ -142,6 +151,18 @@ final class TableAccess {
       }
     }
     throw Resignation.of(reply);
+  }
+
+  long lastCommit() {
+    return lastCommit;
+  }
+
+  /// Returns whether no executor can have written between another one and this one. That takes two
+  /// log entries, a fence and a commit, whereas a leader change takes one.
+  boolean directlyFollows(WatchHandover other) {
+    long ownEntries = firstIndex > other.lastCommit() ? 2 : 1;
+    long otherEntries = fenceIndex - other.lastCommit() - ownEntries;
+    return other.origin() == origin() && otherEntries >= 0 && otherEntries < 2;
   }
 
   /// Resigns if a newer executor has started. Its writes can make the items look inconsistent.
@@ -321,6 +342,7 @@ final class TableAccess {
   private Commit outcome(Reply reply, List<ItemWrite> writes) {
     Version version = written(reply);
     if (version != null) {
+      lastCommit = version.dot().sequence();
       cache.committed(writes, version);
       return new Commit.Applied();
     }

@@ -3,46 +3,96 @@ package dev.gamut.redis.executor;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.model.Token;
+import dev.gamut.redis.command.WatchState;
 import dev.gamut.redis.data.KeySlot;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// Lets `WATCH` detect that a missing key was created and then deleted, flushed or expired. Such a
-/// key has no version to compare, so it gets a mark that lasts until the key is written.
+/// Detects the changes of watched keys for which a version is not enough: a missing key can be
+/// created and deleted again, and a stream gets a new version when a consumer group reads it.
+///
+/// A *mark* is the time of a `WATCH` on a clock that counts the executor's groups. Three sources
+/// can show what has happened to the key since:
+///
+/// 1. The last change of each recently watched key. Only this can prove a change.
+/// 2. The last possible change in each bucket of keys.
+/// 3. The buckets of the previous executor, if it stopped in order ([WatchHandover]).
 final class WatchedKeys {
   private static final int COUNT_MAX = 16_384;
+  static final int BUCKET_COUNT = 8_192;
 
-  /// The marks by the hash of their key, least recently watched first.
-  private final LinkedHashMap<Long, Long> marks = new LinkedHashMap<>();
+  /// By the hash of the key, least recently watched first.
+  private final LinkedHashMap<Long, History> recent = new LinkedHashMap<>();
 
-  /// It starts at a random number, so that the marks of other executors differ.
-  private long lastMark;
+  private final long[] buckets = new long[BUCKET_COUNT];
+
+  /// The mark of time 0. It is random, so that the marks of other executors differ.
+  private final long firstMark;
+
+  private long now;
+
+  private record History(long watchedSince, long changedAt) {}
 
   WatchedKeys(RandomSource random) {
-    lastMark = random.nextLong() >>> 2;
+    firstMark = (random.nextLong() >>> 2) + 1;
+  }
+
+  private static int bucket(long hash) {
+    return Math.floorMod(hash, BUCKET_COUNT);
   }
 
   long mark(Bytes key) {
     long hash = Token.of(key);
-    Long known = marks.get(hash);
-    long mark = known == null ? ++lastMark : known;
-    marks.putLast(hash, mark);
-    if (marks.size() > COUNT_MAX) {
-      marks.pollFirstEntry();
+    recent.putLast(hash, recent.getOrDefault(hash, new History(now, 0)));
+    if (recent.size() > COUNT_MAX) {
+      recent.pollFirstEntry();
     }
-    return mark;
+    return firstMark + now;
   }
 
-  boolean hasMark(Bytes key, long mark) {
-    return Long.valueOf(mark).equals(marks.get(Token.of(key)));
+  /// @param previous from the executor directly before this one; null if there is none
+  WatchState stateSince(Bytes key, long mark, @Nullable WatchHandover previous) {
+    long hash = Token.of(key);
+    int bucket = bucket(hash);
+    long time = mark - firstMark;
+    if (time < 0 || time > now) {
+      return previous != null && previous.isUnchanged(bucket, mark) && buckets[bucket] == 0
+          ? WatchState.UNCHANGED
+          : WatchState.UNKNOWN;
+    }
+    History history = recent.get(hash);
+    if (history != null && history.changedAt() > time) {
+      return WatchState.CHANGED;
+    }
+    return (history != null && history.watchedSince() <= time) || buckets[bucket] <= time
+        ? WatchState.UNCHANGED
+        : WatchState.UNKNOWN;
+  }
+
+  /// Records changes before their commit, whose outcome may remain unknown.
+  void committing(Collection<KeySlot> slots) {
+    now++;
+    for (KeySlot slot : slots) {
+      if (slot.isTouched()) {
+        buckets[bucket(Token.of(slot.key()))] = now;
+      }
+    }
   }
 
   void committed(Collection<KeySlot> slots) {
-    for (KeySlot slot : marks.isEmpty() ? List.<KeySlot>of() : slots) {
-      if (slot.isChanged()) {
-        marks.remove(Token.of(slot.key()));
+    for (KeySlot slot : recent.isEmpty() ? List.<KeySlot>of() : slots) {
+      if (slot.isTouched()) {
+        recent.computeIfPresent(
+            Token.of(slot.key()), (_, old) -> new History(old.watchedSince(), now));
       }
     }
+  }
+
+  WatchHandover handover(long origin, long lastCommit) {
+    return new WatchHandover(
+        origin, lastCommit, firstMark, now, Arrays.stream(buckets).boxed().toList());
   }
 }

@@ -23,6 +23,8 @@ final class Dispatcher {
   private static final Set<String> FOR_ANYBODY = Set.of("auth", "hello", "quit", "reset");
   private static final Set<String> EXCLUSIVE =
       Set.of("watch", "auth", "hello", "info", "script", "select", "reset");
+  private static final Set<String> DEFERRABLE =
+      Set.of("info", "role", "config", "command", "pubsub");
   private static final Resp QUEUED = new Resp.Status("QUEUED");
 
   final JobRouter router;
@@ -44,7 +46,9 @@ final class Dispatcher {
   /// Returns whether a command starts only after all earlier ones have ended, and later ones wait.
   boolean runsAlone(String name) {
     return multi.isOpen()
-        ? name.equals("reset") || (name.equals("exec") && multi.spansTables(session.table()))
+        ? name.equals("reset")
+            || (name.equals("exec")
+                && (multi.spansTables(session.table()) || !multi.deferred.isEmpty()))
         : EXCLUSIVE.contains(name)
             || TableCommands.ARITIES.containsKey(name)
             || PubSubCommands.ARITIES.containsKey(name);
@@ -108,6 +112,11 @@ final class Dispatcher {
     Job.Command job = node.shared.commands.scripts().prepare(given);
     if (multi.isOpen()) {
       multi.queue(job, received);
+      if (job.command().name().equals("script")
+          && !Arguments.word(job.words().get(1)).equals("exists")) {
+        // The transaction itself changes only the cache of its executor.
+        multi.defer(replied -> manageScripts(job.words(), replied));
+      }
       done.accept(QUEUED);
       return;
     }
@@ -168,10 +177,20 @@ final class Dispatcher {
     RedisCommand.requireArity(name, arity, in.words());
     if (TRANSACTION_ARITIES.containsKey(name)) {
       runOfTransaction(name, received, done);
-    } else if (multi.isOpen()) {
+    } else if (!multi.isOpen()) {
+      runOnNode(name, in, done);
+    } else if (DEFERRABLE.contains(name)) {
+      multi.queue(node.shared.commands.job(List.of(Bytes.utf8("ping"))), received);
+      multi.defer(replied -> runOnNode(name, in, replied));
+      done.accept(QUEUED);
+    } else {
       throw RedisError.of(
           "'" + name + "' is not allowed in a transaction in Gamut: send it before MULTI");
-    } else if (TableCommands.ARITIES.containsKey(name)) {
+    }
+  }
+
+  private void runOnNode(String name, Arguments in, Consumer<Resp> done) {
+    if (TableCommands.ARITIES.containsKey(name)) {
       new TableCommands(node.tables, session, done).run(in);
     } else if (PubSubCommands.ARITIES.containsKey(name)) {
       pubSub.run(in, done);
@@ -200,7 +219,10 @@ final class Dispatcher {
       case "exec" -> {
         RedisError.require(current.isOpen(), "EXEC without MULTI");
         multi = new MultiBlock();
-        current.exec(router, session.table(), done);
+        current.exec(
+            router,
+            session.table(),
+            reply -> current.deferred.complete(reply, node.tables.loop(), done));
       }
       case "reset" -> {
         multi = new MultiBlock();

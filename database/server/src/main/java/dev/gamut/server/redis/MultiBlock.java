@@ -26,6 +26,7 @@ final class MultiBlock {
   private final Map<String, Map<Bytes, Job.Watched>> watched = new LinkedHashMap<>();
 
   private final List<Job.Command> queued = new ArrayList<>();
+  final DeferredCommands deferred = new DeferredCommands();
 
   /// The scripts that the queued commands keep in memory.
   private final Set<LuaScript> scripts = Collections.newSetFromMap(new IdentityHashMap<>(1));
@@ -68,6 +69,11 @@ final class MultiBlock {
     queued.add(command);
   }
 
+  /// Replaces the reply of the last queued command with that of a deferred one.
+  void defer(DeferredCommands.Command command) {
+    deferred.add(queued.size() - 1, command);
+  }
+
   void watch(JobRouter router, String table, RespReader.Received received, Consumer<Resp> done) {
     boolean wasBlind = isBlind;
     isBlind = true;
@@ -102,8 +108,8 @@ final class MultiBlock {
       throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
     }
     if (isBlind) {
-      done.accept(Resp.NIL_ARRAY);
-      return;
+      throw new RedisError(
+          "EXECABORT Transaction discarded because WATCH failed: repeat it from WATCH");
     }
     String next =
         watched.keySet().stream().filter(each -> !each.equals(table)).findFirst().orElse(table);

@@ -209,6 +209,11 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
   }
 
   @Override
+  public long wallMillis() {
+    return System.currentTimeMillis();
+  }
+
+  @Override
   public KeyClock clock(TableSpec table) {
     boolean hasExpirationTimes =
         status.allSupport() || (table.partitionCount() == 1 && support() == Support.COMPLETE);

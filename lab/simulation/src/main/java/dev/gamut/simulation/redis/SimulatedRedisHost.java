@@ -138,6 +138,11 @@ final class SimulatedRedisHost implements RedisHost, Meter {
   }
 
   @Override
+  public long wallMillis() {
+    return process.clock().wall().latestMillis();
+  }
+
+  @Override
   public KeyClock clock(TableSpec table) {
     return new KeyClock(process.clock().wall().latestMillis(), 0, table.ttlMillis(), true);
   }
