@@ -1,4 +1,4 @@
-"""A secure three-node cluster and other processes, on loopback and in a temporary directory."""
+"""A cluster and other processes, on loopback and in a temporary directory."""
 
 import json
 import os
@@ -46,20 +46,27 @@ def free_ports(count):
 class Testbed:
     """Stops everything that it started. After a failure, it prints the end of each log."""
 
+    def __init__(self, nodes=3, is_secure=True):
+        self._nodes = nodes
+        self._is_secure = is_secure
+
     def __enter__(self):
         self._cleanup = ExitStack()
         signal.signal(signal.SIGTERM, signal.default_int_handler)
         self.directory = Path(self._cleanup.enter_context(tempfile.TemporaryDirectory("-gamut")))
         self._processes = []
         port = free_ports(16)
-        self.native = [f"localhost:{port + 2 * i}" for i in range(3)]
-        self.http = [f"localhost:{port + 2 * i + 1}" for i in range(3)]
-        self.redis = [f"localhost:{port + 10 + i}" for i in range(3)]
-        self.credentials = self.directory / "app"
+        self.native = [f"localhost:{port + 2 * i}" for i in range(self._nodes)]
+        self.http = [f"localhost:{port + 2 * i + 1}" for i in range(self._nodes)]
+        self.redis = [f"localhost:{port + 10 + i}" for i in range(self._nodes)]
+        self.credentials = self.directory / "app" if self._is_secure else None
         try:
             self._cleanup.callback(self.gamut, "down", check=False)
-            self.gamut("up", "--secure", "--port", port)
-            self.gamut("user", "create", "app", "--admin", "*", "--save", self.credentials)
+            self.gamut(
+                "up", "--nodes", self._nodes, "--port", port, *["--secure"] * self._is_secure
+            )
+            if self._is_secure:
+                self.gamut("user", "create", "app", "--admin", "*", "--save", self.credentials)
         except BaseException:
             self._cleanup.close()
             raise

@@ -1,0 +1,163 @@
+package main
+
+import (
+	"encoding/json"
+	"strconv"
+	"strings"
+	"time"
+
+	"gamutdb"
+)
+
+// call has the parameters of all operations. See ../../README.md.
+type call struct {
+	Op, Session, Table, Index, Name, Resume, Owner, Level, Context string
+	HTTP, Credentials, Token, Prefix, Start, End, Within, Initial  string
+
+	Seed             uint64
+	Key              [2]string
+	Keys             [][2]string
+	Value            map[string]string
+	Items            []call
+	Steps            json.RawMessage
+	Equal            []string
+	Options          gamutdb.TableOptions
+	TTL              any
+	Abort            bool
+	Limit, Count     int
+	Partition        *int
+	SortPrefix       string                        `json:"sort_prefix"`
+	ExistOK          bool                          `json:"exist_ok"`
+	IfAbsent         bool                          `json:"if_absent"`
+	IfPresent        bool                          `json:"if_present"`
+	IfVersion        string                        `json:"if_version"`
+	FencedBy         *struct{ Name, Token string } `json:"fenced_by"`
+	TimeoutMs        time.Duration                 `json:"timeout_ms"`
+	AttemptTimeoutMs time.Duration                 `json:"attempt_timeout_ms"`
+	LeaseMs          time.Duration                 `json:"lease_ms"`
+	WaitMs           *time.Duration                `json:"wait_ms"`
+	addition
+}
+
+type addition struct {
+	Amount  string
+	AtLeast string `json:"at_least"`
+	AtMost  string `json:"at_most"`
+}
+
+type changeStep struct {
+	Op, Field, Value string
+	addition
+}
+
+func parse[T any](data []byte) (parsed T) {
+	require(json.Unmarshal(data, &parsed) == nil, string(data))
+	return parsed
+}
+
+func (c call) client() *gamutdb.Client { return sessions[c.Session] }
+
+func (c call) table() *gamutdb.Table {
+	if c.Level != "" {
+		return c.client().Table(c.Table).AtLevel(c.Level)
+	}
+	return c.client().Table(c.Table)
+}
+
+func (c call) wait() time.Duration {
+	if c.WaitMs == nil {
+		return 0
+	}
+	return *c.WaitMs * time.Millisecond
+}
+
+func (c call) position() string {
+	switch c.Start {
+	case "start":
+		return gamutdb.Start
+	case "now":
+		return gamutdb.Now
+	}
+	return c.Start
+}
+
+func (c call) writeOptions() (options []gamutdb.WriteOption) {
+	if c.IfAbsent {
+		options = append(options, gamutdb.IfAbsent())
+	}
+	if c.IfPresent {
+		options = append(options, gamutdb.IfPresent())
+	}
+	if c.IfVersion != "" {
+		options = append(options, gamutdb.IfVersion(c.IfVersion))
+	}
+	if c.Context != "" {
+		options = append(options, gamutdb.WithContext(c.Context))
+	}
+	if c.Initial != "" {
+		options = append(options, gamutdb.WithInitial(toDocument(c.Initial)))
+	}
+	switch ttl := c.TTL.(type) {
+	case float64:
+		options = append(options, gamutdb.WithTTL(time.Duration(ttl)*time.Millisecond))
+	case string:
+		options = append(options, gamutdb.WithoutTTL())
+	}
+	if c.FencedBy == nil {
+		return options
+	}
+	token := must(strconv.ParseInt(c.FencedBy.Token, 10, 64))
+	if held := locks[c.FencedBy.Name]; held != nil && held.Token() == token {
+		return append(options, gamutdb.FencedBy(held))
+	}
+	return append(options, gamutdb.FencedByToken(c.FencedBy.Name, token))
+}
+
+func (c call) changeSteps() []gamutdb.Step {
+	return convert(parse[[]changeStep](c.Steps), func(each changeStep) gamutdb.Step {
+		switch each.Op {
+		case "set":
+			return gamutdb.Set(each.Field, toDocument(each.Value))
+		case "append":
+			return gamutdb.Append(each.Field, toDocument(each.Value))
+		case "remove":
+			return gamutdb.Remove(each.Field)
+		}
+		step := gamutdb.Add(each.Field, toDocument(each.Amount))
+		if each.AtLeast != "" {
+			step = step.AtLeast(toDocument(each.AtLeast))
+		}
+		if each.AtMost != "" {
+			step = step.AtMost(toDocument(each.AtMost))
+		}
+		require(parse[object](must(step.MarshalJSON()))["add"] == each.Field, step)
+		return step
+	})
+}
+
+func (c call) keyRange() gamutdb.Range {
+	if c.Within != "" {
+		return gamutdb.Within(unhex(c.Within), unhex(c.SortPrefix))
+	}
+	return gamutdb.Range{Prefix: unhex(c.Prefix), Start: unhex(c.Start), End: unhex(c.End)}
+}
+
+func (c call) indexRange() (values gamutdb.IndexRange) {
+	if c.Equal != nil {
+		values.Equal = convert(c.Equal, toDocument)
+	}
+	if c.Start != "" {
+		values.Start = indexBound(c.Start)
+	}
+	if c.End != "" {
+		values.End = indexBound(c.End)
+	}
+	return values
+}
+
+func indexBound(text string) []any {
+	if strings.HasPrefix(text, "[") {
+		return parse[[]any]([]byte(text))
+	}
+	return []any{toDocument(text)}
+}

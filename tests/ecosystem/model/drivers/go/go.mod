@@ -1,0 +1,7 @@
+module driver
+
+go 1.24
+
+require gamutdb v0.0.0
+
+replace gamutdb => ../../../../../clients/go
