@@ -20,9 +20,12 @@ type Range struct {
 // Within selects the items of one partition key whose sort keys begin with sortPrefix.
 func Within(partition, sortPrefix string) Range { return Range{within: &Key{partition, sortPrefix}} }
 
-// IndexRange selects items by the values of the indexed fields, in the order of the fields.
+// IndexRange selects items by the values of the indexed fields: strings, numbers or booleans.
 type IndexRange struct {
-	Equal, Start, End []any
+	// Equal has the values of the leading fields.
+	Equal []any
+	// Start (inclusive) and End (exclusive) bound the next field. Each is nil or has one value.
+	Start, End []any
 }
 
 // Page is a page of a scan. It can be empty although more items follow.
@@ -66,6 +69,12 @@ func (t *Table) Query(ctx context.Context, index string, values IndexRange) iter
 			encoded, err := marshal(fields)
 			if err != nil {
 				return Page{}, err
+			}
+			if name != "equal" {
+				encoded = encoded[1 : len(encoded)-1]
+				if len(fields) > 1 || encoded[0] == '[' || encoded[0] == '{' || string(encoded) == "null" {
+					return Page{}, invalid("Start and End must each be one string, number or boolean; specify the fields before the range with Equal", nil)
+				}
 			}
 			query = append(query, name, string(encoded))
 		}

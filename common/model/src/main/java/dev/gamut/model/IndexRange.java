@@ -48,7 +48,7 @@ public record IndexRange(String index, int fieldCount, Bytes from, @Nullable Byt
         "%s: the bounds of a range must both be strings or both be numbers",
         range);
     Invariant.require(
-        first == null || last == null || first.compareTo(last) < 0,
+        first == null || last == null || first.compareTo(last) <= 0,
         "%s: the lower bound must not be greater than the upper bound",
         range);
     Bytes prefix = prefix(values);

@@ -3,12 +3,14 @@ package dev.gamut.server.http;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Text;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.IndexValues;
+import dev.gamut.model.JsonSyntax;
 import dev.gamut.model.Limits;
 import dev.gamut.server.gateway.ApiException;
 import dev.gamut.wire.CatalogChange;
@@ -91,9 +93,9 @@ final class IndexRoutes {
     // Without a misspelt condition everything would be found.
     exchange.refuseOtherParameters();
     PageRequest page = ItemRoutes.page(exchange);
-    Object from = value(exchange, "from");
+    Object from = bound(exchange, "from");
     // No text is before an empty one, so that nothing would be found.
-    Object to = exchange.given("to") == null ? null : value(exchange, "to");
+    Object to = exchange.given("to") == null ? null : bound(exchange, "to");
     IndexRange range =
         ApiException.reading(
             () -> IndexRange.between(exchange.path("index"), equal(exchange), from, to));
@@ -105,8 +107,28 @@ final class IndexRoutes {
         found -> JsonResponses.ok(json -> ItemRoutes.page(json, found.rows(), found.resume())));
   }
 
-  private static @Nullable Object value(Exchange exchange, String name) {
-    return exchange.hasQuery(name) ? IndexValues.parse(exchange.query(name)) : null;
+  /// Returns a bound of the range. The clients of release 0.5.0 send it as a JSON array.
+  private static @Nullable Object bound(Exchange exchange, String name) {
+    if (!exchange.hasQuery(name)) {
+      return null;
+    }
+    String text = exchange.query(name);
+    if (!isJsonArray(text)) {
+      return IndexValues.parse(text);
+    }
+    List<Object> values = JsonRequests.scalars(name, Bytes.utf8(text).toByteArray());
+    if (values.size() != 1) {
+      throw ApiException.invalid(
+          Text.format(
+              "'%s' has %d values, but a range applies to one field; specify the fields before it"
+                  + " with 'equal'",
+              name, values.size()));
+    }
+    return values.getFirst();
+  }
+
+  private static boolean isJsonArray(String text) {
+    return text.startsWith("[") && JsonSyntax.isReadable(Bytes.utf8(text));
   }
 
   /// One value, or a JSON list of several.
