@@ -1,3 +1,4 @@
+import { isUint8Array } from "node:util/types";
 import { iterate, sleep } from "./cancellation.js";
 import {
   afterLostAttempt,
@@ -62,10 +63,13 @@ export interface PageOptions extends ScanOptions {
   token?: string;
 }
 
-/** Values of the indexed fields. Use an array for several fields. */
+/** Values of the indexed fields: strings, numbers or booleans. */
 export interface QueryOptions {
+  /** The value of the first field, or an array with the values of the leading fields. */
   equal?: unknown;
+  /** The inclusive lower bound of the next field. */
   start?: unknown;
+  /** The exclusive upper bound of the next field. */
   end?: unknown;
 }
 
@@ -101,6 +105,16 @@ function target(path: string, query: Query): string {
 
 function base64url(part: KeyPart | undefined): string | undefined {
   return part === undefined ? undefined : toBuffer(part).toString("base64url");
+}
+
+function indexBound(name: string, given: unknown): string | undefined {
+  if (given === undefined) return undefined;
+  const bound = stringify(Array.isArray(given) && given.length === 1 ? given[0] : given);
+  if (!/^(null|[[{])/.test(bound)) return bound;
+  throw new TypeError(
+    `${name} must be one string, number or boolean, not ${bound};` +
+      " specify the fields before the range with equal",
+  );
 }
 
 function fence({ fencedBy }: WriteOptions): string | undefined {
@@ -144,7 +158,7 @@ export class Table<T = unknown> {
 
   /** Stores a Uint8Array unchanged and any other value as JSON. Returns the new version. */
   async put(key: Key, value: T, options: WriteOptions = {}): Promise<string> {
-    const body = value instanceof Uint8Array ? Buffer.from(value) : stringify(value);
+    const body = isUint8Array(value) ? Buffer.from(value) : stringify(value);
     return (await this.write("PUT", key, options, body)).version;
   }
 
@@ -177,7 +191,7 @@ export class Table<T = unknown> {
   ): Promise<(Item<T> | undefined | GamutError)[]> {
     checkOptions(options, ["level"]);
     const { level } = options;
-    if (typeof keys === "string" || keys instanceof Uint8Array) {
+    if (typeof keys === "string" || isUint8Array(keys)) {
       throw new TypeError("getMany takes an array of keys; use get for a single key");
     }
     keys = keys.slice(); // The application may reuse its array during the call.
@@ -255,9 +269,8 @@ export class Table<T = unknown> {
   /** Iterates over the items that an index finds. */
   query(index: string, options: QueryOptions): AsyncGenerator<Item<T>> {
     checkOptions(options, ["equal", "start", "end"]);
-    const [equal, from, to] = [options.equal, options.start, options.end].map((value) =>
-      value === undefined ? undefined : stringify([value].flat()),
-    );
+    const equal = options.equal === undefined ? undefined : stringify([options.equal].flat());
+    const [from, to] = [indexBound("start", options.start), indexBound("end", options.end)];
     if ((equal ?? from ?? to) === undefined) throw new TypeError("specify equal, start or end");
     const path = `${this.path}/indexes/${encodeURIComponent(index)}/items`;
     return iterate(this.cluster, (token, signal) =>

@@ -1,4 +1,5 @@
 // The data types of the API, and their form in JSON.
+import { isUint8Array } from "node:util/types";
 import { SiblingsError } from "./errors.js";
 import type { ExactNumber } from "./json.js";
 
@@ -181,7 +182,7 @@ export function ttlText(ttl: Ttl | undefined): string | undefined {
 }
 
 export function toBuffer(part: KeyPart): Buffer {
-  if (part instanceof Uint8Array) return Buffer.from(part.buffer, part.byteOffset, part.length);
+  if (isUint8Array(part)) return Buffer.from(part.buffer, part.byteOffset, part.length);
   if (typeof part !== "string" || /\p{Surrogate}/u.test(part)) {
     throw new TypeError("a key must be a Uint8Array or a string without unpaired surrogates");
   }
@@ -207,7 +208,7 @@ export function valueJson(value: unknown): ItemJson {
   if (typeof value === "function" || typeof value === "symbol") {
     throw new TypeError(`JSON cannot represent ${typeof value}`);
   }
-  return value instanceof Uint8Array
+  return isUint8Array(value)
     ? { base64: toBuffer(value).toString("base64") }
     : { document: value };
 }

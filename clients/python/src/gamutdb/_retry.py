@@ -31,6 +31,7 @@ from ._errors import (
 )
 from ._http import Attempt, NoResponse
 from ._responses import Response
+from ._values import plain
 
 if TYPE_CHECKING:
     from ._locks import Lease
@@ -306,7 +307,7 @@ class Cluster:
         if "Gamut-Operation-Id" in headers:
             headers["Gamut-Attempt-Age-Millis"] = str(int(age * 1000) + (age > 0))
         if request.session:
-            headers["Gamut-Session"] = request.session.token
+            headers["Gamut-Session"] = plain(request.session.token)
         if request.method != "GET":
             headers["Content-Length"] = str(len(request.body))
         if not "".join(headers.values()).isprintable():

@@ -22,6 +22,7 @@ from ._iterators import Cursor
 from ._responses import Response
 from ._retry import SILENCE_SECONDS, Cluster, Operation, Request, Session
 from ._values import (
+    BINARY,
     Change,
     Changed,
     ChangeEvent,
@@ -43,6 +44,7 @@ from ._values import (
     parse_item,
     parse_key,
     parse_time,
+    plain,
     present,
     split_key,
     to_bytes,
@@ -71,9 +73,21 @@ def _target(path: str, query: Mapping[str, Any]) -> str:
     return f"{path}?{urlencode(query, quote_via=quote)}" if query else path
 
 
+def _index_values(name: str, given: Any) -> bytes:
+    values = given if isinstance(given, list | tuple) else [given]
+    if name == "equal":
+        return _json.dumps(values)
+    if len(values) != 1 or not isinstance(values[0], str | Number):
+        raise ValueError(
+            f"{name} must be one string, number or boolean, not {given!r};"
+            " specify the fields before the range with equal"
+        )
+    return _json.dumps(values[0])
+
+
 def _fence(options: WriteOptions) -> str | None:
     lock = options.get("fenced_by")
-    return None if lock is None else f"{lock.name}:{lock.token}"
+    return None if lock is None else f"{plain(lock.name)}:{plain(lock.token)}"
 
 
 def create_table(
@@ -106,7 +120,7 @@ class TableOperations:
         self._session = session
 
     def _item(self, key: Key, query: dict[str, Any]) -> str:
-        if isinstance(key, str) and _PLAIN_KEY.fullmatch(key):
+        if type(key) is str and _PLAIN_KEY.fullmatch(key):
             return _target(f"{self._path}/items/{key}", query)
         partition, sort = split_key(key)
         if not partition:
@@ -115,7 +129,7 @@ class TableOperations:
         return _target(f"{self._path}/items/{_base64url(partition)}", query)
 
     def get(self, key: Key, level: str | None) -> Operation[Item | None]:
-        target = self._item(key, {"level": level} if level else {})
+        target = self._item(key, present(level=level) if level else {})
         try:
             response = yield from self._cluster.send(Request("GET", target, session=self._session))
         except RejectedError as error:
@@ -146,7 +160,7 @@ class TableOperations:
         return self._cluster.loads(response.body)
 
     def put(self, key: Key, value: Any, options: WriteOptions) -> Operation[str]:
-        if isinstance(value, bytes | bytearray):
+        if isinstance(value, BINARY):
             body, kind = bytes(value), "application/octet-stream"
         else:
             body, kind = _json.dumps(value), _JSON
@@ -255,8 +269,7 @@ class TableOperations:
     ) -> Operation[Page]:
         check_options(options, QueryOptions.__optional_keys__)
         query = {
-            _QUERY_PARAMETERS[name]: _json.dumps(each if isinstance(each, list | tuple) else [each])
-            for name, each in options.items()
+            _QUERY_PARAMETERS[name]: _index_values(name, each) for name, each in options.items()
         }
         if not query:
             raise ValueError("specify equal, start or end")
@@ -310,7 +323,7 @@ def _found(key: Key, result: Mapping[str, Any]) -> Item | None:
 
 
 def _condition_headers(options: WriteOptions) -> dict[str, str]:
-    version = options.get("if_version")
+    version = plain(options.get("if_version"))
     if_match = f'"{version}"' if version else "*" if options.get("if_present") else None
     return present(
         **{

@@ -11,16 +11,18 @@ from ._errors import ConditionError, GamutError, RejectedError, UnavailableError
 from ._retry import Cluster, Operation, Request, Session, backoff
 from ._tables import TableOperations
 from ._values import (
+    BINARY,
     Change,
     Condition,
     Item,
     Key,
-    Sibling,
     Ttl,
     change_json,
     check_options,
     condition_json,
     key_json,
+    parse_item,
+    plain,
     present,
     split_key,
     ttl_text,
@@ -37,7 +39,7 @@ class NamedTable(Protocol):
 
 
 def _slot(table: NamedTable | str, key: Key) -> _Slot:
-    return table if isinstance(table, str) else table.name, split_key(key)
+    return plain(table if isinstance(table, str) else table.name), split_key(key)
 
 
 def _pause(deadline: float, failures: int) -> float:
@@ -60,7 +62,6 @@ class TransactionBuffer:
         self._reads: dict[_Slot, Item | None] = {}
         self._actions: dict[_Slot, dict[str, Any]] = {}
         self._conditions: dict[_Slot, dict[str, Any]] = {}
-        self._values: dict[_Slot, tuple[Any, ...]] = {}
 
     def put(
         self,
@@ -72,12 +73,11 @@ class TransactionBuffer:
         **condition: Unpack[Condition],
     ) -> None:
         """Stores a value. A condition refers to the item as it was before the transaction."""
-        value = deepcopy(value)
-        slot = self._write(table, key, value_json(value) | present(ttl=ttl_text(ttl)), condition)
-        self._values[slot] = (value,)
+        value = bytes(value) if isinstance(value, BINARY) else deepcopy(value)
+        self._write(table, key, value_json(value) | present(ttl=ttl_text(ttl)), condition)
 
     def delete(self, table: NamedTable | str, key: Key, **condition: Unpack[Condition]) -> None:
-        self._values[self._write(table, key, {"delete": True}, condition)] = ()
+        self._write(table, key, {"delete": True}, condition)
 
     def change(self, table: NamedTable | str, key: Key, change: Change) -> None:
         """Changes a document without reading it. It must be the only write to its key."""
@@ -108,7 +108,7 @@ class TransactionBuffer:
 
     def _write(
         self, table: NamedTable | str, key: Key, action: dict[str, Any], condition: Condition
-    ) -> _Slot:
+    ) -> None:
         check_options(condition, Condition.__optional_keys__)
         self._check_active()
         slot = _slot(table, key)
@@ -117,16 +117,16 @@ class TransactionBuffer:
             raise ValueError(f"{key!r} is already written; combine the writes into one")
         self._actions[slot] = action
         self._conditions.setdefault(slot, condition_json(condition))
-        return slot
 
     def _get(self, table: NamedTable | str, key: Key) -> Operation[Item | None]:
         self._check_active()
         slot = _slot(table, key)
-        if slot in self._values:
-            written = self._values[slot]
-            return Item(key, (Sibling(deepcopy(written[0]), ""),)) if written else None
-        if slot in self._actions:
-            raise ValueError(f"{key!r} cannot be read after a change in the same transaction")
+        if action := self._actions.get(slot):
+            if "change" in action:
+                raise ValueError(f"{key!r} cannot be read after a change in the same transaction")
+            # The value gets the types that a read after the commit would return.
+            written = self._cluster.loads(_json.dumps(action))
+            return None if "delete" in action else parse_item(key, written)
         if slot not in self._reads:
             item = yield from self._read(slot)
             self._check_active()

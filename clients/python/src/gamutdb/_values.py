@@ -13,6 +13,9 @@ from ._errors import SiblingsError
 Key = str | bytes | tuple[str | bytes, str | bytes]
 """A partition key, or a partition key and a sort key."""
 
+BINARY = (bytes, bytearray, memoryview)
+"""The types of values that are stored as bytes."""
+
 Number = int | float | Decimal
 Ttl = float | timedelta | Literal["never"]
 
@@ -48,11 +51,14 @@ class ScanOptions(TypedDict, total=False):
 
 
 class QueryOptions(TypedDict, total=False):
-    """Values of the indexed fields. Use a tuple for several fields."""
+    """Values of the indexed fields: strings, numbers or booleans."""
 
     equal: Any
+    """The value of the first field, or a tuple with the values of the leading fields."""
     start: Any
+    """The inclusive lower bound of the next field."""
     end: Any
+    """The exclusive upper bound of the next field."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -176,9 +182,16 @@ class Change:
         return Change((*self.steps, step), self.initial)
 
 
+def plain(value: Any) -> Any:
+    """Removes the subclass of a string or integer, such as an enum, which may print differently."""
+    if isinstance(value, str):
+        return str.__str__(value)
+    return int(value) if isinstance(value, int) and not isinstance(value, bool) else value
+
+
 def present(**fields: Any) -> dict[str, Any]:
-    """Returns the fields that are not None."""
-    return {name: value for name, value in fields.items() if value is not None}
+    """Returns the fields that are not None, as plain values."""
+    return {name: plain(value) for name, value in fields.items() if value is not None}
 
 
 def bounds(at_least: Number, at_most: Number) -> dict[str, Any]:
@@ -208,7 +221,7 @@ def ttl_text(ttl: Ttl | None) -> str | None:
 
 def to_bytes(part: str | bytes) -> bytes:
     if isinstance(part, str):
-        return part.encode()
+        return str.encode(part)
     if isinstance(part, bytes):
         return part
     raise TypeError(f"a key must be str or bytes, not {type(part).__name__}")
@@ -225,8 +238,8 @@ def key_json(key: Key) -> dict[str, Any]:
 
 
 def value_json(value: Any) -> dict[str, Any]:
-    if isinstance(value, bytes | bytearray):
-        return {"base64": b64encode(value).decode()}
+    if isinstance(value, BINARY):
+        return {"base64": b64encode(bytes(value)).decode()}
     return {"document": value}
 
 
