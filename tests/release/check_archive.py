@@ -15,6 +15,19 @@ from pathlib import Path
 
 BYTES_MAX = 90_000_000
 ROOT = Path(__file__).resolve().parents[2]
+REQUIRED = [
+    "gamut",
+    "bin/gamut",
+    "mvnw",
+    "Containerfile",
+    "gamut.service",
+    "LICENSE",
+    "NOTICE",
+    "clients/go/go.mod",
+    "clients/java/pom.xml",
+    "clients/python/pyproject.toml",
+    "clients/typescript/package.json",
+]
 LEGAL_FILE = re.compile(r"licen[cs]e|notice|copying", re.IGNORECASE)
 # The magic number of a shared library, and the offset and value of its processor type.
 HEADERS = {
@@ -55,7 +68,7 @@ def words(text: bytes) -> str:
 
 def check_layout(files: Files) -> Iterator[str]:
     deploy = [str(file.relative_to(ROOT)) for file in ROOT.glob("deploy/**/*") if file.is_file()]
-    for path in ["bin/gamut", "Containerfile", "gamut.service", "LICENSE", "NOTICE", *deploy]:
+    for path in [*REQUIRED, *deploy]:
         if path not in files:
             yield f"{path} is missing"
     manifest = zipfile.ZipFile(io.BytesIO(files["lib/gamut.jar"])).read("META-INF/MANIFEST.MF")

@@ -5,7 +5,7 @@ platforms='linux-x86_64 linux-arm64 macos-x86_64 macos-arm64'
 package_usage() {
   printf '%s\n' "Usage: gamut package [--platform PLATFORM]" "" \
     "Build a release archive from this checkout, and print its path:" \
-    "target/release/gamut-VERSION-PLATFORM.tar.gz. It contains the launcher, jars, manual," \
+    "target/release/gamut-VERSION-PLATFORM.tar.gz. It contains the launcher, jars, manual, clients," \
     "deployment files, licenses and an SBOM. It runs from any directory, and downloads JDK 25 if" \
     "none is installed. The archive for this machine is also target/gamut-VERSION.tar.gz." "" \
     "  --platform PLATFORM   linux-x86_64, linux-arm64, macos-x86_64, macos-arm64, or all." \
@@ -58,19 +58,25 @@ list_dependencies() {
   }
 }
 
+# Copies the manual and all that its commands use, to the same paths as in a checkout. No registry
+# has the clients or connectors, so users install them from these sources.
+copy_sources() {
+  (cd "$home" && tar -cf "$staging/sources" --exclude target --exclude node_modules --exclude dist \
+    --exclude __pycache__ --exclude '.*_cache' --exclude .venv \
+    LICENSE NOTICE README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs ./examples deploy \
+    clients/python clients/typescript clients/go mvnw .mvn pom.xml ./*/*/pom.xml ./*/*/src/main)
+  tar -xf "$staging/sources" -C "$folder"
+}
+
 pack() { # PLATFORM
   archive=target/release/$release-$1.tar.gz
   folder=$staging/$release
   say "packing $release for $1"
   mkdir -p "$folder" "$home/target/release"
-  cp -R "$build/bin" "$build/lib" "$home/docs" "$home/examples" \
-    "$home/LICENSE" "$home/NOTICE" "$home/SECURITY.md" "$home/README.md" "$home/CHANGELOG.md" \
-    "$home/CONTRIBUTING.md" \
+  cp -R "$build/bin" "$build/lib" \
     "$home/tools/launcher/gamut.service" "$home/tools/launcher/Containerfile" "$folder/"
-  if [ -d "$home/deploy" ]; then cp -R "$home/deploy" "$folder/"; fi
-  find "$folder/examples" -name target -type d -prune -exec rm -rf {} +
-  mkdir -p "$folder/clients/grpc/src/main" # docs/reference/grpc.md links to it
-  cp -R "$home/clients/grpc/src/main/proto" "$folder/clients/grpc/src/main/"
+  copy_sources
+  ln -s bin/gamut "$folder/gamut"
   ln -s clients/grpc "$folder/api" # the location in releases up to 0.4.0
   "$jdk/bin/java" "@$build/lib/jvm.options" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
     -cp "$build/lib/gamut.jar" dev.gamut.lab.release.ReleaseAssembler \

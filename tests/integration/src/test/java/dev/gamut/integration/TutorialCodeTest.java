@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Extracts the Java code from the README and the Java tutorial, compiles it and runs it.
-/// `.ci/artifacts` also builds the tutorial with its `pom.xml`.
+/// `.ci/tutorials` also builds the tutorial with its `pom.xml`.
 @GamutCluster(nodes = 3, shared = true)
 @Timeout(180)
 final class TutorialCodeTest {
