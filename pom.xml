@@ -764,6 +764,10 @@
               <doclint>none</doclint>
               <!-- Use the class path: LuaJ is not a valid automatic module. -->
               <legacyMode>true</legacyMode>
+              <additionalJOptions>
+                <option>-J-XX:TieredStopAtLevel=1</option>
+                <option>-J-XX:+UseSerialGC</option>
+              </additionalJOptions>
               <quiet>true</quiet>
               <notimestamp>true</notimestamp>
               <detectLinks>false</detectLinks>
