@@ -26,8 +26,8 @@ final class ForbiddenTextRules {
     refuse("Thread\\.sleep|TimeUnit\\.\\w+\\.sleep", ForbiddenTextRules::isTest);
   }
 
-  /// What lives in real time: processes that are killed or run out of disk, the load on them, and
-  /// the restore points that nodes take every ten seconds.
+  /// What lives in real time: processes that are killed or run out of disk, the load on them,
+  /// stalled sockets, and the restore points that nodes take every ten seconds.
   private static final List<String> REAL_TIME =
       List.of(
           "/RealProcessesTest.java",
@@ -35,6 +35,8 @@ final class ForbiddenTextRules {
           "/FullDiskTest.java",
           "/JoiningNodesTest.java",
           "/ScheduleTest.java",
+          "/ScheduleHealthTest.java",
+          "/S3TransfersTest.java",
           "/DisasterRecoveryTest.java",
           "/BulkLoad.java",
           "/Leaders.java");

@@ -43,6 +43,8 @@ public interface BackupStorage extends AutoCloseable {
   /// Returns the location as the user specified it.
   String location();
 
+  /// Returns the contents of a file, or no bytes if it is larger than any valid file of its kind.
+  ///
   /// @throws java.nio.file.NoSuchFileException if the file does not exist
   byte[] read(String name) throws IOException;
 

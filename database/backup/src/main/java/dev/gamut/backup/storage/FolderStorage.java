@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// knows only this lock.
 public final class FolderStorage implements BackupStorage {
   private static final int TRANSFER_BYTES = 256 << 10;
-  private static final int FILE_BYTES_MAX = Integer.MAX_VALUE - 8;
   private static final String LOCK = "lock";
 
   /// What a new repository may contain: its own first entries, and those that file systems, file
@@ -187,9 +186,8 @@ public final class FolderStorage implements BackupStorage {
   public byte[] read(String name) throws IOException {
     try (FileChannel in = FileChannel.open(root.resolve(name))) {
       long size = in.size();
-      if (size > FILE_BYTES_MAX) {
-        throw new IOException(
-            name + " in " + location() + " is too large to be a file of a backup");
+      if (size > FileLimits.readableBytesMax(name)) {
+        return FileLimits.oversized(location(), name, size);
       }
       byte[] bytes = new byte[(int) size];
       for (int at = 0; at < bytes.length; ) {
@@ -210,6 +208,7 @@ public final class FolderStorage implements BackupStorage {
 
   @Override
   public void write(String name, byte[] bytes) throws IOException {
+    FileLimits.requireValid(name, bytes.length);
     requireRepository(root);
     Path file = root.resolve(name).toAbsolutePath();
     createDirectory(Objects.requireNonNull(file.getParent(), name));

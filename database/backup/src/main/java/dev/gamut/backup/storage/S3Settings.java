@@ -12,6 +12,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import software.amazon.awssdk.core.SdkSystemSetting;
@@ -26,6 +27,7 @@ import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.utils.AttributeMap;
 
 /// Configures the AWS SDK from the environment and the shared files in `~/.aws`.
 ///
@@ -33,6 +35,9 @@ import software.amazon.awssdk.services.s3.S3Client;
 /// reads and the Java SDK does not. They are passed as system properties, so that they also reach
 /// the clients that the SDK creates to obtain credentials from STS and SSO.
 final class S3Settings {
+  /// How long a request may make no progress.
+  static final Duration STALL_MAX = Duration.ofSeconds(60);
+
   private final Optional<Profile> profile;
 
   private S3Settings(Optional<Profile> profile) {
@@ -54,7 +59,7 @@ final class S3Settings {
     return setting("AWS_MAX_ATTEMPTS", "max_attempts").isPresent();
   }
 
-  S3Client client() {
+  S3Client client(Duration stallMax, Consumer<String> progress) {
     System.setProperty(
         SdkSystemSetting.SYNC_HTTP_SERVICE_IMPL.property(), HttpService.class.getName());
     try {
@@ -70,6 +75,7 @@ final class S3Settings {
       // Many compatible stores support neither buckets as host names, nor the newer checksums, nor
       // the aws-chunked encoding.
       return S3Client.builder()
+          .httpClientBuilder(new HttpBuilder(stallMax, progress))
           .forcePathStyle(style.equals("path") || (hasEndpoint && !style.equals("virtual")))
           .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
           .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -107,15 +113,23 @@ final class S3Settings {
   public static final class HttpService implements SdkHttpService {
     @Override
     public SdkHttpClient.Builder<?> createHttpClientBuilder() {
+      return new HttpBuilder(STALL_MAX, _ -> {});
+    }
+  }
+
+  private record HttpBuilder(Duration stallMax, Consumer<String> progress)
+      implements SdkHttpClient.Builder<HttpBuilder> {
+    @Override
+    public SdkHttpClient buildWithDefaults(AttributeMap defaults) {
       UrlConnectionHttpClient.Builder builder =
           UrlConnectionHttpClient.builder()
               .connectionTimeout(Duration.ofSeconds(10))
-              .socketTimeout(Duration.ofSeconds(60));
-      return load()
+              .socketTimeout(stallMax);
+      load()
           .setting("AWS_CA_BUNDLE", "ca_bundle")
           .map(S3Settings::trustManagers)
-          .map(trusted -> builder.tlsTrustManagersProvider(() -> trusted))
-          .orElse(builder);
+          .ifPresent(trusted -> builder.tlsTrustManagersProvider(() -> trusted));
+      return new StallLimitedHttpClient(builder.buildWithDefaults(defaults), stallMax, progress);
     }
   }
 

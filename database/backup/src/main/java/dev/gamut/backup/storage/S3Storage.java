@@ -1,7 +1,10 @@
 package dev.gamut.backup.storage;
 
 import dev.gamut.backup.BackupException;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -10,7 +13,8 @@ import java.util.Base64;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
@@ -23,7 +27,7 @@ public final class S3Storage implements BackupStorage {
   private static final Pattern LOCATION = Pattern.compile("s3://([^/]+)/?(.*?)/?");
 
   /// A request that hangs is repeated before the delay becomes a gap between restore points.
-  private static final Duration ARCHIVE_ATTEMPT_MAX = Duration.ofSeconds(10);
+  private static final Duration ARCHIVE_STALL_MAX = Duration.ofSeconds(10);
 
   private final S3Client client;
   private final S3Requests requests;
@@ -31,20 +35,7 @@ public final class S3Storage implements BackupStorage {
   private final String bucket;
   private final String prefix;
 
-  /// Applied to writes and listings.
-  private final AwsRequestOverrideConfiguration timeouts;
-
-  private S3Storage(
-      S3Client client,
-      S3Requests requests,
-      String location,
-      String bucket,
-      String prefix,
-      Access access) {
-    this.timeouts =
-        AwsRequestOverrideConfiguration.builder()
-            .apiCallAttemptTimeout(access == Access.ARCHIVE ? ARCHIVE_ATTEMPT_MAX : null)
-            .build();
+  S3Storage(S3Client client, S3Requests requests, String location, String bucket, String prefix) {
     this.client = client;
     this.requests = requests;
     this.location = location;
@@ -67,9 +58,14 @@ public final class S3Storage implements BackupStorage {
             settings.limitsAttempts() || access == Access.ARCHIVE,
             S3Requests.Timer.SYSTEM,
             progress);
+    Duration stallMax = access == Access.ARCHIVE ? ARCHIVE_STALL_MAX : S3Settings.STALL_MAX;
     S3Storage storage =
         new S3Storage(
-            settings.client(), requests, location, parts.group(1), parts.group(2), access);
+            settings.client(stallMax, progress),
+            requests,
+            location,
+            parts.group(1),
+            parts.group(2));
     try {
       if (!access.creates() && storage.list(Layout.MANIFESTS).isEmpty()) {
         throw BackupStorage.noBackups(location);
@@ -88,25 +84,48 @@ public final class S3Storage implements BackupStorage {
 
   @Override
   public byte[] read(String name) throws IOException {
-    return requests.send(
-        "read " + name,
-        () -> client.getObjectAsBytes(get -> get.bucket(bucket).key(prefix + name)).asByteArray());
+    int limit = FileLimits.readableBytesMax(name);
+    Download object =
+        requests.send(
+            "read " + name,
+            () ->
+                client.getObject(
+                    get -> get.bucket(bucket).key(prefix + name),
+                    (response, body) -> download(body, response.contentLength(), limit)));
+    return object.size() > limit
+        ? FileLimits.oversized(location, name, object.size())
+        : object.content().array();
+  }
+
+  /// @param content incomplete if the size exceeds the limit
+  private record Download(long size, ByteBuffer content) {}
+
+  private static Download download(InputStream body, @Nullable Long length, int limit) {
+    if (length != null && length > limit) {
+      return new Download(length, ByteBuffer.allocate(0));
+    }
+    try {
+      byte[] bytes = body.readNBytes(limit + 1);
+      if (length != null && bytes.length < length) {
+        throw new EOFException("the connection was closed before the end of the object");
+      }
+      return new Download(bytes.length, ByteBuffer.wrap(bytes));
+    } catch (IOException e) {
+      throw RetryableException.create(String.valueOf(e.getMessage()), e);
+    }
   }
 
   /// Sends `Content-MD5`, which every store verifies and buckets with Object Lock require.
   @Override
   public void write(String name, byte[] bytes) throws IOException {
+    FileLimits.requireValid(name, bytes.length);
     String md5 = md5(bytes);
     var _ =
         requests.send(
             "write " + name,
             () ->
                 client.putObject(
-                    put ->
-                        put.bucket(bucket)
-                            .key(prefix + name)
-                            .contentMD5(md5)
-                            .overrideConfiguration(timeouts),
+                    put -> put.bucket(bucket).key(prefix + name).contentMD5(md5),
                     RequestBody.fromBytes(bytes)));
   }
 
@@ -133,7 +152,6 @@ public final class S3Storage implements BackupStorage {
                       ? prefix + from.substring(0, from.length() - 1)
                       : null)
               .continuationToken(token)
-              .overrideConfiguration(timeouts)
               .build();
       ListObjectsV2Response page =
           requests.send("list " + directory, () -> client.listObjectsV2(request));
