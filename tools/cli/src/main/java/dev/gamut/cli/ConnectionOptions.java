@@ -7,6 +7,7 @@ import dev.gamut.client.core.ClientConfig;
 import dev.gamut.model.Member;
 import dev.gamut.model.Priority;
 import dev.gamut.real.network.SiteLinks;
+import dev.gamut.server.diagnosis.ClusterOption;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.world.Credentials;
 import java.io.IOException;
@@ -93,6 +94,17 @@ public final class ConnectionOptions {
   /// The addresses that were given; none for the local cluster.
   public List<String> servers() {
     return servers;
+  }
+
+  /// Returns the options with which a suggested command reaches the same cluster.
+  public String asArguments() {
+    if (isLocal()) {
+      return data.asArgument();
+    }
+    return ClusterOption.ofServers(String.join(",", servers))
+        + (credentials == null
+            ? ""
+            : " --credentials " + ClusterOption.quoted(credentials.toString()));
   }
 
   public long timeoutNanos() {

@@ -4,7 +4,10 @@ import dev.gamut.backup.ProgressListener;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Json;
 import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -74,6 +77,18 @@ public final class OutputOptions implements ProgressListener {
     } catch (OutputException lost) {
       throw lost.after(text);
     }
+  }
+
+  /// Reports a change and its side effects: the lines that follow the text, or the field
+  /// `warnings`.
+  public void sayDone(String text, Map<String, ?> json, List<String> warnings) {
+    Map<String, Object> fields = new LinkedHashMap<>(json);
+    if (!warnings.isEmpty()) {
+      fields.put("warnings", warnings);
+    }
+    sayDone(
+        text + warnings.stream().map(each -> "\nwarning: " + each).collect(Collectors.joining()),
+        fields);
   }
 
   /// A line for whoever waits; never part of the answer.

@@ -10,6 +10,7 @@ import dev.gamut.cli.data.DataCommand;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.BackupState;
 import dev.gamut.model.Catalog;
 import dev.gamut.server.diagnosis.BackupScheduleView;
@@ -34,6 +35,8 @@ import picocli.CommandLine.Spec;
       ScheduleCommand.Remove.class
     })
 public final class ScheduleCommand implements Runnable {
+  private static final long WARNING_NANOS = 2_000_000_000L;
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
@@ -69,14 +72,33 @@ public final class ScheduleCommand implements Runnable {
         : null;
   }
 
-  static void print(OutputOptions output, BackupState state) {
+  /// Warns that continuous archiving, if it is on, does not cover a replaced or new table yet.
+  ///
+  /// @param table a description, such as `a restored table`
+  public static void warnOfGap(TcpClient client, OutputOptions output, String table)
+      throws InterruptedException {
+    BackupScheduleView view =
+        client.ask(new Call.GetStatus(WARNING_NANOS)) instanceof Reply.Statuses statuses
+            ? view(client, statuses.members(), WARNING_NANOS)
+            : null;
+    if (view != null && view.schedule().isContinuous()) {
+      output.progress(
+          "warning: "
+              + table
+              + " has no restore points until the schedule has backed it up. Before another"
+              + " risky change, wait for a new restore point in `gamut backup schedule show`.");
+    }
+  }
+
+  static void print(OutputOptions output, BackupState state, List<String> warnings) {
     BackupScheduleView view = BackupScheduleView.of(state, Instant.now());
     boolean isTracking = state.trackingMillis() > 0;
     output.sayDone(
         view == null
             ? "no backup schedule; change tracking is " + (isTracking ? "on" : "off")
             : String.join("\n", view.toLines(ZoneId.systemDefault())),
-        JsonFields.of("schedule", view == null ? null : view.toMap(), "tracking", isTracking));
+        JsonFields.of("schedule", view == null ? null : view.toMap(), "tracking", isTracking),
+        warnings);
   }
 
   @Command(
@@ -98,7 +120,7 @@ public final class ScheduleCommand implements Runnable {
   static final class Show extends DataCommand {
     @Override
     public ExitCode run(TcpClient client) throws InterruptedException {
-      print(output, state(client, connection));
+      print(output, state(client, connection), List.of());
       return ExitCode.DONE;
     }
   }
@@ -117,8 +139,9 @@ public final class ScheduleCommand implements Runnable {
   static final class Remove extends DataCommand {
     @Override
     public ExitCode run(TcpClient client) throws InterruptedException {
+      BackupSchedule previous = state(client, connection).schedule();
       change(client, connection, new BackupChange.SetSchedule(null));
-      print(output, state(client, connection));
+      print(output, state(client, connection), ScheduleChanges.describe(previous, null));
       return ExitCode.DONE;
     }
   }

@@ -27,6 +27,9 @@ import picocli.CommandLine.Option;
     description = {
       "Create or replace the cluster's backup schedule.",
       "",
+      "Omitted options return to their defaults, and a warning reports each setting that this"
+          + " turns off.",
+      "",
       "One node runs the schedule, and another takes over if it fails. The nodes use their own AWS"
           + " credentials, and read the key file from their own disks."
           + " The command waits until a node"
@@ -107,7 +110,9 @@ final class ScheduleSetCommand extends DataCommand {
             schedule,
             status -> !status.node().isEmpty() || System.nanoTime() - started > START_NANOS_MAX);
     BackupStatus first = state.status();
+    List<String> warnings = ScheduleChanges.describe(previous, schedule);
     if (first.node().isEmpty()) {
+      warnings.forEach(output::progress);
       throw CommandException.unavailable(
           "the schedule is set, but no node has started it yet",
           "Check `gamut status` and `gamut backup schedule show`.");
@@ -132,7 +137,7 @@ final class ScheduleSetCommand extends DataCommand {
                               || (status.pointMillis() > 0
                                   && status.backupMillis() != before.status().backupMillis()))));
     }
-    ScheduleCommand.print(output, state);
+    ScheduleCommand.print(output, state, warnings);
     return waits && !state.status().error().isEmpty() ? ExitCode.UNAVAILABLE : ExitCode.DONE;
   }
 

@@ -4,6 +4,7 @@ import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.DataCommand;
 import dev.gamut.wire.BackupChange;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -37,7 +38,14 @@ final class TrackCommand extends DataCommand {
   public ExitCode run(TcpClient client) throws InterruptedException {
     ScheduleCommand.change(
         client, connection, new BackupChange.TrackChanges(setting == Setting.on));
-    output.sayDone("change tracking is " + setting, Map.of("tracking", setting == Setting.on));
+    boolean isScheduled =
+        setting == Setting.off && ScheduleCommand.state(client, connection).schedule() != null;
+    output.sayDone(
+        "change tracking is " + setting,
+        Map.of("tracking", setting == Setting.on),
+        isScheduled
+            ? List.of("changes are still tracked while a backup schedule is set")
+            : List.of());
     return ExitCode.DONE;
   }
 }

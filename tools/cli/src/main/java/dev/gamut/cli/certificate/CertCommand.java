@@ -8,6 +8,7 @@ import dev.gamut.cli.DataOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.certificate.CertificateFolder.Held;
+import dev.gamut.server.diagnosis.ClusterOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -154,7 +155,7 @@ public final class CertCommand implements Runnable {
       return ExitCode.DONE.code();
     }
 
-    private Path folder() {
+    Path folder() {
       Path here = Path.of(CertificateFolder.NAME);
       Path ofCluster = data.directory().resolve(CertificateFolder.NAME);
       if (folder != null) {
@@ -194,7 +195,7 @@ public final class CertCommand implements Runnable {
         "",
         "With --authority, the CA is also rotated, without downtime: both the old and the"
             + " new CA are trusted until `gamut cert retire`. You can copy the files to the hosts"
-            + " in any order."
+            + " in any order. Replace your stored copy of authority/ca.key afterward."
       },
       footer = {
         "",
@@ -244,18 +245,33 @@ public final class CertCommand implements Runnable {
             Text.format(
                 """
                 Both the new and the previous CA are now trusted. Next steps:
-                  1. Copy the nodes' files to their hosts, in any order. %s
-                  2. Copy ca.crt into the credentials directories of applications and users.
-                  3. When all of them have the new files, run: gamut cert retire\
+                  1. Replace your stored copy of %s. Disaster recovery needs the new key.
+                  2. Copy the nodes' files to their hosts, in any order. %s
+                  3. Copy ca.crt into the credentials directories of applications and users.
+                  4. When all of them have the new files, run: gamut cert retire %s\
                 """,
-                READ_AGAIN));
+                folder().resolve("authority", "ca.key"),
+                READ_AGAIN,
+                ClusterOption.quoted(folder().toString())));
         return;
       }
-      certificates.renew(chosen(certificates), days);
+      Collection<Holder> holders = chosen(certificates);
+      List<String> warnings = new ArrayList<>();
+      for (Holder holder : holders) {
+        String dropped = String.join(", ", certificates.hostsDroppedBy(holder));
+        if (!dropped.isEmpty()) {
+          warnings.add(
+              Text.format(
+                  "certificate '%s' no longer covers %s: --nodes replaces its hosts",
+                  holder.name(), dropped));
+        }
+      }
+      certificates.renew(holders, days);
       CertificateView.say(
           output,
           certificates,
-          "If the nodes run on other hosts, copy the new files there. " + READ_AGAIN);
+          "If the nodes run on other hosts, copy the new files there. " + READ_AGAIN,
+          warnings);
     }
 
     private Collection<Holder> chosen(CertificateFolder certificates) throws IOException {
@@ -325,21 +341,32 @@ public final class CertCommand implements Runnable {
     /// @param next what to do then; may be empty
     static void say(OutputOptions output, CertificateFolder certificates, String next)
         throws IOException {
+      say(output, certificates, next, List.of());
+    }
+
+    static void say(
+        OutputOptions output, CertificateFolder certificates, String next, List<String> warnings)
+        throws IOException {
       List<String> lines = new ArrayList<>();
       List<Map<String, Object>> all = new ArrayList<>();
       List<Held> held = certificates.list();
-      int width = held.stream().mapToInt(each -> each.host().length()).max().orElse(0);
+      int width =
+          held.stream().mapToInt(each -> String.join(",", each.hosts()).length()).max().orElse(0);
       for (Held each : held) {
-        String host = each.host() + " ".repeat(width - each.host().length());
+        String hosts = String.join(",", each.hosts());
+        String padded = hosts + " ".repeat(width - hosts.length());
         String days = each.days() < 1 ? "ended" : Text.format("%d days", each.days());
         lines.add(
-            Text.format("%-9s  %s  until %s, %s", each.name(), host, DAY.format(each.end()), days));
+            Text.format(
+                "%-9s  %s  until %s, %s", each.name(), padded, DAY.format(each.end()), days));
         all.add(
             JsonFields.of(
                 "name",
                 each.name(),
                 "host",
-                each.host().isEmpty() ? JsonFields.NONE : each.host(),
+                hosts.isEmpty() ? JsonFields.NONE : each.hosts().getFirst(),
+                "hosts",
+                hosts.isEmpty() ? JsonFields.NONE : each.hosts(),
                 "folder",
                 each.folder().toString(),
                 "ends",
@@ -348,7 +375,7 @@ public final class CertCommand implements Runnable {
       if (!next.isEmpty()) {
         lines.add(next);
       }
-      output.sayDone(String.join("\n", lines), Map.of("certificates", all));
+      output.sayDone(String.join("\n", lines), Map.of("certificates", all), warnings);
     }
   }
 }

@@ -61,8 +61,8 @@ public final class CertificateFolder {
 
   /// A certificate that is there, and until when it is good.
   ///
-  /// @param host of a node; else empty
-  public record Held(String name, String host, Path folder, Instant end) {
+  /// @param hosts of a node; else empty
+  public record Held(String name, List<String> hosts, Path folder, Instant end) {
     public boolean isAuthority() {
       return name.equals(AUTHORITY);
     }
@@ -160,8 +160,8 @@ public final class CertificateFolder {
   }
 
   private Held held(String name, X509Certificate certificate) {
-    String host = Holder.of(name, certificate).hosts().stream().findFirst().orElse("");
-    return new Held(name, host, path.resolve(name), certificate.getNotAfter().toInstant());
+    List<String> hosts = Holder.of(name, certificate).specifiedHosts();
+    return new Held(name, hosts, path.resolve(name), certificate.getNotAfter().toInstant());
   }
 
   private X509Certificate read(String name, String file) throws IOException {
@@ -197,6 +197,15 @@ public final class CertificateFolder {
     return name.equals(Holder.ADMIN)
         ? Holder.ADMINISTRATOR
         : Holder.of(name, read(name, CERTIFICATE));
+  }
+
+  /// Returns the hosts of the existing certificate that one for this holder would not cover.
+  List<String> hostsDroppedBy(Holder next) {
+    try {
+      return holder(next.name()).hosts().stream().filter(host -> !next.covers(host)).toList();
+    } catch (IOException | CommandException | IllegalArgumentException _) {
+      return List.of(); // Renewal also replaces missing and damaged certificates.
+    }
   }
 
   /// Makes new keys and certificates for these.

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Whom a certificate is for.
@@ -127,6 +128,23 @@ public record Holder(String name, List<String> hosts) {
       // Then it has none that anybody could read.
     }
     return new Holder(name, hosts);
+  }
+
+  /// Returns the hosts without the loopback names that are appended to every node certificate.
+  List<String> specifiedHosts() {
+    List<String> appended = LOCAL.stream().map(Holder::named).toList();
+    return hosts.stream()
+        .filter(host -> host.equals(hosts.getFirst()) || !appended.contains(named(host)))
+        .toList();
+  }
+
+  /// Returns whether this holder's certificate is valid for a host, possibly through a wildcard.
+  boolean covers(String host) {
+    String wildcard = address(host) == null ? host.replaceFirst("^[^.]+", "*") : host;
+    return hosts.contains(wildcard)
+        || Stream.concat(hosts.stream(), LOCAL.stream())
+            .map(Holder::named)
+            .anyMatch(named(host)::equals);
   }
 
   /// What its certificate says, for `keytool`.

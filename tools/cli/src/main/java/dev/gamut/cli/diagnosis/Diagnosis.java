@@ -57,7 +57,7 @@ public final class Diagnosis {
     if (facts.nodes().isEmpty()) {
       return failure;
     }
-    String dataOption = connection.isLocal() ? connection.data().asArgument() : "";
+    String dataOption = connection.asArguments();
     return new Diagnosis(demandOf(command), facts, dataOption).explain(failure);
   }
 
@@ -111,7 +111,7 @@ public final class Diagnosis {
                 "%s of table %s currently %s no leader",
                 String.join(", ", waiting), table.name(), waiting.size() == 1 ? "has" : "have"),
             "A leader is normally elected within seconds, so try again. If the problem persists,"
-                + " check `gamut status` and `gamut logs NODE`.");
+                + " check `gamut status` and the logs of the nodes.");
   }
 
   private @Nullable CommandException full() {

@@ -64,7 +64,7 @@ public final class HotCommand implements Callable<Integer> {
         throw CommandException.unavailable(
             "no node returned the list of tables", "Run `gamut status` to find the cause.");
       }
-      String dataOption = cluster == null ? "" : connection.data().asArgument();
+      String dataOption = connection.asArguments();
       HotSpots hot = HotSpots.of(facts, table == null ? "" : table, dataOption);
       if (hot == null) {
         throw CommandException.refused(

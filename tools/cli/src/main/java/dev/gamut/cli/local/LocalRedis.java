@@ -66,6 +66,18 @@ record LocalRedis(@Nullable Integer firstPort, List<String> databases) {
     return plan;
   }
 
+  /// Returns a warning if these settings remove tables from the Redis databases of a cluster.
+  List<String> warnings(LocalCluster cluster) throws IOException {
+    RedisConfig known = databases.isEmpty() ? null : of(cluster.nodes().getFirst());
+    List<String> dropped = new ArrayList<>(known == null ? List.of() : known.databases());
+    dropped.removeAll(databases);
+    return dropped.isEmpty()
+        ? List.of()
+        : List.of(
+            "with these --redis-databases, Redis clients no longer see "
+                + String.join(", ", dropped));
+  }
+
   static boolean isOffered(List<LocalNode> nodes) throws IOException {
     for (LocalNode node : nodes) {
       if (of(node) != null) {

@@ -51,7 +51,9 @@ public final class NodeListCommand implements Callable<Integer> {
     if (!connection.isLocal()) {
       try (TcpClient client = connection.open()) {
         return ClusterView.of(
-            ClusterObserver.of(client, connection.servers()), connection.credentials() != null);
+            ClusterObserver.of(client, connection.servers()),
+            connection.credentials() != null,
+            connection.asArguments());
       }
     }
     LocalCluster cluster = LocalCluster.open(connection.data().directory());

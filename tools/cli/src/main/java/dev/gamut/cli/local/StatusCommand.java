@@ -61,7 +61,8 @@ import picocli.CommandLine.Spec;
       "",
       "The change feed consumers of a table are listed below it, each with its lag: the age"
           + " of the oldest change that it has not processed. A stuck or expired consumer makes"
-          + " the cluster degraded.",
+          + " the cluster degraded, as does a failing or lagging backup schedule, or a node that"
+          + " cannot open its repository.",
       "",
       "A node can have these annotations: joining (it is receiving its share of the"
           + " replicas); draining (its replicas are moving to other nodes); lost (the cluster no"
@@ -169,7 +170,7 @@ public final class StatusCommand implements Callable<Integer> {
                 ? ClusterObserver.of(client, connection.servers())
                 : ClusterObserver.of(client, cluster));
     return cluster == null
-        ? ClusterView.of(facts, connection.credentials() != null)
+        ? ClusterView.of(facts, connection.credentials() != null, connection.asArguments())
         : ClusterView.of(cluster, facts, connection.data().asArgument());
   }
 
@@ -284,7 +285,7 @@ public final class StatusCommand implements Callable<Integer> {
     /// Of nodes on other hosts.
     ///
     /// @param isEncrypted whether the connections to them are
-    static ClusterView of(ObservedCluster facts, boolean isEncrypted) {
+    static ClusterView of(ObservedCluster facts, boolean isEncrypted, String serverOption) {
       Instant now = Instant.now();
       String scheme = isEncrypted ? "https" : "http";
       List<NodeView> nodes =
@@ -298,7 +299,7 @@ public final class StatusCommand implements Callable<Integer> {
         warnings.addAll(SiteSpread.warnings(catalog));
       }
       return new ClusterView(
-          name, null, nodes, List.of(), facts, ClusterHealth.of(facts, ""), warnings);
+          name, null, nodes, List.of(), facts, ClusterHealth.of(facts, serverOption), warnings);
     }
 
     boolean isServed() {
@@ -409,7 +410,10 @@ public final class StatusCommand implements Callable<Integer> {
               .map(partition::lag)
               .anyMatch(lag -> lag != null && lag > USUAL_LAG);
       // Where nodes are missing, the first line says what to do.
-      boolean electing = health.remedies().isEmpty() && partition.lacksLeader();
+      boolean electing =
+          facts.nodes().stream().allMatch(ObservedCluster.NodeReach::answers)
+              && cuts.isEmpty()
+              && partition.lacksLeader();
       return late || electing || partition.isDamaged() || partition.isMoving();
     }
 

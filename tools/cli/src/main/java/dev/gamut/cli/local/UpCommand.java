@@ -49,8 +49,7 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  gamut up",
       "  gamut up --nodes 5 --port 9000 --data scratch",
-      "  gamut up --nodes 5  # add two nodes to a cluster"
-          + " of three",
+      "  gamut up --nodes 5  # add two nodes to a cluster" + " of three",
       "  gamut up --secure",
       "  gamut up --sites eu,us --site-latency eu-us=80ms  # six nodes, three in each site",
       "",
@@ -178,8 +177,10 @@ public final class UpCommand implements Callable<Integer> {
     }
     LocalCluster cluster;
     boolean ran;
+    List<String> warnings;
     try (FolderLock _ = FolderLock.take(folder)) {
       cluster = fresh ? create(folder) : reopen(folder);
+      warnings = fresh ? List.of() : redis.warnings(cluster);
       EncryptionChange encryption = new EncryptionChange(cluster, output::progress);
       if (secure) {
         encryption.prepare(acceptPlain);
@@ -206,7 +207,7 @@ public final class UpCommand implements Callable<Integer> {
     if (!ran && !cluster.file().sites().isEmpty()) {
       cluster.awaitSites();
     }
-    say(cluster, ran, redis);
+    say(cluster, ran, redis, warnings);
     return ExitCode.DONE.code();
   }
 
@@ -382,7 +383,8 @@ public final class UpCommand implements Callable<Integer> {
         memoryMebibytes == null ? placed.file().memoryMebibytes() : memoryMebibytes);
   }
 
-  private void say(LocalCluster cluster, boolean ran, LocalRedis redis) throws IOException {
+  private void say(LocalCluster cluster, boolean ran, LocalRedis redis, List<String> warnings)
+      throws IOException {
     StringBuilder text = new StringBuilder();
     List<NodeView> nodes = new ArrayList<>();
     for (LocalNode node : cluster.nodes()) {
@@ -431,7 +433,7 @@ public final class UpCommand implements Callable<Integer> {
     }
     fields.put("console", console);
     fields.put("nodes", nodes.stream().map(NodeView::toMap).toList());
-    output.sayDone(text.toString(), fields);
+    output.sayDone(text.toString(), fields, warnings);
   }
 
   /// Every node has it; one that is being replaced does not run.

@@ -4,6 +4,7 @@ import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.TcpClient;
+import dev.gamut.cli.backup.ScheduleCommand;
 import dev.gamut.cli.data.CatalogWait;
 import dev.gamut.cli.data.DataCommand;
 import dev.gamut.cli.data.Tables;
@@ -180,9 +181,11 @@ final class AlterCommand extends DataCommand.OfTable {
       return replace(
           client, catalog, table, usable(() -> change.ofCopy(table.spec(), catalog.members())));
     }
+    List<String> warnings =
+        table == null ? List.of() : implied(table, usable(() -> change.of(table.spec())));
     if (dryRun) {
       validate(client, catalog, change);
-      output.sayDone(tableName + " would get " + change, change.fields());
+      output.sayDone(tableName + " would get " + change, change.fields(), warnings);
       return ExitCode.DONE;
     }
     client.change(
@@ -197,8 +200,12 @@ final class AlterCommand extends DataCommand.OfTable {
       fields.put("underWay", true);
     }
     String goesOn = isDone ? "" : ". " + CatalogWait.GOES_ON;
-    output.sayDone(tableName + ": " + change + goesOn, fields);
+    output.sayDone(tableName + ": " + change + goesOn, fields, warnings);
     return isDone ? ExitCode.DONE : ExitCode.UNKNOWN;
+  }
+
+  private List<String> implied(Table table, TableSpec altered) {
+    return ImpliedChanges.describe(table.spec(), altered, OptionFlags.said(command).keySet());
   }
 
   /// Fails as the catalog would fail the alteration.
@@ -308,8 +315,15 @@ final class AlterCommand extends DataCommand.OfTable {
     }
     ReplacementPlan plan = ReplacementPlan.of(run, catalog, table, asked);
     plan.lines().forEach(run::tell);
+    Map<String, Object> fields = plan.toMap();
+    List<String> warnings = implied(table, plan.wanted());
+    warnings.forEach(warning -> run.tell("after the migration, " + warning));
+    if (!warnings.isEmpty()) {
+      fields.put("warnings", warnings);
+    }
+    ScheduleCommand.warnOfGap(client, output, "a migrated table");
     if (dryRun) {
-      return sayDry(plan);
+      return sayDry(plan, fields);
     }
     plan.check(takesLatest(), force);
     String conflict =
@@ -319,11 +333,10 @@ final class AlterCommand extends DataCommand.OfTable {
     }
     run.begin(plan.wanted());
     adjust(run, table);
-    return run.finish(table, waitSeconds, plan.toMap());
+    return run.finish(table, waitSeconds, fields);
   }
 
-  private ExitCode sayDry(ReplacementPlan plan) {
-    Map<String, Object> fields = plan.toMap();
+  private ExitCode sayDry(ReplacementPlan plan, Map<String, Object> fields) {
     String text = "would become " + TableText.text(plan.wanted());
     try {
       plan.check(takesLatest(), force);

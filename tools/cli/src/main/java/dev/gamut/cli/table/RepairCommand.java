@@ -74,7 +74,7 @@ public final class RepairCommand extends DataCommand.OfTable {
     views.forEach(view -> lines.add(view.toText()));
     lines.add(kept.toText());
     if (views.stream().anyMatch(RepairView::isDifferent)) {
-      lines.add("the node logs list the keys that differ: gamut logs NODE, event replica-differs");
+      lines.add("the node logs list the keys that differ: see the event replica-differs");
     }
     if (!status) {
       lines.add("no action is needed: replicas fetch missing writes automatically");

@@ -244,4 +244,20 @@ final class CertCommandTest {
         now("") + " already exists",
         Run.gamut("cert", "create", "--nodes", "db1", "--out", now("").toString()));
   }
+
+  @Test
+  void everyHostIsListedAndDroppedOnesAreReported() {
+    String first = run("renew", "--nodes", "node=a.example,node=b.test").out();
+    assertTrue(first.contains(" a.example,b.test ") && !first.contains("warning"), first);
+    String json = run("list", "--output", "json").out();
+    assertTrue(json.contains("\"hosts\":[\"a.example\",\"b.test\"]"), json);
+    String second = run("renew", "--nodes", "node=*.example").out();
+    assertTrue(second.contains("no longer covers b.test:"), second);
+  }
+
+  @Test
+  void aRotationAsksToReplaceTheStoredKey() {
+    String out = run("renew", "--authority").out();
+    assertTrue(out.contains("Replace your stored copy of " + now("authority/ca.key")), out);
+  }
 }
