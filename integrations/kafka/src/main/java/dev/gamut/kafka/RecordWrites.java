@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Json;
+import dev.gamut.base.TimeText;
 import dev.gamut.connector.Upserts;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
@@ -11,8 +12,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalTime;
 import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,7 +57,9 @@ final class RecordWrites {
         key,
         new Value(
             kind,
-            bytes == null ? Bytes.utf8(Json.write(json(value, record.valueSchema()))) : bytes));
+            bytes == null
+                ? Bytes.utf8(Json.write(json(value, record.valueSchema(), false)))
+                : bytes));
   }
 
   private static Key key(@Nullable Object key) {
@@ -161,43 +164,52 @@ final class RecordWrites {
   }
 
   /// Returns a value in the form that [Json#write] takes.
-  private static Object json(@Nullable Object value, @Nullable Schema schema) {
+  ///
+  /// @param isName whether the value is part of a map key. Applications address fields by name, so
+  ///   timestamps in names are not padded, as in release 0.5.0.
+  private static Object json(@Nullable Object value, @Nullable Schema schema, boolean isName) {
     return switch (value) {
       case null -> new Json.Raw("null");
       case String text -> text;
       case Boolean flag -> flag;
       case Number number -> number(number);
-      case java.util.Date date -> time(date.toInstant(), schema == null ? null : schema.name());
+      case java.util.Date date ->
+          time(date.toInstant(), schema == null ? null : schema.name(), isName);
       case List<?> list ->
           list.stream()
-              .map(each -> json(each, schema == null ? null : schema.valueSchema()))
+              .map(each -> json(each, schema == null ? null : schema.valueSchema(), isName))
               .toList();
       default -> {
         Bytes bytes = bytes(value);
         if (bytes != null) {
           yield Base64.getEncoder().encodeToString(bytes.toByteArray());
         }
-        yield value instanceof Map<?, ?> map ? mapMembers(map, schema) : structMembers(value);
+        yield value instanceof Map<?, ?> map
+            ? mapMembers(map, schema, isName)
+            : structMembers(value, isName);
       }
     };
   }
 
-  private static Map<String, Object> structMembers(Object struct) {
+  private static Map<String, Object> structMembers(Object struct, boolean isName) {
     Map<String, Object> members = new LinkedHashMap<>();
     fields(struct)
         .forEach(
             (name, each) ->
-                members.put(name, json(each, ((Struct) struct).schema().field(name).schema())));
+                members.put(
+                    name, json(each, ((Struct) struct).schema().field(name).schema(), isName)));
     return members;
   }
 
   /// Encodes the keys like values. One that is not a string becomes its JSON text.
-  private static Map<String, Object> mapMembers(Map<?, ?> map, @Nullable Schema schema) {
+  private static Map<String, Object> mapMembers(
+      Map<?, ?> map, @Nullable Schema schema, boolean isName) {
     Map<String, Object> members = new LinkedHashMap<>();
     for (Map.Entry<?, ?> each : map.entrySet()) {
-      Object key = json(each.getKey(), schema == null ? null : schema.keySchema());
+      Object key = json(each.getKey(), schema == null ? null : schema.keySchema(), true);
       String name = key instanceof String text ? text : Json.write(key);
-      if (members.put(name, json(each.getValue(), schema == null ? null : schema.valueSchema()))
+      if (members.put(
+              name, json(each.getValue(), schema == null ? null : schema.valueSchema(), isName))
           != null) {
         throw new DataException("two keys of a map have the same JSON name " + name);
       }
@@ -213,12 +225,11 @@ final class RecordWrites {
     return new Json.Raw(number.toString());
   }
 
-  private static String time(Instant instant, @Nullable String logicalType) {
+  private static String time(Instant instant, @Nullable String logicalType, boolean isName) {
     return switch (logicalType) {
       case Date.LOGICAL_NAME -> LocalDate.ofInstant(instant, ZoneOffset.UTC).toString();
-      case Time.LOGICAL_NAME ->
-          DateTimeFormatter.ISO_LOCAL_TIME.format(instant.atOffset(ZoneOffset.UTC));
-      case null, default -> instant.toString();
+      case Time.LOGICAL_NAME -> TimeText.format(LocalTime.ofInstant(instant, ZoneOffset.UTC));
+      case null, default -> isName ? instant.toString() : TimeText.format(instant);
     };
   }
 }
