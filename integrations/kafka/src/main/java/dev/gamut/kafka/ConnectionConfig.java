@@ -15,10 +15,13 @@ import org.apache.kafka.common.config.ConfigDef.Importance;
 
 /// The configuration that the source and the sink share.
 class ConnectionConfig extends AbstractConfig {
+  static final String TOLERANCE = "errors.tolerance";
+
   private static final String ADDRESSES = "gamut.addresses";
   private static final String CREDENTIALS = "gamut.credentials";
   private static final String TOKEN = "gamut.token";
   private static final String SITE = "gamut.site";
+  private static final String VALIDATE = "gamut.validate.connection";
 
   ConnectionConfig(ConfigDef definition, Map<String, String> properties) {
     super(definition, properties, false);
@@ -46,7 +49,22 @@ class ConnectionConfig extends AbstractConfig {
             Importance.MEDIUM,
             "A token that replaces the one in the credentials directory.")
         .define(
-            SITE, ConfigDef.Type.STRING, "", Importance.LOW, "The site whose nodes are preferred.");
+            SITE, ConfigDef.Type.STRING, "", Importance.LOW, "The site whose nodes are preferred.")
+        .define(
+            VALIDATE,
+            ConfigDef.Type.BOOLEAN,
+            true,
+            Importance.LOW,
+            "Whether validation contacts the cluster. Disable it to let a standalone worker start"
+                + " during an outage.");
+  }
+
+  static boolean toleratesErrors(Map<String, String> properties) {
+    return "all".equalsIgnoreCase(String.valueOf(properties.get(TOLERANCE)).strip());
+  }
+
+  final boolean toleratesErrors() {
+    return toleratesErrors(originalsStrings());
   }
 
   final Gamut connect() {
@@ -65,14 +83,19 @@ class ConnectionConfig extends AbstractConfig {
   /// Adds the problems that a check finds in the cluster to the errors of a valid configuration.
   static Config withClusterCheck(
       Config result, Map<String, String> properties, Function<Gamut, List<String>> check) {
-    if (result.configValues().stream().allMatch(value -> value.errorMessages().isEmpty())) {
+    if (result.configValues().stream().anyMatch(value -> !value.errorMessages().isEmpty())) {
+      return result;
+    }
+    ConnectionConfig config = new ConnectionConfig(connectionDefinition(), properties);
+    if (config.getBoolean(VALIDATE)) {
       List<String> problems = new ArrayList<>();
-      try (Gamut gamut = new ConnectionConfig(connectionDefinition(), properties).connect()) {
+      try (Gamut gamut = config.connect()) {
         problems.addAll(check.apply(gamut));
       } catch (GamutException.UnavailableException e) {
         problems.add(
             e.getMessage()
-                + ". Check gamut.addresses (native ports, not HTTP ports) and gamut.credentials");
+                + ". Check gamut.addresses (native ports, not HTTP ports) and gamut.credentials,"
+                + " or set gamut.validate.connection=false to let the tasks wait for the cluster");
       } catch (GamutException | IllegalArgumentException | UncheckedIOException e) {
         problems.add(String.valueOf(e.getMessage()));
       }

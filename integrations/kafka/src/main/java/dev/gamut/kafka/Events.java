@@ -89,8 +89,11 @@ final class Events {
 
   /// Returns the event, and after a delete its tombstone.
   ///
+  /// @param isAheadOfSnapshot whether the snapshot has yet to reach the key. An exactly-once
+  ///   consumer has not received the old value then, and must not subtract it from an aggregate.
   /// @param after the offset of the last record
-  List<SourceRecord> change(ChangeEvent change, Offset before, Offset after) {
+  List<SourceRecord> change(
+      ChangeEvent change, boolean isAheadOfSnapshot, Offset before, Offset after) {
     boolean isDelete = change.siblings().isEmpty();
     String op = isDelete ? "d" : change.siblingsBefore().isEmpty() ? "c" : "u";
     Struct key = key(change.key());
@@ -99,7 +102,7 @@ final class Events {
             op,
             change.version(),
             change.time().toEpochMilli(),
-            change.siblingsBefore(),
+            isAheadOfSnapshot && config.requiresExactlyOnce() ? List.of() : change.siblingsBefore(),
             change.siblings());
     if (!isDelete || !config.hasTombstones()) {
       return List.of(new SourceRecord(source, after.toMap(), topic, KEY, key, EVENT, event));

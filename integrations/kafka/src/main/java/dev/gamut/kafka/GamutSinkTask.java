@@ -18,6 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.LongSupplier;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -42,6 +44,7 @@ public final class GamutSinkTask extends SinkTask {
   private static final int REPORT_ATTEMPTS = 3;
 
   private final LongSupplier clockNanos;
+  private final PendingRecords pending = new PendingRecords();
 
   /// The written records of a batch that is to be redelivered, with the reason if they are invalid.
   /// Without them, a batch that needs longer than the time limit would never end.
@@ -81,7 +84,27 @@ public final class GamutSinkTask extends SinkTask {
   }
 
   @Override
-  public void put(Collection<SinkRecord> records) {
+  public void open(Collection<TopicPartition> partitions) {
+    pending.assign(partitions);
+  }
+
+  @Override
+  public void close(Collection<TopicPartition> partitions) {
+    pending.revoke(partitions);
+  }
+
+  /// Withholds the offsets of revoked records, which Kafka Connect can count as written.
+  @Override
+  public Map<TopicPartition, OffsetAndMetadata> preCommit(
+      Map<TopicPartition, OffsetAndMetadata> offsets) {
+    Map<TopicPartition, OffsetAndMetadata> written = new LinkedHashMap<>(offsets);
+    written.keySet().removeIf(pending::hasSkipped);
+    return written;
+  }
+
+  @Override
+  public void put(Collection<SinkRecord> delivered) {
+    List<SinkRecord> records = pending.receive(delivered);
     long startNanos = deferIfStalled();
     try {
       if (!records.isEmpty() && startNanos - resumeNanos < 0) {
@@ -89,6 +112,7 @@ public final class GamutSinkTask extends SinkTask {
             "the task was delayed, so Kafka may have reassigned its partitions; retrying shortly");
       }
       write(records, startNanos + timeLimit.toNanos());
+      pending.complete();
       ended.clear();
     } finally {
       deferIfStalled();

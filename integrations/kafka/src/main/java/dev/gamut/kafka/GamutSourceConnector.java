@@ -3,7 +3,6 @@ package dev.gamut.kafka;
 import dev.gamut.base.Release;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.Table;
-import dev.gamut.model.Catalog;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.FollowedTables;
 import java.util.ArrayList;
@@ -11,9 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.source.ExactlyOnceSupport;
 import org.apache.kafka.connect.source.SourceConnector;
@@ -22,7 +21,6 @@ import org.apache.kafka.connect.source.SourceConnector;
 /// `docs/how-to/integrate/kafka.md`.
 public final class GamutSourceConnector extends SourceConnector {
   private Map<String, String> properties = Map.of();
-  private final Map<String, String> tableIds = new TreeMap<>();
 
   @Override
   public String version() {
@@ -42,8 +40,14 @@ public final class GamutSourceConnector extends SourceConnector {
   /// Also checks that the tables can be read and have change feeds.
   @Override
   public Config validate(Map<String, String> given) {
+    List<ConfigValue> values = new ArrayList<>(super.validate(given).configValues());
+    if (ConnectionConfig.toleratesErrors(given)) {
+      ConfigValue tolerance = new ConfigValue(ConnectionConfig.TOLERANCE);
+      tolerance.addErrorMessage(SourceConfig.TOLERANCE_PROBLEM);
+      values.add(tolerance);
+    }
     return ConnectionConfig.withClusterCheck(
-        super.validate(given),
+        new Config(values),
         given,
         gamut ->
             new SourceConfig(given)
@@ -74,29 +78,14 @@ public final class GamutSourceConnector extends SourceConnector {
   @Override
   public void start(Map<String, String> given) {
     properties = new HashMap<>(given);
-    tableIds.clear();
   }
 
-  /// Kafka Connect calls this method again if the cluster is unavailable.
+  /// Needs no node, because all connectors of a worker share the thread that calls this method.
   @Override
   public List<Map<String, String>> taskConfigs(int count) {
-    if (tableIds.isEmpty()) {
-      SourceConfig config = new SourceConfig(properties);
-      try (Gamut gamut = config.connect()) {
-        Catalog catalog = gamut.catalog();
-        for (String name : config.tables()) {
-          // The tasks report a table that no longer exists.
-          var table = catalog.table(name);
-          tableIds.put(
-              SourceConfig.TASK_TABLE_ID + name,
-              table == null ? "0" : String.valueOf(table.id().value()));
-        }
-      }
-    }
     List<Map<String, String>> tasks = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       Map<String, String> task = new HashMap<>(properties);
-      task.putAll(tableIds);
       task.put(SourceConfig.TASK_NUMBER, String.valueOf(i));
       task.put(SourceConfig.TASK_COUNT, String.valueOf(count));
       tasks.add(task);

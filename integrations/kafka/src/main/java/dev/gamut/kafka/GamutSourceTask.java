@@ -7,15 +7,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.LongSupplier;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Reads this task's share of the partitions, each in a virtual thread.
 public final class GamutSourceTask extends SourceTask {
-  private final RecordQueue queue = new RecordQueue();
+  private static final Logger LOG = LoggerFactory.getLogger(GamutSourceTask.class);
+
+  private final RecordQueue queue;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private @Nullable Gamut gamut;
+
+  public GamutSourceTask() {
+    this(System::nanoTime);
+  }
+
+  GamutSourceTask(LongSupplier clockNanos) {
+    queue = new RecordQueue(clockNanos);
+  }
 
   @Override
   public String version() {
@@ -25,6 +38,10 @@ public final class GamutSourceTask extends SourceTask {
   @Override
   public void start(Map<String, String> properties) {
     SourceConfig config = new SourceConfig(properties);
+    if (config.toleratesErrors()) {
+      // Release 0.5.0 accepted the setting, and a deployed connector is not validated again.
+      LOG.warn(SourceConfig.TOLERANCE_PROBLEM);
+    }
     Gamut client = config.connect();
     gamut = client;
     for (String table : config.tables()) {

@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
 /// Each offset states that the keys up to its cursor are published as of its position. A snapshot
 /// does not survive a restart, so the reader takes a new one, publishes the changes that those keys
 /// have had in between, and continues after the cursor. No row or change is repeated or skipped.
+///
+/// Without transactions, rows after the committed cursor may have been published too. A task cannot
+/// determine whether its predecessor used them, so it always publishes the deletes of those keys.
 final class PartitionReader {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReader.class);
   private static final Duration POLL = Duration.ofSeconds(1);
@@ -46,15 +49,9 @@ final class PartitionReader {
   private long silentPolls;
 
   /// @param name the name under which the table is read, also after it has been replaced
-  /// @param isExactlyOnce whether records and offsets are known to be committed together
   /// @param reloadsToken whether the client picks up a replaced token
   record Partition(
-      String name,
-      Table table,
-      int number,
-      boolean isExactlyOnce,
-      boolean reloadsToken,
-      OffsetStorageReader offsets) {
+      String name, Table table, int number, boolean reloadsToken, OffsetStorageReader offsets) {
     boolean hasCommittedOffset() {
       return offsets.offset(Offset.sourcePartition(name, number)) != null;
     }
@@ -86,7 +83,7 @@ final class PartitionReader {
   /// Returns when the table has been replaced and this partition has ended.
   void run() throws InterruptedException {
     try {
-      while (offset.phase() == Offset.Phase.SNAPSHOT && !trySnapshot()) {
+      while (offset.phase() == Offset.Phase.SNAPSHOT && (queue.isStalled() || !trySnapshot())) {
         Thread.sleep(TableFollower.PAUSE);
       }
     } finally {
@@ -118,7 +115,7 @@ final class PartitionReader {
         offset = offset.at(position);
         advanceTo(Offset.Phase.SNAPSHOT);
         // A restart without this position would miss the deletes of rows that are published now.
-        while (!partition.isExactlyOnce() && !partition.hasCommittedOffset()) {
+        while (!partition.hasCommittedOffset()) {
           Thread.sleep(TableFollower.PAUSE);
         }
       } else if (partition.table().spec().strategy().ordersWrites()) {
@@ -230,25 +227,28 @@ final class PartitionReader {
 
   /// Publishes changes that were committed together. Only the last record has the new offset.
   private void publish(List<ChangeEvent> group, Offset next) throws InterruptedException {
-    List<ChangeEvent> wanted = group.stream().filter(this::isNeeded).toList();
+    List<ChangeEvent> wanted =
+        group.stream()
+            .filter(change -> !isAheadOfSnapshot(change) || change.siblings().isEmpty())
+            .toList();
     List<SourceRecord> records = new ArrayList<>();
     long bytes = 0;
     for (int i = 0; i < wanted.size(); i++) {
       ChangeEvent change = wanted.get(i);
-      records.addAll(events.change(change, offset, i == wanted.size() - 1 ? next : offset));
+      records.addAll(
+          events.change(
+              change, isAheadOfSnapshot(change), offset, i == wanted.size() - 1 ? next : offset));
       bytes += size(change.siblingsBefore()) + size(change.siblings());
     }
     offset = next;
     queue.add(records, bytes);
   }
 
-  /// Returns false if the rest of the snapshot makes a change unnecessary.
-  private boolean isNeeded(ChangeEvent change) {
-    return offset.phase() != Offset.Phase.SNAPSHOT
-        || offset.start() == Offset.Start.RESNAPSHOT
-        || partition.encode(change.key()).compareTo(offset.cursor()) <= 0
-        // Rows after the committed cursor may have been published too.
-        || (!partition.isExactlyOnce() && change.siblings().isEmpty());
+  /// Returns whether the rest of the snapshot reflects a change.
+  private boolean isAheadOfSnapshot(ChangeEvent change) {
+    return offset.phase() == Offset.Phase.SNAPSHOT
+        && offset.start() != Offset.Start.RESNAPSHOT
+        && partition.encode(change.key()).compareTo(offset.cursor()) > 0;
   }
 
   private boolean hasReached(ChangePosition position, long lastIndex) {

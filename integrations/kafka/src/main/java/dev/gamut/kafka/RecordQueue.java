@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -17,15 +18,29 @@ import org.jspecify.annotations.Nullable;
 final class RecordQueue {
   private static final long BYTES_MAX = 2 << 20;
   private static final int RECORD_OVERHEAD_BYTES = 500;
+  private static final Duration POLL_INTERVAL_MAX = Duration.ofMinutes(1);
 
+  private final LongSupplier clockNanos;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private List<SourceRecord> records = new ArrayList<>();
   private long bytes;
   private @Nullable Throwable failure;
+  private volatile long polledNanos;
 
   interface Reader {
     void run() throws InterruptedException;
+  }
+
+  RecordQueue(LongSupplier clockNanos) {
+    this.clockNanos = clockNanos;
+    polledNanos = clockNanos.getAsLong();
+  }
+
+  /// Returns whether Kafka Connect has stopped polling, as it does when the connector is paused or
+  /// Kafka is unavailable. A task is not notified of either.
+  boolean isStalled() {
+    return clockNanos.getAsLong() - polledNanos > POLL_INTERVAL_MAX.toNanos();
   }
 
   /// @param valueBytes the size of the values in the records
@@ -47,6 +62,7 @@ final class RecordQueue {
   ///
   /// @throws ConnectException if a reader has failed
   List<SourceRecord> take(Duration wait) throws InterruptedException {
+    polledNanos = clockNanos.getAsLong();
     lock.lockInterruptibly();
     try {
       for (long nanos = wait.toNanos(); records.isEmpty() && nanos > 0; ) {

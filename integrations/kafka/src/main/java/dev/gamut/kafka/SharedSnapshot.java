@@ -75,6 +75,11 @@ final class SharedSnapshot implements AutoCloseable {
 
   @Override
   public void close() {
+    discardCurrent();
+  }
+
+  /// Lets the nodes free the data of the current snapshot. Its readers resume in the next one.
+  void discardCurrent() {
     lock.lock();
     try {
       discard(current);

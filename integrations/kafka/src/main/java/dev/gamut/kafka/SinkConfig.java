@@ -52,10 +52,6 @@ final class SinkConfig extends ConnectionConfig {
     return Duration.ofMillis(Math.min(millis, DEFAULT_SESSION_TIMEOUT_MILLIS)).dividedBy(4);
   }
 
-  boolean toleratesErrors() {
-    return "all".equalsIgnoreCase(originalsStrings().get("errors.tolerance"));
-  }
-
   boolean hasDeadLetterQueue() {
     return !originalsStrings().getOrDefault("errors.deadletterqueue.topic.name", "").isBlank();
   }

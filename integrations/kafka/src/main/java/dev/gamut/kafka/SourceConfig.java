@@ -1,6 +1,5 @@
 package dev.gamut.kafka;
 
-import dev.gamut.model.TableId;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
@@ -13,8 +12,9 @@ final class SourceConfig extends ConnectionConfig {
   static final String TASK_NUMBER = "task.number";
   static final String TASK_COUNT = "task.count";
 
-  /// Followed by a table name: the ID at which all tasks start if there are no offsets.
-  static final String TASK_TABLE_ID = "task.table.id.";
+  static final String TOLERANCE_PROBLEM =
+      "with errors.tolerance=all, Kafka Connect discards changes that it cannot publish, and a"
+          + " source has no dead letter queue; set errors.tolerance=none";
 
   private static final String TABLES = "tables";
   private static final String TOPIC_PREFIX = "topic.prefix";
@@ -85,17 +85,13 @@ final class SourceConfig extends ConnectionConfig {
     return getString(START).equals("snapshot");
   }
 
-  /// A task cannot see whether its worker uses transactions, unless the connector requires them.
+  /// This does not prove that the worker uses transactions: a standalone worker ignores it.
   boolean requiresExactlyOnce() {
     return "required".equalsIgnoreCase(originalsStrings().get("exactly.once.support"));
   }
 
   boolean hasTombstones() {
     return getBoolean(TOMBSTONES);
-  }
-
-  TableId initialId(String table) {
-    return new TableId(taskSetting(TASK_TABLE_ID + table));
   }
 
   /// Returns whether this task reads a partition. The rule also covers partitions that a migration

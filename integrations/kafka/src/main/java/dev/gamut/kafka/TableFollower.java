@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
@@ -30,7 +31,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// A migration replaces the table with one that has other partitions. No task starts a new
 /// partition until the committed offsets show that all old ones have ended, which preserves the
-/// order of each key. The tasks need no other coordination.
+/// order of each key. The tasks of a new connector must also take their snapshots of the same
+/// table, so the owner of partition 0 selects it, and the others wait for a committed offset.
 final class TableFollower {
   static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Logger LOG = LoggerFactory.getLogger(TableFollower.class);
@@ -40,6 +42,7 @@ final class TableFollower {
   private final String name;
   private final OffsetStorageReader offsets;
   private final RecordQueue queue;
+  private @Nullable TableId initialId;
 
   /// The table that the connector reads at present, and the committed offsets in it.
   private record Stage(UUID cluster, Table table, Offset.Start start, Map<Integer, Offset> saved) {
@@ -112,7 +115,8 @@ final class TableFollower {
     };
   }
 
-  private Stage stage(TableLineage lineage) {
+  /// Returns null while another task selects the table at which the connector starts.
+  private @Nullable Stage stage(TableLineage lineage) {
     Map<Integer, Offset> saved = committed(lineage);
     UUID cluster = gamut.catalog().cluster();
     for (Offset each : saved.values()) {
@@ -123,15 +127,7 @@ final class TableFollower {
     }
     Offset latest = saved.values().stream().max(Comparator.comparing(Offset::table)).orElse(null);
     if (latest == null) {
-      Table initial =
-          config.startsWithSnapshot()
-              ? lineage.at(ChangePosition.of(config.initialId(name)))
-              : null;
-      return new Stage(
-          cluster,
-          requireNonNullElse(initial, lineage.oldest()),
-          config.startsWithSnapshot() ? Offset.Start.SNAPSHOT : Offset.Start.EARLIEST,
-          Map.of());
+      return firstStage(cluster, lineage);
     }
     saved.values().removeIf(each -> !each.table().equals(latest.table()));
     if (saved.values().stream().filter(Offset::isFinal).count() < latest.partitions()) {
@@ -150,6 +146,19 @@ final class TableFollower {
         require(next),
         isComplete ? Offset.Start.CHANGES : Offset.Start.RESNAPSHOT,
         Map.of());
+  }
+
+  private @Nullable Stage firstStage(UUID cluster, TableLineage lineage) {
+    if (!config.startsWithSnapshot()) {
+      return new Stage(cluster, lineage.oldest(), Offset.Start.EARLIEST, Map.of());
+    }
+    if (!config.owns(name, 0)) {
+      return null;
+    }
+    // The choice is final, because an offset for it may be about to be committed.
+    initialId = requireNonNullElse(initialId, lineage.newest().id());
+    Table initial = requireNonNullElse(lineage.at(ChangePosition.of(initialId)), lineage.oldest());
+    return new Stage(cluster, initial, Offset.Start.SNAPSHOT, Map.of());
   }
 
   private Table require(@Nullable Table table) {
@@ -212,18 +221,27 @@ final class TableFollower {
                 gamut,
                 snapshot,
                 new PartitionReader.Partition(
-                    name,
-                    table,
-                    partition,
-                    config.requiresExactlyOnce(),
-                    config.reloadsToken(),
-                    offsets),
+                    name, table, partition, config.reloadsToken(), offsets),
                 new Events(config, name, partition),
                 queue,
                 stage.offset(partition));
         threads.execute(() -> queue.reportFailureOf(reader::run));
       }
-      // Closing the executor waits for the readers, and passes an interrupt on to them.
+      awaitReaders(threads, snapshot);
+    }
+  }
+
+  private void awaitReaders(ExecutorService readers, SharedSnapshot snapshot)
+      throws InterruptedException {
+    readers.shutdown();
+    try {
+      while (!readers.awaitTermination(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (queue.isStalled()) {
+          snapshot.discardCurrent();
+        }
+      }
+    } finally {
+      readers.shutdownNow();
     }
   }
 }

@@ -20,16 +20,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.data.Time;
+import org.apache.kafka.connect.data.Timestamp;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -41,6 +46,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SinkTest {
   private static final EmbeddedCluster CLUSTER =
@@ -174,6 +180,82 @@ final class SinkTest {
       task.stop();
     }
     assertEquals("2", table.get("a").text().orElseThrow());
+  }
+
+  /// Returns a record of the topic `shop.orders` after a transformation has renamed the topic.
+  private static SinkRecord rerouted(int partition, String key, String value) {
+    return new SinkRecord("shop.orders", partition, null, key, null, value, 0)
+        .newRecord("orders", partition, null, key, null, value, null);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void recordsOfARevokedPartitionAreNeitherWrittenNorCommitted(boolean isAssignedAgain) {
+    Table table =
+        GAMUT.createTable(TableSpec.consensus("revoked-" + isAssignedAgain).withPartitions(1));
+    TopicPartition moved = new TopicPartition("shop.orders", 0);
+    TopicPartition kept = new TopicPartition("shop.orders", 1);
+    var offsets = Map.of(moved, new OffsetAndMetadata(1), kept, new OffsetAndMetadata(1));
+    var batch = List.of(rerouted(0, "a", "2"), rerouted(0, "bad", "{"), rerouted(1, "b", "2"));
+    GamutSinkTask task = new GamutSinkTask(clockNanos::get);
+    start(task, table.name());
+    try {
+      task.open(List.of(moved, kept));
+      pass(50);
+      assertThrows(RetriableException.class, () -> task.put(batch));
+      task.close(List.of(moved));
+      assertTrue(table.put("a", "3").isApplied());
+      task.open(isAssignedAgain ? List.of(moved) : List.of());
+      pass(5);
+      task.put(batch);
+      assertEquals(Optional.of("3"), table.get("a").text());
+      assertEquals(Optional.of("2"), table.get("b").text());
+      assertEquals(List.of(), deadLetters);
+      assertEquals(Set.of(kept), task.preCommit(offsets).keySet());
+
+      task.open(List.of(moved));
+      task.put(List.of(rerouted(0, "a", "4")));
+      assertEquals(Optional.of("4"), table.get("a").text());
+      assertEquals(offsets, task.preCommit(offsets));
+    } finally {
+      task.stop();
+    }
+  }
+
+  @Test
+  void aRecordThatWasReroutedToARevokedPartitionIsStillWritten() {
+    Table table = GAMUT.createTable(TableSpec.consensus("rerouted").withPartitions(1));
+    GamutSinkTask task = new GamutSinkTask(clockNanos::get);
+    start(task, table.name());
+    try {
+      pass(50);
+      assertThrows(RetriableException.class, () -> task.put(List.of(rerouted(0, "a", "1"))));
+      task.close(List.of(new TopicPartition("orders", 0)));
+      pass(5);
+      task.put(List.of());
+    } finally {
+      task.stop();
+    }
+    assertEquals(Optional.of("1"), table.get("a").text());
+  }
+
+  @Test
+  void timesSortChronologicallyAndKeepTheirFormAsMapKeys() {
+    Table table = GAMUT.createTable(TableSpec.consensus("times").withPartitions(1));
+    for (Schema schema : List.of(Timestamp.SCHEMA, Time.SCHEMA)) {
+      List<String> stored = new ArrayList<>();
+      for (int millis : List.of(0, 1, 500, 501, 1_000)) {
+        var time = java.util.Date.from(Instant.ofEpochMilli(millis));
+        SinkRecord record = new SinkRecord("topic", 0, null, "a", schema, time, 0);
+        stored.add(RecordWrites.of(record, RecordWrites.Format.AUTO).value().asText());
+      }
+      assertEquals(stored.stream().sorted().distinct().toList(), stored);
+    }
+    add("a", Map.of(java.util.Date.from(Instant.EPOCH), java.util.Date.from(Instant.EPOCH)));
+    put("times", "auto", "none");
+    assertEquals(
+        Optional.of("{\"1970-01-01T00:00:00Z\":\"1970-01-01T00:00:00.000000000Z\"}"),
+        table.get("a").text());
   }
 
   static Stream<TableSpec> tables() {

@@ -17,6 +17,7 @@ import dev.gamut.model.TableSpec;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,9 +26,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.connect.connector.Connector;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.ExactlyOnceSupport;
@@ -36,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SourceTest {
   private static final EmbeddedCluster CLUSTER =
@@ -216,10 +223,60 @@ final class SourceTest {
   }
 
   @Test
-  void aDeleteIsPublishedAlthoughTheOffsetOfItsRowWasLost() throws Exception {
-    Table table = filled(TableSpec.consensus("at-least-once"), 30);
+  void aPausedTaskReleasesItsSnapshotAndResumesExactly() throws Exception {
+    Table table = filled(TableSpec.consensus("paused"), LARGE);
+    AtomicLong nowNanos = new AtomicLong();
+    CountDownLatch idleChecks = new CountDownLatch(2);
+    try (SourceWorker worker = new SourceWorker(settings("paused"))) {
+      worker.clockNanos =
+          () -> {
+            if (nowNanos.get() > 0) {
+              idleChecks.countDown();
+            }
+            return nowNanos.get();
+          };
+      worker.restart(1);
+      worker.pollUntil(() -> !worker.published.isEmpty());
+      nowNanos.set(HOUR.toNanos());
+      modify(table, 1);
+      assertTrue(idleChecks.await(30, TimeUnit.SECONDS));
+      awaitContents(worker, table, true);
+      assertTrue(
+          worker.published.stream()
+              .anyMatch(
+                  record ->
+                      record.value() instanceof Struct event
+                          && event.get("op").equals("r")
+                          && "round 1".equals(text(event.getStruct("after")))),
+          "the remaining rows must come from a new snapshot");
+    }
+  }
+
+  @Test
+  void noRowIsPublishedAndNoOtherTaskStartsBeforeAPositionIsCommitted() throws Exception {
+    filled(TableSpec.consensus("uncommitted"), 30);
+    List<SourceRecord> polled = new ArrayList<>();
+    AtomicLong laterPolls = new AtomicLong();
+    try (SourceWorker worker = new SourceWorker(settings("uncommitted"))) {
+      worker.commits =
+          record -> {
+            polled.add(record);
+            return false;
+          };
+      worker.restart(3);
+      worker.pollUntil(() -> !polled.isEmpty() && laterPolls.incrementAndGet() > 9);
+      assertEquals(
+          List.of("gamut-connect-progress"), polled.stream().map(SourceRecord::topic).toList());
+    }
+  }
+
+  /// A standalone worker accepts `required`, but uses no transactions.
+  @ParameterizedTest
+  @ValueSource(strings = {"requested", "required"})
+  void aDeleteIsPublishedAlthoughTheOffsetOfItsRowWasLost(String support) throws Exception {
+    Table table = filled(TableSpec.consensus(support), 30);
     Map<String, String> settings = new HashMap<>(settings(table.name()));
-    settings.remove("exactly.once.support");
+    settings.put("exactly.once.support", support);
     try (SourceWorker worker = new SourceWorker(settings)) {
       worker.commits =
           record ->
@@ -309,12 +366,38 @@ final class SourceTest {
   @Test
   void validationNamesATableWithoutAFeed() {
     GAMUT.createTable(TableSpec.consensus("plain").withPartitions(1));
-    String errors =
-        new GamutSourceConnector()
-            .validate(settings("plain")).configValues().stream()
-                .flatMap(value -> value.errorMessages().stream())
-                .collect(Collectors.joining());
+    String errors = errors(new GamutSourceConnector(), settings("plain"));
     assertTrue(errors.contains("table plain has no change feed"), errors);
+  }
+
+  private static String errors(Connector connector, Map<String, String> settings) {
+    return connector.validate(settings).configValues().stream()
+        .flatMap(value -> value.errorMessages().stream())
+        .collect(Collectors.joining());
+  }
+
+  @Test
+  void validationRejectsSkippingChanges() {
+    filled(TableSpec.consensus("tolerant"), 1);
+    Map<String, String> settings = new HashMap<>(settings("tolerant"));
+    settings.put("errors.tolerance", "all");
+    String errors = errors(new GamutSourceConnector(), settings);
+    assertTrue(errors.contains("errors.tolerance=none"), errors);
+  }
+
+  @Test
+  void connectorsCanBeConfiguredDuringAnOutage() {
+    try (EmbeddedCluster stopped = Gamut.embedded()) {
+      Map<String, String> settings = new HashMap<>(settings("orders"));
+      settings.put("gamut.addresses", stopped.addresses().getFirst());
+      settings.put("gamut.validate.connection", "false");
+      stopped.stop(1);
+      for (Connector connector : List.of(new GamutSourceConnector(), new GamutSinkConnector())) {
+        connector.start(settings);
+        assertEquals(2, connector.taskConfigs(2).size());
+        assertEquals("", errors(connector, settings));
+      }
+    }
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -25,6 +26,8 @@ final class SourceWorker implements AutoCloseable, OffsetStorageReader {
 
   /// The records whose offsets are committed.
   Predicate<SourceRecord> commits = record -> true;
+
+  LongSupplier clockNanos = () -> 0;
 
   private final Map<Map<String, ?>, Map<String, Object>> offsets = new ConcurrentHashMap<>();
   private final Map<String, String> properties;
@@ -54,7 +57,7 @@ final class SourceWorker implements AutoCloseable, OffsetStorageReader {
     GamutSourceConnector connector = new GamutSourceConnector();
     connector.start(properties);
     for (Map<String, String> config : connector.taskConfigs(count)) {
-      GamutSourceTask task = new GamutSourceTask();
+      GamutSourceTask task = new GamutSourceTask(clockNanos);
       task.initialize(context(SourceTaskContext.class, "offsetStorageReader", this));
       task.start(config);
       tasks.add(task);
