@@ -169,6 +169,33 @@ class Checks:
             lambda: self.write(frame.withColumnRenamed("_sort", "at"), "binary", sortColumn="at"),
         )
 
+    def absent_sort_keys(self) -> None:
+        table = self.db.create_table("unsorted", partitions=1)
+        columns = ("'a' as _key", "if(id = 0, null, '') as _sort", "id")
+        for tasks in (1, 2):
+            frame = self.spark.range(0, 2, 1, tasks).selectExpr(*columns)
+            expect_failure("both null and empty", partial(self.write, frame, "unsorted"))
+        for row in (0, 1):
+            self.write(frame.where(f"id = {row}"), "unsorted")
+            expect([item.value for item in table.scan()], [{"id": row}], "the item")
+
+    def times(self) -> None:
+        table = self.db.create_table("times", partitions=1)
+        frame = self.spark.range(4).selectExpr(
+            "string(id) as _key",
+            "timestamp_micros(array(0, 500000, 500001, 1000000)[int(id)]) as at",
+        )
+        frame = frame.selectExpr("*", "cast(at as timestamp_ntz) as local")
+        self.write(frame.selectExpr("*", "map(at, at) as by_time"), "times")
+        stored = {item.key: item.value for item in table.scan()}
+        for field in ("at", "local"):
+            values = [stored[key][field] for key in "0123"]
+            expect(values, sorted(set(values)), f"the order of {field}")
+        epoch = {"1970-01-01T00:00:00Z": "1970-01-01T00:00:00.000000000Z"}
+        expect(stored["0"]["by_time"], epoch, "a map of timestamps")
+        loaded = self.reader().schema(frame.schema).load("times")
+        expect(sorted(loaded.collect()), frame.collect(), "the times that were written")
+
     def inserts(self):
         table = self.db.create_table("inserted", partitions=1)
         table.put("a", {"n": 1})
@@ -216,6 +243,16 @@ class Checks:
         time.sleep(3)
         expect_failure("call load() again", frame.count)
         expect_failure("use a new name", lambda: named.load("typed"))
+
+    def slow_iteration(self) -> None:
+        self.db.create_table("iterated", partition_by="range", split_at=list("1234567"))
+        self.write(self.spark.range(8), "iterated", keyColumn="id")
+        frame = self.reader().option("snapshotIdleSeconds", 4).schema("id bigint").load("iterated")
+        found = []
+        for row in frame.toLocalIterator():
+            found.append(row.id)
+            time.sleep(1.5)
+        expect(found, list(range(8)), "the rows of an iteration that outlasts the idle limit")
 
     @contextmanager
     def transfers(self):
@@ -335,10 +372,13 @@ def main():
             for check in (
                 checks.types,
                 checks.keys,
+                checks.absent_sort_keys,
+                checks.times,
                 checks.inserts,
                 checks.names,
                 checks.pushdown,
                 checks.expiry,
+                checks.slow_iteration,
                 checks.new_token,
             ):
                 step(check.__name__)

@@ -4,21 +4,29 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.Text;
 import dev.gamut.client.Snapshot;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.spark.SparkContext;
 
 /// A snapshot that the driver keeps open for a DataFrame. Thread-safe.
 ///
 /// Spark does not tell a source when a DataFrame is no longer needed, and may recompute it at any
 /// time. A snapshot therefore stays open until it has been idle for some time while no job runs.
+/// Each job that reads it restarts that time, because one query can run many jobs with pauses in
+/// between, as `toLocalIterator` does.
 final class LeasedSnapshot {
   /// A partition allows 100 open snapshots, for all of its clients together.
   private static final int OPEN_MAX = 32;
+
+  /// The status tracker lists a job only some time after it has been scheduled.
+  private static final long TRACKER_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final Set<LeasedSnapshot> OPEN = ConcurrentHashMap.newKeySet();
 
@@ -40,6 +48,10 @@ final class LeasedSnapshot {
   private final SparkContext spark = SparkContext.getOrCreate();
   private final Snapshot snapshot;
   private volatile long usedNanos = System.nanoTime();
+  private volatile long scheduledNanos = usedNanos;
+
+  /// The running jobs that may read this snapshot. Only the timer uses this field.
+  private final Set<Integer> jobs = new HashSet<>();
 
   private record Name(String application, UUID cluster, String text) {
     Name(SparkContext spark, SourceOptions options) {
@@ -104,10 +116,28 @@ final class LeasedSnapshot {
     return snapshot;
   }
 
+  /// Keeps the snapshot in use until the job that is being scheduled has ended.
+  void renewForJob() {
+    scheduledNanos = System.nanoTime();
+    usedNanos = scheduledNanos;
+  }
+
   private void closeIfIdle() {
-    boolean isIdle =
-        System.nanoTime() - usedNanos > TimeUnit.SECONDS.toNanos(options.snapshotIdleSeconds());
-    if (spark.isStopped() || (isIdle && spark.statusTracker().getActiveJobIds().length == 0)) {
+    if (spark.isStopped()) {
+      close();
+      return;
+    }
+    List<Integer> active = IntStream.of(spark.statusTracker().getActiveJobIds()).boxed().toList();
+    long nowNanos = System.nanoTime();
+    if (nowNanos - scheduledNanos < TRACKER_DELAY_NANOS) {
+      jobs.addAll(active);
+    }
+    jobs.retainAll(active);
+    if (!jobs.isEmpty()) {
+      usedNanos = nowNanos;
+    }
+    if (active.isEmpty()
+        && nowNanos - usedNanos > TimeUnit.SECONDS.toNanos(options.snapshotIdleSeconds())) {
       close();
     }
   }

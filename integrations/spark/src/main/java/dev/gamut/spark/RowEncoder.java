@@ -2,6 +2,7 @@ package dev.gamut.spark;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
+import dev.gamut.base.TimeText;
 import dev.gamut.connector.Upserts;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
@@ -16,8 +17,8 @@ import dev.gamut.schema.JsonValue.Literal;
 import dev.gamut.schema.JsonValue.Member;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -99,7 +100,7 @@ final class RowEncoder {
     for (String column : List.of(options.keyColumn(), sort, "value")) {
       requireFlag(column, names);
     }
-    document = struct(schema, "");
+    document = struct(schema, "", false);
     for (String path : jsonColumns == null ? List.<String>of() : jsonColumns) {
       Invariant.require(
           path.isEmpty() || stringPaths.contains(path),
@@ -168,6 +169,10 @@ final class RowEncoder {
     return new Upserts.Write(key, Value.document(document.encode(row).toJson()));
   }
 
+  boolean hasNullSortKey(InternalRow row) {
+    return column(row, "_sort") == null;
+  }
+
   private @Nullable Object column(InternalRow row, String name) {
     return column(row, keyColumns.getOrDefault(name, -1));
   }
@@ -192,12 +197,14 @@ final class RowEncoder {
   /// Omits null fields, and at the top level the columns that Gamut adds.
   ///
   /// @param prefix the path of the struct with a final dot; empty at the top level
-  private Encoder struct(StructType type, String prefix) {
+  private Encoder struct(StructType type, String prefix, boolean isName) {
     StructField[] fields = type.fields();
     List<FieldOrigin> origins =
         Stream.of(fields).map(field -> FieldOrigin.of(field, prefix.isEmpty())).toList();
     List<Encoder> encoders =
-        Stream.of(fields).map(field -> encoder(field.dataType(), prefix + field.name())).toList();
+        Stream.of(fields)
+            .map(field -> encoder(field.dataType(), prefix + field.name(), isName))
+            .toList();
     Set<FieldName> taken = new HashSet<>();
     for (int i = 0; i < fields.length; i++) {
       String path = prefix + fields[i].name();
@@ -234,17 +241,19 @@ final class RowEncoder {
     return jsonColumns != null && jsonColumns.contains(path);
   }
 
-  private Encoder encoder(DataType type, String path) {
+  /// @param isName whether the values are part of a map key. Applications address fields by name,
+  ///   so timestamps in names are not padded, as in release 0.5.0.
+  private Encoder encoder(DataType type, String path, boolean isName) {
     if (type instanceof StringType) {
       stringPaths.add(path);
     }
     return switch (type) {
-      case StructType struct -> struct(struct, path + ".");
+      case StructType struct -> struct(struct, path + ".", isName);
       case ArrayType array -> {
-        Encoder element = encoder(array.elementType(), path);
+        Encoder element = encoder(array.elementType(), path, isName);
         yield value -> new JsonArray(elements((ArrayData) value, array.elementType(), element));
       }
-      case MapType map -> map(map, path);
+      case MapType map -> map(map, path, isName);
       case StringType unused when isListedAsJson(path) -> value -> json(value.toString());
       case StringType unused -> value -> new JsonString(value.toString());
       case BooleanType unused -> value -> (Boolean) value ? Literal.TRUE : Literal.FALSE;
@@ -255,12 +264,12 @@ final class RowEncoder {
           value -> new JsonString(Base64.getEncoder().encodeToString((byte[]) value));
       case DateType unused ->
           value -> new JsonString(LocalDate.ofEpochDay((Integer) value).toString());
-      case TimestampType unused -> value -> new JsonString(instant(value).toString());
+      case TimestampType unused when isName -> value -> new JsonString(instant(value).toString());
+      case TimestampType unused -> value -> new JsonString(TimeText.format(instant(value)));
       case TimestampNTZType unused ->
           value ->
               new JsonString(
-                  DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(
-                      instant(value).atOffset(ZoneOffset.UTC)));
+                  TimeText.format(LocalDateTime.ofInstant(instant(value), ZoneOffset.UTC)));
       case NullType unused -> value -> Literal.NULL;
       default ->
           throw new IllegalArgumentException(
@@ -268,9 +277,9 @@ final class RowEncoder {
     };
   }
 
-  private Encoder map(MapType type, String path) {
-    Encoder names = encoder(type.keyType(), path + " keys");
-    Encoder values = encoder(type.valueType(), path);
+  private Encoder map(MapType type, String path, boolean isName) {
+    Encoder names = encoder(type.keyType(), path + " keys", true);
+    Encoder values = encoder(type.valueType(), path, isName);
     return value -> {
       MapData map = (MapData) value;
       Iterator<JsonValue> encoded = elements(map.valueArray(), type.valueType(), values).iterator();

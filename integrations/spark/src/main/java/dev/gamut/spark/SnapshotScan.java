@@ -20,6 +20,7 @@ import org.apache.spark.sql.connector.read.SupportsPushDownRequiredColumns;
 import org.apache.spark.sql.sources.Filter;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
+import org.jspecify.annotations.Nullable;
 
 /// Reads some columns and key ranges of a snapshot. Spark applies all filters to the result again.
 record SnapshotScan(
@@ -67,13 +68,35 @@ record SnapshotScan(
     }
   }
 
-  private record Task(List<String> splits) implements InputPartition {}
+  private static final class Task implements InputPartition {
+    private static final long serialVersionUID = 1;
+
+    private final String[] splits;
+
+    /// Null on executors.
+    private final transient @Nullable LeasedSnapshot snapshot;
+
+    Task(List<String> splits, LeasedSnapshot snapshot) {
+      this.splits = splits.toArray(String[]::new);
+      this.snapshot = snapshot;
+    }
+
+    /// Renews the snapshot. The driver calls this method for every job that reads the partition,
+    /// whereas it plans a query only once.
+    @Override
+    public String[] preferredLocations() {
+      if (snapshot != null) {
+        snapshot.renewForJob();
+      }
+      return new String[0];
+    }
+  }
 
   private record Readers(SourceOptions options, StructType schema)
       implements PartitionReaderFactory {
     @Override
     public PartitionReader<InternalRow> createReader(InputPartition task) {
-      return new Reader(options, schema, ((Task) task).splits().iterator());
+      return new Reader(options, schema, List.of(((Task) task).splits).iterator());
     }
   }
 
@@ -95,7 +118,9 @@ record SnapshotScan(
     Snapshot open = snapshot.use();
     List<SnapshotSplit> splits =
         ranges.stream().flatMap(range -> open.splits(options.table(), range).stream()).toList();
-    return options.tasks(splits).stream().map(Task::new).toArray(InputPartition[]::new);
+    return options.tasks(splits).stream()
+        .map(each -> new Task(each, snapshot))
+        .toArray(InputPartition[]::new);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.gamut.spark;
 
+import dev.gamut.base.Invariant;
 import dev.gamut.client.Table;
 import dev.gamut.connector.Upserts;
 import dev.gamut.model.Key;
@@ -26,7 +27,20 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
   private static final long BATCH_BYTES = 4 << 20;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  private record Written() implements WriterCommitMessage {}
+  /// Records how rows denote an item without a sort key. Spark distinguishes null from empty, so
+  /// with both, rows whose keys are distinct in Spark could overwrite each other.
+  private record AbsentSortKeys(boolean hasNull, boolean hasEmpty) implements WriterCommitMessage {
+    static final AbsentSortKeys NONE = new AbsentSortKeys(false, false);
+
+    AbsentSortKeys merge(AbsentSortKeys other) {
+      var merged = new AbsentSortKeys(hasNull || other.hasNull, hasEmpty || other.hasEmpty);
+      Invariant.require(
+          !(merged.hasNull && merged.hasEmpty),
+          "the sort key column has both null and empty values, which address the same item;"
+              + " replace one of them, for example with fillna, and write the rows again");
+      return merged;
+    }
+  }
 
   private record Writers(SourceOptions options, StructType schema) implements DataWriterFactory {
     @Override
@@ -57,7 +71,12 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
   }
 
   @Override
-  public void commit(WriterCommitMessage[] messages) {}
+  public void commit(WriterCommitMessage[] messages) {
+    AbsentSortKeys all = AbsentSortKeys.NONE;
+    for (WriterCommitMessage message : messages) {
+      all = all.merge((AbsentSortKeys) message);
+    }
+  }
 
   @Override
   public void abort(WriterCommitMessage[] messages) {}
@@ -71,6 +90,7 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
     private final Map<Key, Upserts.Write> batch = new LinkedHashMap<>();
 
     private long bytes;
+    private AbsentSortKeys absentSortKeys = AbsentSortKeys.NONE;
 
     Writer(RowEncoder encoder, Table table, boolean reloadsToken) {
       this.encoder = encoder;
@@ -81,6 +101,10 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
     @Override
     public void write(InternalRow row) throws IOException {
       Upserts.Write write = encoder.encode(row);
+      if (write.key().sortKey().isEmpty()) {
+        boolean isNull = encoder.hasNullSortKey(row);
+        absentSortKeys = absentSortKeys.merge(new AbsentSortKeys(isNull, !isNull));
+      }
       batch.put(write.key(), write);
       bytes += write.value().bytes().length();
       if (batch.size() >= BATCH_COUNT || bytes >= BATCH_BYTES) {
@@ -111,7 +135,7 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
     @Override
     public WriterCommitMessage commit() throws IOException {
       flush();
-      return new Written();
+      return absentSortKeys;
     }
 
     @Override
