@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -25,9 +25,10 @@ import org.springframework.context.annotation.Configuration;
 @AutoConfiguration
 @EnableConfigurationProperties(GamutProperties.class)
 public final class GamutAutoConfiguration {
+  // Before Spring Boot 3.5, @ConditionalOnBooleanProperty would be ignored without an error.
   @Bean
   @ConditionalOnMissingBean
-  @ConditionalOnBooleanProperty("gamut.embedded.enabled")
+  @ConditionalOnProperty(name = "gamut.embedded.enabled", havingValue = "true")
   EmbeddedCluster gamutEmbeddedCluster(GamutProperties properties) {
     if (Runtime.version().feature() < 25) {
       throw new IllegalStateException(

@@ -23,6 +23,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.FilteredClassLoader;
@@ -69,6 +71,26 @@ final class GamutAutoConfigurationTest {
               context.getBean(EmbeddedCluster.class).stop(1);
               assertEquals(Status.DOWN, status(context));
             });
+  }
+
+  /// An import makes Spring resolve the annotations with the class loader of the context.
+  @ImportAutoConfiguration(GamutAutoConfiguration.class)
+  static final class Application {}
+
+  @Test
+  void noNodesAreEmbeddedWithoutTheClassesThatSpringBoot34Lacks() {
+    try (EmbeddedCluster cluster = Gamut.embedded()) {
+      new ApplicationContextRunner()
+          .withClassLoader(
+              new FilteredClassLoader(ConditionalOnBooleanProperty.class, HealthIndicator.class))
+          .withUserConfiguration(Application.class)
+          .withPropertyValues("gamut.addresses=" + cluster.addresses().getFirst())
+          .run(
+              context ->
+                  assertEquals(
+                      cluster.client().catalog().cluster(),
+                      context.getBean(Gamut.class).catalog().cluster()));
+    }
   }
 
   private static Status status(ApplicationContext context) {
