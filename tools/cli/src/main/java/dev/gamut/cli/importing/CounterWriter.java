@@ -34,10 +34,10 @@ final class CounterWriter implements ImportRun.Target {
   private final TableId id;
   private final TableSpec table;
   private final long timeoutNanos;
-  private final @Nullable SiteCounters sites;
+  private final @Nullable MergedReads sites;
 
   /// @param sites null to read only the nearest site
-  CounterWriter(TcpClient client, Table table, long timeoutNanos, @Nullable SiteCounters sites) {
+  CounterWriter(TcpClient client, Table table, long timeoutNanos, @Nullable MergedReads sites) {
     this.sites = sites;
     this.client = client;
     this.id = table.id();
@@ -72,7 +72,7 @@ final class CounterWriter implements ImportRun.Target {
         .thenApply(_ -> replies.stream().map(CompletableFuture::join).toList());
   }
 
-  private CompletableFuture<Reply> add(Wanted wanted, @Nullable Item found) {
+  CompletableFuture<Reply> add(Wanted wanted, @Nullable Item found) {
     BigDecimal missing;
     DocumentChange change;
     try {

@@ -20,6 +20,7 @@ import dev.gamut.cli.records.RecordFile;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
@@ -71,6 +72,7 @@ import picocli.CommandLine.Parameters;
       "  gamut import customers customers.csv --key Number --text Zip",
       "  gamut import prices prices.csv --encoding windows-1252 --decimal comma",
       "  gamut export cities | gamut import copy -",
+      "  gamut backup cat /backups/gamut orders | gamut import orders - --if-absent",
       "",
       "Exit codes: 0 all records were imported; 1 some lines were rejected, or the table was not"
           + " found; 2 the file cannot be read; 3 the outcome is unknown for some records; 4 the"
@@ -111,7 +113,7 @@ public final class ImportCommand extends DataCommand.OfTable {
       paramLabel = "TIME",
       description =
           "Time to live for records that have no expiration time, such as 30m, 7d or never."
-              + " Default: the table's TTL.")
+              + " Default: the table's TTL; never for exported items with --if-absent.")
   private @Nullable String ttl;
 
   @Option(
@@ -121,6 +123,13 @@ public final class ImportCommand extends DataCommand.OfTable {
           "The file for rejected lines. Default: FILE.rejects, or a file in the temporary directory"
               + " if that location is not writable.")
   private @Nullable Path rejectFile;
+
+  @Option(
+      names = "--if-absent",
+      description =
+          "Write only keys that do not exist, and leave existing items unchanged. Use it to restore"
+              + " deleted items from `gamut backup cat` or an export.")
+  private boolean ifAbsent;
 
   @Mixin private FileOptions options = new FileOptions();
 
@@ -188,12 +197,20 @@ public final class ImportCommand extends DataCommand.OfTable {
       throws IOException, InterruptedException {
     long timeout = connection.timeoutNanos();
     try (Rejects rejects = new Rejects(rejected, source.head(), source::line);
-        SiteCounters sites = SiteCounters.open(client, connection, spec)) {
+        MergedReads sites =
+            ifAbsent || ItemConversion.counts(spec)
+                ? MergedReads.open(client, connection, spec)
+                : null) {
       ImportRun.Plan plan =
-          new ImportRun.Plan(source.keyField(), sortField, PATIENCE_TIMES * timeout, ttlMillis());
+          new ImportRun.Plan(
+              source.keyField(), sortField, PATIENCE_TIMES * timeout, ttlMillis(), ifAbsent);
       RedisCollections writer =
           new RedisCollections(
-              new TableWriter(client, tableName, timeout, sites), client, tableName, timeout);
+              new TableWriter(client, tableName, timeout, sites, ifAbsent),
+              client,
+              tableName,
+              timeout,
+              ifAbsent);
       ImportRun run = new ImportRun(writer, plan, rejects, output::progress);
       try (Interruption _ = new Interruption(() -> sayInterrupted(run, writer, rejects))) {
         copy(source, run);
@@ -203,7 +220,7 @@ public final class ImportCommand extends DataCommand.OfTable {
         output.endProgress();
       }
       say(run, rejects.count(), rejected);
-      if (run.undated() > 0 && ttl == null && spec.ttlMillis() > 0) {
+      if (!ifAbsent && run.undated() > 0 && ttl == null && spec.ttlMillis() > 0) {
         output.progress(
             Text.format(
                     "%,d items had no expiration time and received the table's TTL, %s; import",
@@ -354,6 +371,7 @@ public final class ImportCommand extends DataCommand.OfTable {
     fields.put("lines", run.lines());
     fields.put("written", run.written());
     fields.put("replaced", run.repeated().replaced());
+    fields.put("skipped", run.skipped());
     fields.put("rejected", rejectCount);
     fields.put("unknown", 0);
     fields.put("seconds", run.seconds());
@@ -362,6 +380,9 @@ public final class ImportCommand extends DataCommand.OfTable {
         Text.format(
             "wrote %,d records in %.1f s, %,.0f/s",
             run.written(), run.seconds(), run.written() / run.seconds());
+    if (ifAbsent) {
+      text += Text.format("%nskipped %,d records that exist or have expired", run.skipped());
+    }
     if (run.repeated().replaced() > 0) {
       text += "\n" + replaced(run.repeated());
     }

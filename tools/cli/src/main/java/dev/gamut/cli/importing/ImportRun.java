@@ -49,6 +49,9 @@ import org.jspecify.annotations.Nullable;
 /// The last record of a key wins, because a key is never in two batches in flight. The import is
 /// not atomic: if it fails, the records already written remain.
 public final class ImportRun {
+  /// The reply for a record that is deliberately not written.
+  static final Reply SKIPPED = Reply.Failed.of(Failure.Reason.LIMIT, "skipped");
+
   private static final int BATCH = 500;
   private static final int BATCH_BYTES = 4 << 20;
   private static final int UNDER_WAY = 8;
@@ -68,6 +71,7 @@ public final class ImportRun {
   private final RepeatedKeys repeated = new RepeatedKeys();
   private long lines;
   private long undated;
+  private long skipped;
   private double share = -1;
   private long progressed = begun;
 
@@ -88,8 +92,13 @@ public final class ImportRun {
   /// What is a key, and for how long to go on when nothing gets in.
   ///
   /// @param ttlMillis of records that do not say when they expire; 0 for the table's
+  /// @param ifAbsent whether existing keys are skipped, so that the first record of a key wins
   public record Plan(
-      String keyField, @Nullable String sortField, long patienceNanos, long ttlMillis) {}
+      String keyField,
+      @Nullable String sortField,
+      long patienceNanos,
+      long ttlMillis,
+      boolean ifAbsent) {}
 
   /// @param records how many there were of this key in a row: only the last is written
   private record Line(Wanted wanted, FileEntry entry, int records) {}
@@ -130,6 +139,10 @@ public final class ImportRun {
   }
 
   private KeptValue kept(KeptValue value) {
+    if (!value.isDated() && plan.ifAbsent() && plan.ttlMillis() == 0) {
+      // The item was permanent, and a second import could not remove the table's TTL from it.
+      return value.until(Long.MAX_VALUE);
+    }
     return value.isDated() ? value : KeptValue.fresh(value.value().withTtl(plan.ttlMillis()));
   }
 
@@ -140,7 +153,12 @@ public final class ImportRun {
       reject(entry, error);
       return;
     }
-    repeated.add(wanted.key(), entry.line());
+    if (!plan.ifAbsent()) {
+      repeated.add(wanted.key(), entry.line());
+    } else if (batch.containsKey(wanted.key())) {
+      skipped++;
+      return;
+    }
     while (keysUnderWay.contains(wanted.key())) {
       settle(underWay.removeFirst());
     }
@@ -219,6 +237,9 @@ public final class ImportRun {
       if (reply instanceof Reply.Written(Outcome.Applied _, _)) {
         var _ = written.addAndGet(line.records());
         progressed = System.nanoTime();
+      } else if (reply.equals(SKIPPED)) {
+        skipped++;
+        progressed = System.nanoTime();
       } else if (isPassing(reply)) {
         again.add(line);
         obstacle = reply;
@@ -282,6 +303,10 @@ public final class ImportRun {
   /// Exported items that do not say when they expire: earlier releases did not write "never".
   long undated() {
     return undated;
+  }
+
+  long skipped() {
+    return skipped;
   }
 
   public long written() {

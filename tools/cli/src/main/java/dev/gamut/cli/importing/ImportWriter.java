@@ -111,7 +111,7 @@ final class ImportWriter implements ImportRun.Target {
     return quorums.conditionalOnly() || quorums.read() >= wanted ? 0 : wanted;
   }
 
-  private CompletableFuture<List<Reply>> put(List<Call.Entry> entries) {
+  CompletableFuture<List<Reply>> put(List<Call.Entry> entries) {
     if (entries.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
     }

@@ -34,6 +34,7 @@ final class RedisCollections implements ImportRun.Target {
           + " and import that file into a new table";
 
   private final ImportRun.Target writer;
+  private final boolean ifAbsent;
   private final Supplier<CompletableFuture<Reply>> probe;
 
   /// The table's first internal item before the import; null until the file has such an item.
@@ -42,7 +43,14 @@ final class RedisCollections implements ImportRun.Target {
   private volatile boolean hasHeaders;
   private volatile boolean hasElements;
 
-  RedisCollections(ImportRun.Target writer, TcpClient client, String table, long timeoutNanos) {
+  /// @param ifAbsent whether the writer is an [AbsentWriter], which writes no collections
+  RedisCollections(
+      ImportRun.Target writer,
+      TcpClient client,
+      String table,
+      long timeoutNanos,
+      boolean ifAbsent) {
+    this.ifAbsent = ifAbsent;
     this.writer = writer;
     ScanRange collections =
         new ScanRange.Sorted(
@@ -64,7 +72,7 @@ final class RedisCollections implements ImportRun.Target {
     return hasHeaders && !hasElements;
   }
 
-  private static boolean isHeader(Wanted item) {
+  static boolean isHeader(Wanted item) {
     return item.values().stream().anyMatch(each -> ItemFormat.collectionOf(each.value()) != null);
   }
 
@@ -82,7 +90,7 @@ final class RedisCollections implements ImportRun.Target {
   }
 
   private CompletableFuture<List<Reply>> writeData(List<Wanted> wanted) {
-    if (wanted.stream().noneMatch(RedisCollections::isPart)) {
+    if (ifAbsent || wanted.stream().noneMatch(RedisCollections::isPart)) {
       return writer.write(wanted);
     }
     hasHeaders |= wanted.stream().anyMatch(RedisCollections::isHeader);

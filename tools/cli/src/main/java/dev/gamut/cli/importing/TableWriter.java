@@ -17,10 +17,17 @@ final class TableWriter implements ImportRun.Target {
   private final TcpClient client;
   private final String name;
   private final long timeoutNanos;
-  private final @Nullable SiteCounters sites;
+  private final @Nullable MergedReads sites;
+  private final boolean ifAbsent;
 
   /// @param sites null to read counters from the nearest site only
-  TableWriter(TcpClient client, String name, long timeoutNanos, @Nullable SiteCounters sites) {
+  TableWriter(
+      TcpClient client,
+      String name,
+      long timeoutNanos,
+      @Nullable MergedReads sites,
+      boolean ifAbsent) {
+    this.ifAbsent = ifAbsent;
     this.client = client;
     this.name = name;
     this.timeoutNanos = timeoutNanos;
@@ -40,11 +47,7 @@ final class TableWriter implements ImportRun.Target {
 
   private CompletableFuture<List<Reply>> write(Table table, List<Wanted> wanted) {
     List<Wanted> fitting = wanted.stream().filter(one -> fits(one, table)).toList();
-    ImportRun.Target writer =
-        ItemConversion.counts(table.spec())
-            ? new CounterWriter(client, table, timeoutNanos, sites)
-            : new ImportWriter(client, table, timeoutNanos);
-    return writer
+    return writerFor(table)
         .write(fitting)
         .thenApply(
             replies -> {
@@ -53,6 +56,15 @@ final class TableWriter implements ImportRun.Target {
                   .map(one -> fits(one, table) ? retriable(next.next()) : tooManyValues(one))
                   .toList();
             });
+  }
+
+  private ImportRun.Target writerFor(Table table) {
+    if (ifAbsent) {
+      return new AbsentWriter(client, table, timeoutNanos, sites);
+    }
+    return ItemConversion.counts(table.spec())
+        ? new CounterWriter(client, table, timeoutNanos, sites)
+        : new ImportWriter(client, table, timeoutNanos);
   }
 
   private static boolean fits(Wanted wanted, Table table) {

@@ -63,7 +63,8 @@ final class ImportRunTest {
       throws IOException, InterruptedException {
     try (Rejects rejects = new Rejects(folder.resolve("rejects"), Bytes.EMPTY, FileEntry::text)) {
       ImportRun run =
-          new ImportRun(target, new ImportRun.Plan("id", null, patienceNanos, 0), rejects, _ -> {});
+          new ImportRun(
+              target, new ImportRun.Plan("id", null, patienceNanos, 0, false), rejects, _ -> {});
       for (int i = 0; i < documents.length; i++) {
         run.add(new FileEntry(i + 1, Bytes.utf8(documents[i]), ""), -1);
       }

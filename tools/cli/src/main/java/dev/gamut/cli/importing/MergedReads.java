@@ -8,7 +8,6 @@ import dev.gamut.cli.TcpClient;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
-import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Key;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
@@ -18,9 +17,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Reads counters of a multi-leader table with the amounts of all sites, including those that have
-/// not been replicated yet. Thread-safe.
-final class SiteCounters implements AutoCloseable {
+/// Reads items from all sites and handoff nodes, including writes that have not been replicated
+/// yet. Thread-safe.
+final class MergedReads implements AutoCloseable {
   private final TcpClient client;
   private final Table table;
   private final long timeoutNanos;
@@ -30,23 +29,28 @@ final class SiteCounters implements AutoCloseable {
 
   private volatile boolean isReplaced;
 
-  private SiteCounters(TcpClient client, Table table, long timeoutNanos) {
+  private MergedReads(TcpClient client, Table table, long timeoutNanos) {
     this.client = client;
     this.table = table;
     this.timeoutNanos = timeoutNanos;
   }
 
-  /// Returns null for any other kind of table, and if a node is too old to support such reads.
-  static @Nullable SiteCounters open(TcpClient client, ConnectionOptions connection, TableSpec spec)
+  /// Returns whether a quorum read of a table can miss acknowledged writes.
+  static boolean areNeededFor(TableSpec table) {
+    return table.strategy().isOfSites() || table.quorums().sloppy();
+  }
+
+  /// Returns null if the table does not need such reads, or a node is too old to support them.
+  static @Nullable MergedReads open(TcpClient client, ConnectionOptions connection, TableSpec spec)
       throws IOException, InterruptedException {
-    if (!spec.strategy().isOfSites() || spec.quorums().conflict() != ConflictPolicy.COUNTER) {
+    if (!areNeededFor(spec)) {
       return null;
     }
     long timeoutNanos = connection.timeoutNanos();
     Table table = client.catalog(timeoutNanos).table(spec.name());
     return table != null
             && NodeReleases.allKnow(client.members(timeoutNanos), Operation.ScanReplica.NUMBER)
-        ? new SiteCounters(connection.openIn(""), table, timeoutNanos)
+        ? new MergedReads(connection.openIn(""), table, timeoutNanos)
         : null;
   }
 
@@ -67,24 +71,24 @@ final class SiteCounters implements AutoCloseable {
     return client
         .submit(
             new BackupCall.ScanReplicas(table.id(), place, skipped, List.of(), 1, 1, timeoutNanos))
-        .thenApply(reply -> sum(key, reply));
+        .thenApply(reply -> item(key, reply));
   }
 
-  private Reply sum(Key key, Reply reply) {
+  private Reply item(Key key, Reply reply) {
     if (reply
         instanceof Reply.MergedPage(Reply.Page page, List<NodeId> unread, _, boolean isComplete)) {
       skipped = isComplete ? unread : List.of();
       if (!isComplete) {
         return Reply.Failed.of(
             Failure.Reason.UNAVAILABLE,
-            "amounts may be stored only on " + unread + ", which could not be read");
+            "writes may be stored only on " + unread + ", which could not be read");
       }
       boolean exists = !page.rows().isEmpty() && page.rows().getFirst().key().equals(key);
       return new Reply.Read(exists ? page.rows().getFirst().item() : null, null);
     }
     skipped = List.of();
     if (reply instanceof Reply.Failed(Failure failure)) {
-      // No partitions yet: the table is split on first use, and so has no counters.
+      // No partitions yet: the table is split on first use, and so has no items.
       if (failure.reason() == Failure.Reason.BAD_REQUEST && !table.isCut()) {
         return new Reply.Read(null, null);
       }
