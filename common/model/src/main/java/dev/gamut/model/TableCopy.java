@@ -288,6 +288,7 @@ public final class TableCopy {
   public static TableSpec inPlaceOf(Table original, TableSpec copy, long millis, long nextOrigin) {
     boolean isReordered = original.spec().partitionBy() != copy.partitionBy();
     TableSpec placed = withKindBefore(copy.named(original.name()), original.spec());
+    placed = TableSwap.inherit(original.spec(), placed);
     placed = with(with(placed, COPY_OF, 0), REPLACES, original.id().value());
     placed = with(with(placed, SWITCHED, switching(original.spec())), SWITCHED_AT, millis);
     return with(with(placed, ORIGINS, nextOrigin), REORDERED, isReordered ? 1 : 0);

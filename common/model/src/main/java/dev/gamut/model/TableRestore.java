@@ -27,7 +27,8 @@ public final class TableRestore {
   private static final String RESTORE_OF = "restoreOf";
   static final String RESTORED_AT = "restoredAt";
 
-  static final List<String> OPTIONS = List.of(RESTORE_AS, RESTORE_OF, RESTORED_AT);
+  static final List<String> OPTIONS =
+      List.of(RESTORE_AS, RESTORE_OF, RESTORED_AT, TableSwap.IN, TableSwap.OUT);
 
   private TableRestore() {}
 

@@ -28,7 +28,7 @@ public sealed interface Operation
         Operation.OfCopy,
         Operation.KeepChanges {
   /// The number of the last operation that this release knows.
-  int LAST_NUMBER = 64;
+  int LAST_NUMBER = 65;
 
   /// The same of the first releases, which do not say it.
   int LAST_NUMBER_OF_FIRST_RELEASES = 26;

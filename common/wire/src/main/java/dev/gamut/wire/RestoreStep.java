@@ -15,6 +15,12 @@ import org.jspecify.annotations.Nullable;
 /// A catalog change of a restore, see [dev.gamut.model.TableRestore]. Encoded as `kind u8 ·
 /// fields`; `docs/internals/formats/frames.md` lists the fields.
 public sealed interface RestoreStep {
+  /// The operation number of the steps that release 0.5.0 supports.
+  int NUMBER = 57;
+
+  /// The operation number of [Swap] and [Undo].
+  int SWAP_NUMBER = 65;
+
   /// Creates the staged table for `wanted`. Has no effect if one with the same source exists.
   ///
   /// @param before the table before its last conversion; null if it was never converted
@@ -48,6 +54,25 @@ public sealed interface RestoreStep {
     }
   }
 
+  /// Publishes tables like a [Publish] that replaces, and records a [dev.gamut.model.TableSwap] for
+  /// each.
+  record Swap(List<TableId> tables) implements RestoreStep {
+    public Swap {
+      tables = List.copyOf(tables);
+    }
+  }
+
+  /// Reverses a [Swap] for all of its tables or none. Has no effect if it is already undone.
+  ///
+  /// @param number see [dev.gamut.model.TableSwap#number]
+  /// @param names all names that change hands, for which the caller's privileges are checked
+  record Undo(long number, List<String> names) implements RestoreStep {
+    public Undo {
+      names = List.copyOf(names);
+      Invariant.require(!names.isEmpty(), "no tables are listed for replacement %d", number);
+    }
+  }
+
   /// Ends the restore of tables: drops those that are staged, and marks the others as finished.
   record End(List<TableId> tables) implements RestoreStep {
     public End {
@@ -64,6 +89,11 @@ public sealed interface RestoreStep {
     }
   }
 
+  /// Returns the number of the operation that carries this step.
+  default int operation() {
+    return this instanceof Swap || this instanceof Undo ? SWAP_NUMBER : NUMBER;
+  }
+
   default void write(ByteWriter out) {
     switch (this) {
       case Stage(TableSpec wanted, TableSpec before, String source) -> {
@@ -78,11 +108,17 @@ public sealed interface RestoreStep {
       case RaiseTokens(long token) -> out.u8(5).varint(token);
       case Exclude(TableId table, NodeId node) ->
           out.u8(6).varint(table.value()).varint(node.value());
+      case Swap(List<TableId> tables) -> out.u8(7).list(tables, table -> out.varint(table.value()));
+      case Undo(long number, List<String> names) -> out.u8(8).varint(number).list(names, out::text);
     }
   }
 
-  static RestoreStep read(ByteReader in) throws MalformedException {
-    return in.valid("a step of a restore", RestoreStep::readFields);
+  static RestoreStep read(int operation, ByteReader in) throws MalformedException {
+    RestoreStep step = in.valid("a step of a restore", RestoreStep::readFields);
+    if (step.operation() != operation) {
+      throw new MalformedException("the step of a restore does not match operation " + operation);
+    }
+    return step;
   }
 
   private static RestoreStep readFields(ByteReader in) throws MalformedException {
@@ -100,6 +136,8 @@ public sealed interface RestoreStep {
       case 4 -> new End(in.list(1, RestoreStep::readTable));
       case 5 -> new RaiseTokens(in.varint());
       case 6 -> new Exclude(readTable(in), new NodeId(in.natural()));
+      case 7 -> new Swap(in.list(1, RestoreStep::readTable));
+      case 8 -> new Undo(in.varint(), in.list(1, ByteReader::text));
       default -> throw new MalformedException("unknown step of a restore: " + kind);
     };
   }

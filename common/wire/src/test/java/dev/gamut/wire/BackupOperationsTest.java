@@ -85,6 +85,21 @@ final class BackupOperationsTest {
     }
   }
 
+  @Test
+  void theStepsOfOperation65AreWrittenAndReadAsInTheirSamples() throws MalformedException {
+    Map<String, RestoreStep> golden =
+        Map.of(
+            "410701ac02",
+            new RestoreStep.Swap(List.of(TABLE)),
+            "410809010174",
+            new RestoreStep.Undo(9, List.of("t")));
+    for (var sample : golden.entrySet()) {
+      Operation operation = new CatalogChange.OfRestore(sample.getValue());
+      assertEquals(sample.getKey(), hex(operation::write));
+      assertEquals(operation, Operation.read(reader(sample.getKey())));
+    }
+  }
+
   /// Release 0.4.0 reads this as a scan with a size limit above its maximum, which it caps.
   @Test
   void aScanOfKeysDiffersFromAPlainScanOnlyInItsSizeLimit() throws MalformedException {

@@ -23,12 +23,14 @@ final class RestoreSamples {
     List<TableId> tables = List.of(table, new TableId(table.value() + 1 + entropy.below(300)));
     TableSpec before = entropy.chance(0.5) ? TableSpec.leaderless("t").forNodes(3) : null;
     IndexSpec.Scope scope = entropy.chance(0.5) ? IndexSpec.Scope.LOCAL : IndexSpec.Scope.GLOBAL;
-    return switch (entropy.below(6)) {
+    return switch (entropy.below(8)) {
       case 0 -> new RestoreStep.Stage(ModelSamples.spec(entropy), before, "backup/t");
       case 1 -> new RestoreStep.AddIndex(table, ModelSamples.index(entropy).with(scope));
       case 2 -> new RestoreStep.Publish(tables, entropy.chance(0.5));
       case 3 -> new RestoreStep.End(tables);
       case 4 -> new RestoreStep.Exclude(table, new NodeId(1 + entropy.below(200)));
+      case 5 -> new RestoreStep.Swap(tables);
+      case 6 -> new RestoreStep.Undo(entropy.below(9_000), List.of("t", "u"));
       default -> new RestoreStep.RaiseTokens(1L + entropy.below(Integer.MAX_VALUE));
     };
   }

@@ -73,6 +73,11 @@ public final class RecoveryTime {
     return time;
   }
 
+  /// Returns whether a valid time depends on when it is parsed.
+  public static boolean isRelative(String given) {
+    return !ABSOLUTE.matcher(given.strip()).matches();
+  }
+
   private static ZonedDateTime before(ZonedDateTime now, String amounts, String text) {
     Duration total = Duration.ZERO;
     for (Matcher amount = AMOUNT.matcher(amounts); amount.find(); ) {

@@ -14,6 +14,7 @@ import dev.gamut.client.core.ScanRange;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Flag;
 import dev.gamut.model.FollowedTables;
+import dev.gamut.model.Refusal;
 import dev.gamut.model.Right;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableRestore;
@@ -159,6 +160,26 @@ public final class ClusterRestore {
             last.table() + TABLES_SINCE_MAX, token, last.client() + CLIENTS_SINCE_MAX));
     calls.take(new RestoreStep.RaiseTokens(token));
     calls.change(new CatalogChange.SetFlag(marker));
+  }
+
+  /// Gives tables that are restored by name ids that the backed-up cluster has not used, so that
+  /// its change feed positions are recognized as outdated.
+  public void avoidTableIds(Catalog catalog) throws InterruptedException {
+    int unused = manifest.numbers().table() + TABLES_SINCE_MAX;
+    if (catalog.counters().table() >= unused
+        || Lineage.of(catalog).continues(manifest.lineage())
+        || manifest.tables().stream().allMatch(table -> table.spec().changesMillis() == 0)) {
+      return;
+    }
+    Catalog.Counters last = catalog.counters();
+    try {
+      calls.change(new CatalogChange.CountFrom(unused, last.origin(), last.client()));
+    } catch (BackupException failure) {
+      if (failure.refusal() != Refusal.FORBIDDEN) {
+        throw failure;
+      }
+      run.note("the backup is of another cluster: discard the change feed positions saved there");
+    }
   }
 
   /// Keeps the flags that were set since the restore started.

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /// Sends the calls of a restore. All of them are idempotent, so each is retried after a transient
 /// failure or an unknown outcome.
@@ -49,6 +50,11 @@ public record RestoreCalls(ClusterClient client) {
 
   /// Sends several calls concurrently. Returns their replies in order, or throws the first failure.
   List<Reply> askAll(List<Call> calls) throws InterruptedException {
+    return askAll(calls, _ -> false);
+  }
+
+  /// @param isExpected selects the failures that are returned instead of thrown
+  List<Reply> askAll(List<Call> calls, Predicate<Failure> isExpected) throws InterruptedException {
     List<Reply> replies = new ArrayList<>();
     ArrayDeque<CompletableFuture<Reply>> inFlight = new ArrayDeque<>();
     while (replies.size() < calls.size()) {
@@ -56,7 +62,8 @@ public record RestoreCalls(ClusterClient client) {
         inFlight.add(client.submit(calls.get(replies.size() + inFlight.size())));
       }
       Reply reply = retried(calls.get(replies.size()), inFlight.remove().join());
-      if (reply instanceof Reply.Failed || isTransient(reply)) {
+      if ((reply instanceof Reply.Failed(Failure failure) && !isExpected.test(failure))
+          || isTransient(reply)) {
         throw BackupException.of(reply);
       }
       replies.add(reply);

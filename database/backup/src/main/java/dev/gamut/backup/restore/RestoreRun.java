@@ -26,6 +26,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.TableSwap;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.RestoreStep;
 import java.io.IOException;
@@ -78,7 +79,11 @@ public final class RestoreRun {
 
   /// Returns the id of the backup from which a table is being restored.
   public static String backupOf(Table unfinished) {
-    return TableRestore.source(unfinished.spec()).split("[/@]", -1)[0];
+    return backupOf(TableRestore.source(unfinished.spec()));
+  }
+
+  private static String backupOf(String source) {
+    return source.split("[/@]", -1)[0];
   }
 
   /// Returns the name that a table which is being restored has in its backup.
@@ -102,6 +107,14 @@ public final class RestoreRun {
     return saved != null
         && backupOf(table).equals(backup)
         && savedNameOf(table).equals(saved.name());
+  }
+
+  /// Returns whether this restore would load the same data under the same name as an earlier one.
+  public boolean repeats(TableSwap swap) {
+    TableBackup saved = targets.get(swap.name());
+    return saved != null
+        && backupOf(swap.source()).equals(backup)
+        && swap.source().endsWith("/" + saved.name());
   }
 
   /// Continues an earlier run that has published its tables, whatever has become of them since.
@@ -394,7 +407,19 @@ public final class RestoreRun {
 
   /// @param replaces whether existing tables are renamed; otherwise they are an error
   public void publish(boolean replaces) throws InterruptedException {
-    calls.take(new RestoreStep.Publish(List.copyOf(ids.values()), replaces));
+    List<TableId> tables = List.copyOf(ids.values());
+    boolean isRecorded =
+        replaces
+            && calls.client().members().stream()
+                .map(Reply.MemberStatus::status)
+                .allMatch(status -> status == null || status.supports(RestoreStep.SWAP_NUMBER));
+    calls.take(
+        isRecorded ? new RestoreStep.Swap(tables) : new RestoreStep.Publish(tables, replaces));
+    if (replaces && !isRecorded) {
+      note(
+          "a node runs release 0.5.0, so --undo cannot reverse this replacement, and a repeat of it"
+              + " is not rejected");
+    }
   }
 
   public void finish() throws InterruptedException {

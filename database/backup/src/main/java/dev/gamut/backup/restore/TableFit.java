@@ -23,13 +23,13 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /// Adapts the options of a backed-up table to a cluster with fewer nodes, sites or room.
-final class TableFit {
+public final class TableFit {
   private TableFit() {}
 
   /// Returns the closest specification that the nodes can hold.
   ///
   /// @param nodes those that take replicas
-  static TableSpec fit(TableSpec saved, List<Member> nodes) {
+  public static TableSpec fit(TableSpec saved, List<Member> nodes) {
     Map<String, List<NodeId>> sites = Member.sites(nodes);
     boolean hasSites = sites.size() > 1 && !sites.containsKey("");
     StrategyKind strategy =

@@ -1,5 +1,7 @@
 package dev.gamut.node.catalog;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.model.Catalog;
@@ -13,6 +15,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.TableSwap;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.wire.CatalogChange;
@@ -44,6 +47,8 @@ final class TableRestores {
         case RestoreStep.Exclude(TableId table, NodeId node) ->
             exclude(catalog, version, catalog.table(table), node);
         case RestoreStep.Publish publish -> publish(catalog, entry, publish);
+        case RestoreStep.Swap(List<TableId> tables) -> swap(catalog, entry, tables);
+        case RestoreStep.Undo undo -> undo(catalog, entry, undo);
         case RestoreStep.End(List<TableId> tables) ->
             Alteration.made(end(catalog, version, tables));
         case RestoreStep.RaiseTokens(long token) ->
@@ -174,6 +179,70 @@ final class TableRestores {
       next = TableRenames.renamed(next, entry, previous, kept);
       TableSpec published = TableRestore.published(staged, previous.spec());
       next = TableRenames.reassigned(next, version, staged, published);
+    }
+    return Alteration.made(next);
+  }
+
+  private static Alteration swap(Catalog before, LogEntry entry, List<TableId> tables) {
+    Alteration published = publish(before, entry, new RestoreStep.Publish(tables, true));
+    if (published.refused() != null) {
+      return published;
+    }
+    Catalog next = requireNonNull(published.catalog());
+    for (TableId id : tables) {
+      if (TableRestore.isStaged(requireNonNull(before.table(id)).spec())) {
+        next = withSwap(before, next, entry, requireNonNull(next.table(id)));
+      }
+    }
+    return Alteration.made(next);
+  }
+
+  private static Catalog withSwap(Catalog before, Catalog after, LogEntry entry, Table restored) {
+    long version = entry.index();
+    Table previous = before.table(restored.name());
+    Table kept = previous == null ? null : after.table(previous.id());
+    TableSwap swap =
+        new TableSwap(
+            version,
+            entry.time().millis(),
+            restored.name(),
+            kept == null ? "" : kept.name(),
+            TableRestore.source(restored.spec()));
+    Catalog next =
+        after.with(
+            version, restored.with(swap.recordInRestored(restored.spec())), after.counters());
+    return kept == null
+        ? next
+        : next.with(version, kept.with(swap.recordInPrevious(kept.spec())), next.counters());
+  }
+
+  private static Alteration undo(Catalog catalog, LogEntry entry, RestoreStep.Undo undo) {
+    List<TableSwap> swaps = TableSwap.numbered(catalog, undo.number());
+    if (!swaps.stream().map(TableSwap::name).toList().equals(undo.names())) {
+      return Alteration.refused(
+          Reason.BAD_REQUEST, "the tables of the replacement have changed: run the command again");
+    }
+    Catalog next = catalog;
+    for (TableSwap swap : swaps) {
+      if (swap.isUndone(next)) {
+        continue;
+      }
+      String fault =
+          isReserved(next, swap.name())
+              ? TableRestore.isBeingRestored(swap.name())
+              : swap.undoFault(next);
+      if (fault != null) {
+        return Alteration.refused(Reason.BAD_REQUEST, fault);
+      }
+      Table restored = next.table(swap.name());
+      if (restored != null) {
+        String aside = TableRenames.unusedName(next, swap.name(), "before-undo");
+        next = TableRenames.renamed(next, entry, restored, aside);
+      }
+      Table previous = next.table(swap.kept());
+      if (previous != null) {
+        next = TableRenames.renamed(next, entry, previous, swap.name());
+      }
     }
     return Alteration.made(next);
   }

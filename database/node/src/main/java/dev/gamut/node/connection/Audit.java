@@ -124,6 +124,8 @@ final class Audit {
       case RestoreStep.Exclude(var table, var node) -> "load " + table + " without " + node;
       case RestoreStep.Publish(var tables, boolean replaces) ->
           (replaces ? "replace " : "publish ") + tables;
+      case RestoreStep.Swap(var tables) -> "replace " + tables;
+      case RestoreStep.Undo(_, var names) -> "undo the replacement of " + names;
       case RestoreStep.End(var tables) -> "end " + tables;
       case RestoreStep.RaiseTokens _ -> "raise fencing tokens";
     };

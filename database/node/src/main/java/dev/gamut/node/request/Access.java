@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The access control of a node, which decides who may do what: the one place that decides it, for
@@ -354,6 +355,12 @@ public final class Access {
       case RestoreStep.AddIndex(TableId table, _) -> of(user, Right.ADMINISTER, table);
       case RestoreStep.Exclude(TableId table, _) -> of(user, Right.ADMINISTER, table);
       case RestoreStep.Publish(List<TableId> ids, _) -> ofTables(user, ids);
+      case RestoreStep.Swap(List<TableId> ids) -> ofTables(user, ids);
+      case RestoreStep.Undo(_, List<String> names) ->
+          names.stream()
+              .flatMap(name -> Stream.ofNullable(of(user, Right.ADMINISTER, name)))
+              .findFirst()
+              .orElse(null);
       case RestoreStep.End(List<TableId> ids) -> ofTables(user, ids);
       case RestoreStep.RaiseTokens _ -> ofCluster(user);
     };

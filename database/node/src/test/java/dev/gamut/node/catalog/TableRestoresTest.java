@@ -121,6 +121,30 @@ final class TableRestoresTest {
   }
 
   @Test
+  void aSwapIsUndoneOnceForAllTablesOrNone() {
+    apply(new CatalogChange.CreateTable(spec("b")));
+    assertNull(apply(new RestoreStep.Swap(List.of(stage(spec("a")), stage(spec("b"))))));
+    var undo = new RestoreStep.Undo(index, List.of("a", "b"));
+    assertEquals(Reason.BAD_REQUEST, apply(new RestoreStep.Undo(undo.number(), List.of("a"))));
+    apply(new CatalogChange.RenameTable("b-before-restore", "c"));
+    assertEquals(Reason.BAD_REQUEST, apply(undo));
+    assertEquals(List.of("a", "b", "c"), visible());
+    apply(new CatalogChange.RenameTable("c", "b-before-restore"));
+    assertNull(apply(undo));
+    assertNull(apply(undo));
+    assertEquals(List.of("a-before-undo", "b", "b-before-undo"), visible());
+  }
+
+  @Test
+  void aSwapIsNotRecordedWhileANodeRunsRelease050() {
+    PeerReleases releases = new PeerReleases(new NodeId(1));
+    releases.heard(new NodeId(2), Bytes.wrap(new byte[] {64, 99, 99, 99}));
+    assertNotNull(releases.check(new CatalogChange.OfRestore(new RestoreStep.Swap(List.of()))));
+    assertNull(
+        releases.check(new CatalogChange.OfRestore(new RestoreStep.Publish(List.of(), true))));
+  }
+
+  @Test
   void aGlobalIndexOfAStagedTableCannotBeDropped() {
     TableId staged = stage(spec("a"));
     assertNull(apply(new RestoreStep.AddIndex(staged, IndexSpec.global("x", "x"))));

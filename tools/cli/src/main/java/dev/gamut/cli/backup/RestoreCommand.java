@@ -17,7 +17,6 @@ import dev.gamut.backup.restore.RestoreCalls;
 import dev.gamut.backup.restore.RestoreRun;
 import dev.gamut.backup.restore.RestoredFences;
 import dev.gamut.backup.storage.BackupStorage;
-import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
@@ -25,18 +24,14 @@ import dev.gamut.cli.NodeReleases;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.DataCommand;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.CopyRules;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
-import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.RestoreStep;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,13 +59,15 @@ import picocli.CommandLine.Parameters;
       "  gamut restore /backups/gamut stock --as stock-yesterday",
       "  gamut restore /backups/gamut orders payments --replace --backup 2026-12-22",
       "  gamut restore s3://bucket/gamut orders payments --replace --at '2026-12-26 14:02'",
+      "  gamut restore /backups/gamut orders --replace --at '10 minutes ago' --dry-run",
+      "  gamut restore --undo orders",
       "  gamut restore /backups/gamut --cluster",
       "  gamut restore --list",
       "  gamut restore --abandon orders",
       "",
-      "Exit codes: 0 restored completely; 1 the table exists, or there is no suitable backup; 3"
-          + " the outcome is unknown: run it again; 4 the restore is unfinished, or the restored"
-          + " backup is incomplete."
+      "Exit codes: 0 restored completely; 1 the table exists, the replacement is a repeat or"
+          + " cannot be undone, or there is no suitable backup; 3 the outcome is unknown: run it"
+          + " again; 4 the restore is unfinished, or the backup or a count is incomplete."
     })
 public final class RestoreCommand extends DataCommand {
 
@@ -117,6 +114,29 @@ public final class RestoreCommand extends DataCommand {
   private boolean replaces;
 
   @Option(
+      names = "--dry-run",
+      description =
+          "Show the backup or restore point, its age, and the item counts then and now. Reads the"
+              + " tables in full, and changes nothing.")
+  private boolean isDryRun;
+
+  @Option(
+      names = "--undo",
+      arity = "1..*",
+      paramLabel = "TABLE",
+      description =
+          "Undo the last --replace of this table, atomically for all tables of that restore. Keeps"
+              + " each restored table as NAME-before-undo. Safe to repeat.")
+  private @Nullable List<String> undone;
+
+  @Option(
+      names = "--again",
+      description =
+          "Confirm a repeated --replace from the same point. With --undo, undo the replacement"
+              + " before the one that is already undone.")
+  private boolean again;
+
+  @Option(
       names = "--allow-incomplete",
       description = "Restore a backup even if it lacks some of the requested data; exits with 4.")
   private boolean allowsIncomplete;
@@ -143,6 +163,9 @@ public final class RestoreCommand extends DataCommand {
   public ExitCode run(TcpClient client) throws IOException, InterruptedException {
     checkUsage();
     RestoreCalls calls = new RestoreCalls(new CommandClient(client, connection));
+    if (undone != null) {
+      return new RestoreUndo(calls, undone, again, output).run(isDryRun, skipsFences);
+    }
     if (abandoned != null) {
       UnfinishedRestores.abandon(calls, abandoned, output);
       return ExitCode.DONE;
@@ -162,7 +185,11 @@ public final class RestoreCommand extends DataCommand {
       BaseFallback fallback = new BaseFallback(backups, output::progress);
       while (true) {
         try {
-          return restore(calls, backup, pieces);
+          ExitCode exit = restore(calls, backup, pieces);
+          if (!isDryRun) {
+            ScheduleCommand.warnOfGap(client, output, "a restored table");
+          }
+          return exit;
         } catch (BackupException failure) {
           backup = fallback.after(failure, backup);
         }
@@ -185,15 +212,18 @@ public final class RestoreCommand extends DataCommand {
 
   private void checkUsage() {
     var _ = at.time();
-    boolean hasOptions =
-        newName != null
-            || id != null
-            || at.isGiven()
-            || replaces
-            || allowsIncomplete
-            || skipsFences;
-    if (lists || abandoned != null) {
-      if (location != null || isOfCluster || hasOptions || (lists && abandoned != null)) {
+    boolean hasSource = location != null || id != null || at.isGiven() || allowsIncomplete;
+    boolean hasOptions = hasSource || isOfCluster || newName != null || replaces;
+    if (undone != null) {
+      if (hasOptions || lists || abandoned != null) {
+        throw CommandException.usage(
+            "--undo takes only table names, --dry-run, --again and --skip-fences",
+            "For example: gamut restore --undo orders");
+      }
+    } else if (again && !replaces) {
+      throw CommandException.usage("--again applies to --replace and --undo", "Omit it.");
+    } else if (lists || abandoned != null) {
+      if (hasOptions || skipsFences || isDryRun || (lists && abandoned != null)) {
         throw CommandException.usage(
             (lists ? "--list" : "--abandon") + " takes no backup location or other restore option",
             "See `gamut restore --help`.");
@@ -229,15 +259,28 @@ public final class RestoreCommand extends DataCommand {
     Map<String, TableBackup> targets = targets(backup.manifest());
     RestoreRun run = new RestoreRun(calls, pieces, backup.id(), targets, output);
     ClusterRestore cluster = new ClusterRestore(calls, run, backup.id(), backup.manifest());
+    RestoreConflicts conflicts = new RestoreConflicts(run, backup, targets.keySet(), at);
     if (isOfCluster) {
       cluster.requireEmpty(catalog);
     } else {
-      requireAvailable(catalog, run, targets);
+      conflicts.requireAvailable(catalog, replaces);
+      if (!again) {
+        conflicts.requireNoRepeat(catalog);
+      }
     }
     NodeReleases.requireOperation(
-        calls.client().members(),
-        new CatalogChange.OfRestore(new RestoreStep.End(List.of())).number(),
-        "cannot restore atomically");
+        calls.client().members(), RestoreStep.NUMBER, "cannot restore atomically");
+    RestoreReport report = new RestoreReport(backup, targets, at, output);
+    return isDryRun
+        ? report.preview(calls.client(), pieces, run)
+        : report.restored(run, load(calls, backup, run, cluster));
+  }
+
+  /// Returns the new names of the replaced tables, by their previous names.
+  private Map<String, String> load(
+      RestoreCalls calls, Selection backup, RestoreRun run, ClusterRestore cluster)
+      throws IOException, InterruptedException {
+    Map<String, TableBackup> targets = targets(backup.manifest());
     // Before anything is staged: building a global index creates the lock table.
     boolean hasFences = !isOfCluster && acceptsFences(calls, run, backup, targets);
     if (isOfCluster || hasFences) {
@@ -256,7 +299,13 @@ public final class RestoreCommand extends DataCommand {
               "a restore does not include the backup schedule: check `gamut backup schedule show`");
         }
       } else {
-        kept = restoreTables(calls, run, targets, hasFences);
+        cluster.avoidTableIds(calls.catalog());
+        run.prepare();
+        if (replaces && !again) {
+          // A concurrent run may have finished between the first check and the staging.
+          new RestoreConflicts(run, backup, targets.keySet(), at).requireNoRepeat(calls.catalog());
+        }
+        kept = publish(calls, run, targets, hasFences);
       }
     } catch (BackupException failure) {
       if (failure.file() != null) {
@@ -269,8 +318,7 @@ public final class RestoreCommand extends DataCommand {
       output.progress("The restore is unfinished. " + resume(backup));
       throw failure;
     }
-    report(backup, run, targets, kept);
-    return backup.missing().isEmpty() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
+    return kept;
   }
 
   private Selection select(Backups backups, Catalog catalog) throws IOException {
@@ -337,29 +385,6 @@ public final class RestoreCommand extends DataCommand {
     return targets;
   }
 
-  /// Fails before anything is loaded if the tables could not be published.
-  private void requireAvailable(Catalog catalog, RestoreRun run, Map<String, TableBackup> targets) {
-    if (TableRestore.isRestoringCluster(catalog)) {
-      throw CommandException.refused(
-          "a restore of the whole cluster is unfinished",
-          "Run it again to complete it, or remove it: gamut restore --abandon");
-    }
-    for (String name : targets.keySet()) {
-      Table table = catalog.table(name);
-      if (table == null || run.hasPublished(table)) {
-        continue;
-      }
-      if (!replaces) {
-        throw CommandException.refused(
-            "table " + name + " already exists",
-            "Restore under another name with --as, or replace the table with --replace.");
-      }
-      if (TableCopy.copy(table.spec()) != null) {
-        throw CommandException.refused(CopyRules.isBeingCopied(name), "");
-      }
-    }
-  }
-
   /// Returns whether the fencing tokens of the backup can be restored into this cluster.
   private boolean acceptsFences(
       RestoreCalls calls, RestoreRun run, Selection backup, Map<String, TableBackup> targets)
@@ -384,10 +409,9 @@ public final class RestoreCommand extends DataCommand {
   }
 
   /// Returns the new names of the replaced tables, by their previous names.
-  private Map<String, String> restoreTables(
+  private Map<String, String> publish(
       RestoreCalls calls, RestoreRun run, Map<String, TableBackup> targets, boolean hasFences)
       throws IOException, InterruptedException {
-    run.prepare();
     if (hasFences) {
       run.restoreFences();
     }
@@ -436,37 +460,5 @@ public final class RestoreCommand extends DataCommand {
       run.note("table " + name + " keeps only the fencing tokens of the backup: " + failure.text());
       return FencingTokens.NONE;
     }
-  }
-
-  private void report(
-      Selection backup,
-      RestoreRun run,
-      Map<String, TableBackup> targets,
-      Map<String, String> kept) {
-    StringBuilder text =
-        new StringBuilder(
-            Text.format(
-                "restored %,d items of %s from %s",
-                run.items(),
-                targets.isEmpty()
-                    ? "no tables"
-                    : String.join(", ", targets.values().stream().map(TableBackup::name).toList()),
-                at.describe(backup)));
-    kept.forEach((name, as) -> text.append("\nthe previous table " + name + " is now " + as));
-    backup.missing().forEach(each -> text.append("\nthe backup is incomplete: " + each));
-    Map<String, Object> fields =
-        JsonFields.of(
-            "backup", backup.id(), "tables", List.copyOf(targets.keySet()), "items", run.items());
-    fields.put("time", Instant.ofEpochMilli(backup.manifest().cut()).toString());
-    fields.put("restorePoint", backup.isPoint());
-    if (backup.isPoint()) {
-      fields.put("started", Instant.ofEpochMilli(backup.startedMillis()).toString());
-    }
-    fields.put("complete", backup.missing().isEmpty());
-    fields.put("missing", backup.missing());
-    fields.put("skipped", backup.skipped());
-    fields.put("kept", kept);
-    fields.put("notes", run.notes());
-    output.sayDone(text.toString(), fields);
   }
 }

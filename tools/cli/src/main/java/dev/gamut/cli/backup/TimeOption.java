@@ -3,6 +3,7 @@ package dev.gamut.cli.backup;
 import dev.gamut.backup.repository.BackupSelector;
 import dev.gamut.backup.repository.RecoveryTime;
 import dev.gamut.base.Text;
+import dev.gamut.model.TimeToLive;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
@@ -24,6 +25,20 @@ public final class TimeOption {
 
   public boolean isGiven() {
     return text != null;
+  }
+
+  boolean isRelative() {
+    return text != null && RecoveryTime.isRelative(text);
+  }
+
+  /// Returns a past time, in the zone of this option, with its age.
+  String withAge(long millis) {
+    ZoneId zone = Objects.requireNonNullElse(time(), now).getZone();
+    return RecoveryTime.text(millis, zone) + ", " + TimeToLive.text(ageMillis(millis)) + " ago";
+  }
+
+  long ageMillis(long millis) {
+    return Math.max(0, now.toInstant().toEpochMilli() - millis);
   }
 
   /// Returns null if no time is specified.

@@ -296,7 +296,7 @@ final class RestoreTest {
                     }));
     assertTrue(first.toString().contains("later"), first.toString());
 
-    on.run("restore", backups, "orders", "--replace");
+    on.run("restore", backups, "orders", "--replace", "--again");
     assertEquals(Map.of("k", "saved", "later", "1"), on.items("orders-before-restore-2"));
   }
 

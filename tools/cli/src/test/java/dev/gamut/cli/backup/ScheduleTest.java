@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,6 +145,12 @@ final class ScheduleTest {
           "no time");
       fixture.run(
           "restore", location, "a", "b", "c", "--at", before, "--replace", "--key-file", key);
+      long seconds = Duration.between(Instant.parse(before), Instant.now()).toSeconds();
+      for (String time : List.of(before, seconds + "s ago")) {
+        Run repeat =
+            fixture.attempt("restore", location, "a", "--at", time, "--replace", "--key-file", key);
+        assertTrue(repeat.err().contains("table a was already replaced"), repeat.err());
+      }
       for (String table : List.of("a", "b", "c")) {
         assertTrue(expected.equals(fixture.items(table)), table);
         assertEquals(Map.of(), fixture.items(table + "-before-restore"));

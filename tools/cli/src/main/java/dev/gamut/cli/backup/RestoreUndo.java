@@ -1,0 +1,144 @@
+package dev.gamut.cli.backup;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.restore.RestoreCalls;
+import dev.gamut.backup.restore.RestoredFences;
+import dev.gamut.base.JsonFields;
+import dev.gamut.cli.CommandException;
+import dev.gamut.cli.ExitCode;
+import dev.gamut.cli.NodeReleases;
+import dev.gamut.cli.OutputOptions;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableSwap;
+import dev.gamut.wire.RestoreStep;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// `gamut restore --undo`: gives the tables of a replacement their previous names.
+final class RestoreUndo {
+  private final RestoreCalls calls;
+  private final OutputOptions output;
+  private final Catalog catalog;
+
+  /// Those of the tables that the operator has specified.
+  private final List<TableSwap> named;
+
+  /// @param again whether to continue with the replacement before one that is already undone
+  RestoreUndo(RestoreCalls calls, List<String> names, boolean again, OutputOptions output)
+      throws InterruptedException {
+    NodeReleases.requireOperation(
+        calls.client().members(), RestoreStep.SWAP_NUMBER, "cannot undo a restore");
+    Catalog current = calls.catalog();
+    this.calls = calls;
+    this.output = output;
+    this.catalog = current;
+    this.named = names.stream().map(name -> lastSwap(current, name, again)).toList();
+    if (named.stream().map(TableSwap::number).distinct().count() > 1) {
+      throw CommandException.refused(
+          "the tables " + String.join(", ", names) + " were last replaced by different restores",
+          "Undo one restore at a time, starting with the latest.");
+    }
+  }
+
+  private static TableSwap lastSwap(Catalog catalog, String name, boolean again) {
+    Table table = catalog.table(name);
+    Stream<TableSwap> swaps =
+        table == null
+            ? TableSwap.all(catalog)
+            : again ? Stream.ofNullable(TableSwap.thatPublished(table)) : TableSwap.of(table);
+    return swaps
+        .filter(swap -> swap.name().equals(name))
+        .max(Comparator.comparingLong(TableSwap::number))
+        .orElseThrow(
+            () ->
+                CommandException.refused(
+                    table == null
+                        ? "table " + name + " does not exist"
+                        : "table " + name + " has no replacement to undo",
+                    "Specify a table that `gamut restore --replace` has replaced. If a node ran"
+                        + " release 0.5.0 at the time, use `gamut table rename`."));
+  }
+
+  ExitCode run(boolean isDryRun, boolean skipsFences) throws InterruptedException {
+    List<TableSwap> all = TableSwap.numbered(catalog, named.getFirst().number());
+    List<String> names = all.stream().map(TableSwap::name).toList();
+    String time = Instant.ofEpochMilli(named.getFirst().millis()).toString();
+    String what = "the replacement of " + String.join(", ", names) + " at " + time;
+    List<TableSwap> pending = pending(all);
+    Map<String, Object> fields =
+        JsonFields.of(
+            "tables",
+            names,
+            "replaced",
+            time,
+            "alreadyUndone",
+            pending.isEmpty(),
+            "dryRun",
+            isDryRun,
+            "kept",
+            Map.of());
+    if (pending.isEmpty() || isDryRun) {
+      String state = pending.isEmpty() ? " is already undone" : " would be undone";
+      output.say(what + state + "; nothing was changed", fields);
+      return ExitCode.DONE;
+    }
+    if (!skipsFences) {
+      for (TableSwap swap : pending) {
+        transferFences(swap);
+      }
+    }
+    calls.take(new RestoreStep.Undo(named.getFirst().number(), names));
+    Map<String, String> kept = keptNames(pending);
+    StringBuilder text = new StringBuilder("undid " + what);
+    kept.forEach(
+        (name, as) ->
+            text.append("\nthe restored table " + name + ", with its later writes, is now " + as));
+    fields.put("kept", kept);
+    output.sayDone(text.toString(), fields);
+    return ExitCode.DONE;
+  }
+
+  /// Returns the swaps that are still in effect, or fails if one of them cannot be undone.
+  private List<TableSwap> pending(List<TableSwap> all) {
+    List<TableSwap> pending = all.stream().filter(swap -> !swap.isUndone(catalog)).toList();
+    for (TableSwap swap : pending) {
+      String fault = swap.undoFault(catalog);
+      if (fault != null) {
+        throw CommandException.refused(fault, "No table was changed.");
+      }
+    }
+    return pending;
+  }
+
+  private void transferFences(TableSwap swap) throws InterruptedException {
+    Table previous = catalog.table(swap.kept());
+    if (previous == null || catalog.table(swap.name()) == null) {
+      return;
+    }
+    try {
+      RestoredFences.transfer(calls, swap.name(), previous);
+    } catch (BackupException failure) {
+      throw failure.adding(
+          "To undo the restore without the fencing tokens of "
+              + swap.name()
+              + ", add --skip-fences.");
+    }
+  }
+
+  /// Returns the new names of the restored tables, by their previous names.
+  private Map<String, String> keptNames(List<TableSwap> undone) throws InterruptedException {
+    Map<String, String> kept = new TreeMap<>();
+    for (Table table : calls.catalog().userTables()) {
+      TableSwap swap = TableSwap.thatPublished(table);
+      if (swap != null && undone.contains(swap)) {
+        kept.put(swap.name(), table.name());
+      }
+    }
+    return kept;
+  }
+}
