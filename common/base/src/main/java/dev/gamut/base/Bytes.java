@@ -174,15 +174,31 @@ public final class Bytes implements Comparable<Bytes> {
     return HexFormat.of().formatHex(array, offset, offset + length);
   }
 
-  /// Returns a form for display only: text if it is printable ASCII, otherwise hexadecimal. Long
+  /// Returns a form for display only: text if it is printable UTF-8, otherwise hexadecimal. Long
   /// slices are truncated.
   @Override
   public String toString() {
-    for (int i = offset; i < offset + length; i++) {
-      if (array[i] < 0x20 || array[i] > 0x7e) {
-        return "0x" + (length > 32 ? slice(0, 32).toHex() + "…(" + length + ")" : toHex());
-      }
+    String text = toUtf8();
+    if (!text.codePoints().allMatch(Bytes::isPrintable)) {
+      return "0x" + (length > 32 ? slice(0, 32).toHex() + "…(" + length + ")" : toHex());
     }
-    return length > 64 ? slice(0, 64).toUtf8() + "…(" + length + ")" : toUtf8();
+    if (length <= 64) {
+      return text;
+    }
+    int end = 64;
+    while ((array[offset + end] & 0xc0) == 0x80) { // A continuation byte.
+      end--;
+    }
+    return slice(0, end).toUtf8() + "…(" + length + ")";
+  }
+
+  private static boolean isPrintable(int codePoint) {
+    return switch (Character.getType(codePoint)) {
+      case Character.CONTROL, Character.FORMAT, Character.PRIVATE_USE, Character.UNASSIGNED ->
+          false;
+      case Character.SPACE_SEPARATOR, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR ->
+          codePoint == ' ';
+      default -> codePoint != 0xfffd; // The decoder's replacement for invalid bytes.
+    };
   }
 }
