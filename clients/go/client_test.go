@@ -1,12 +1,18 @@
 package gamutdb
 
 import (
+	"bytes"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
+	"log"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 )
 
 // closedTable returns a table of a closed client, which sends nothing.
@@ -54,5 +60,64 @@ func TestAStringThatIsNotUTF8IsRejectedInsteadOfAltered(t *testing.T) {
 	for _, value := range []any{valid, json.RawMessage(`"\ufffd"`), []any{"\ufffd", []byte{0xff}, nil}} {
 		_, err := table.Put(t.Context(), K("k"), value)
 		expectRejection(t, err, "the client is closed")
+	}
+}
+
+func TestAValueWithoutExportedFieldsIsRejectedInsteadOfEmptied(t *testing.T) {
+	table := closedTable(t)
+	for _, value := range []any{struct{ count int }{1}, map[string]any{"cause": errors.New("failed")}} {
+		_, err := table.Put(t.Context(), K("k"), value)
+		expectRejection(t, err, "without exported fields")
+	}
+	_, err := table.Put(t.Context(), K("k"), []any{struct{}{}, time.Now(), nil, (*Key)(nil)})
+	expectRejection(t, err, "the client is closed")
+}
+
+func TestTimestampsSortChronologically(t *testing.T) {
+	start, previous := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), ""
+	for i, elapsed := range []time.Duration{0, 500_000_000, 500_000_001, time.Second} {
+		written, read := Timestamp{start.Add(elapsed).In(time.FixedZone("", -3600*(i/3)))}, Timestamp{}
+		text, _ := marshal(written)
+		if json.Unmarshal(text, &read) != nil || !read.Equal(written.Time) || string(text) <= previous {
+			t.Errorf("%v is stored as %s, after %s", written, text, previous)
+		}
+		previous = string(text)
+	}
+}
+
+func TestAClientWithOnlyATokenDoesNotOfferHTTP2(t *testing.T) {
+	server := httptest.NewUnstartedServer(http.NotFoundHandler())
+	server.TLS = &tls.Config{GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+		if slices.Contains(hello.SupportedProtos, "h2") {
+			t.Error("a timeout would not discard an HTTP/2 connection")
+		}
+		return nil, nil
+	}}
+	server.StartTLS()
+	defer server.Close()
+	db, _ := Connect(Config{Addresses: []string{server.URL}, Token: "t"})
+	_, err := db.Table("t").Get(t.Context(), K("k"))
+	expectRejection(t, err, "check ca.crt")
+}
+
+func TestAFeedWithAPositionLogsAnOutage(t *testing.T) {
+	var requests atomic.Int32
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		if requests.Add(1) == 1 {
+			w.Header().Set("Retry-After", "600")
+			w.WriteHeader(http.StatusTooManyRequests)
+		}
+		_, _ = w.Write([]byte(`{"changes":[{"key":"k"}],"position":"q"}`))
+	}))
+	defer server.Close()
+	var logged bytes.Buffer
+	defer log.SetOutput(log.Writer())
+	log.SetOutput(&logged)
+	db, err := Connect(Config{Addresses: []string{server.URL}})
+	for _, err = range db.Table("t").Changes(t.Context(), "p") {
+		break
+	}
+	if err != nil || !strings.Contains(logged.String(), "cannot read the change feed") {
+		t.Errorf("the feed returned %v and logged %q", err, logged.String())
 	}
 }

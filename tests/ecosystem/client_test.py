@@ -5,7 +5,9 @@ import json
 import multiprocessing
 import threading
 import time
+import traceback
 import unittest
+from email.utils import formatdate
 from functools import wraps
 from urllib.parse import parse_qs, urlsplit
 
@@ -254,6 +256,59 @@ class SharedTest(unittest.TestCase):
         response = self.driver(timeout_ms=500).call("put", **ITEM, value=1)
         self.assertEqual((response["outcome"], response["code"]), ("rejected", "unavailable"))
         self.assertIn("client ID, which only a majority of the catalog's", response["message"])
+        self.assertRegex(response["message"], "not sent: (the partition has no leader|no response)")
+
+    @each_client()
+    def test_a_feed_without_a_position_reports_an_unreachable_cluster(self):
+        self.cluster.tls()
+        d = self.driver(self.cluster.stopped_node(), timeout_ms=100)
+        response = d.submit("changes", table="t", start="start", count=1).result(30)
+        self.assertEqual(response["code"], "unavailable")
+
+    @each_client()
+    def test_retry_after_can_be_a_date_and_can_come_from_a_proxy(self):
+        d = self.driver()
+        d.ok("get", **ITEM)
+        for status in (429, 503):
+            start = time.time()
+            self.respond(
+                "/items/", (status, b"", ("Retry-After", formatdate(start + 2, usegmt=True)))
+            )
+            d.ok("get", **ITEM)
+            self.assertGreater(time.time() - start, 0.5)
+
+    @each_client()
+    def test_one_timeout_discards_all_connections_that_have_gone_silent(self):
+        d, gate = self.driver(timeout_ms=10_000), self.hold("/items/")
+        reads = [d.submit("get", **ITEM) for _ in range(8)]
+        wait_for("the connections", lambda: len(self.cluster.calls) >= 8, 30)
+        gate.set()
+        self.assertEqual({each.result(30)["outcome"] for each in reads}, {"ok"})
+        silent, never = {call.connection for call in self.cluster.calls}, self.cluster.gate()
+
+        def mute(call):
+            if call.connection in silent:
+                never.wait()
+
+        self.cluster.script = mute
+        d.ok("get", **ITEM)
+
+    @each_client()
+    def test_a_new_connection_does_not_resume_a_session_from_before_a_rotation(self):
+        self.cluster.script = lambda _: (200, {}, ("Connection", "close"))
+        d, directory = self.driver(), self.cluster.credentials
+        d.ok("get", **ITEM)
+        self.cluster.tls("other")
+        (directory / "other.crt").replace(directory / "ca.crt")
+        d.rejected("untrusted_certificate", "get", **ITEM)
+
+    @each_client()
+    def test_a_ca_file_that_becomes_empty_does_not_replace_the_trusted_ca(self):
+        self.cluster.script = lambda _: (200, {}, ("Connection", "close"))
+        d = self.driver()
+        d.ok("get", **ITEM)
+        (self.cluster.credentials / "ca.crt").write_text("")
+        d.ok("get", **ITEM)
 
     @each_client()
     def test_a_client_id_that_nodes_consider_expired_is_replaced(self):
@@ -316,6 +371,49 @@ class PythonTest(unittest.TestCase):
         for each in iterators:
             self.assertRaises(ValueError, next, each)
         self.assertRaises(gamutdb.RejectedError, next, table.query("by-n", equal=0))
+
+    def test_an_empty_ca_file_is_rejected(self):
+        (self.cluster.credentials / "ca.crt").write_text("")
+        self.assertRaisesRegex(ValueError, "no PEM certificate", self.connect, gamutdb.connect)
+
+    def test_local_variables_in_a_traceback_do_not_contain_the_token(self):
+        self.cluster.script = lambda _: error(403, "forbidden", "no privilege")
+        for call in (
+            lambda: self.connect(gamutdb.connect, token="s3cret").table("t").put("k", 1),
+            lambda: self.connect(gamutdb.connect, token="s3cret", timeout=0),
+        ):
+            try:
+                self.fail(call())
+            except (gamutdb.GamutError, ValueError) as failure:
+                report = traceback.TracebackException.from_exception(failure, capture_locals=True)
+            frames = [each.locals for each in report.stack if each.filename != __file__]
+            self.assertNotIn("s3cret", str(frames))
+
+    def test_a_generator_is_rejected_unless_it_is_only_the_result_of_a_transaction(self):
+        def generator(tx):
+            yield tx.put("t", "k", 1)
+
+        async def async_generator(tx):
+            yield tx.put("t", "k", 1)
+
+        for body in (generator, async_generator, lambda tx: (tx.put("t", k, 1) for k in "ab")):
+            self.assertRaises(TypeError, self.db.transaction, body)
+        self.assertEqual(list(self.db.transaction(lambda _: (k for k in "ab"))), ["a", "b"])
+
+    def test_one_key_is_not_a_batch_of_its_characters(self):
+        self.assertRaises(TypeError, self.db.table("t").get_many, "abc")
+
+    def test_a_feed_with_a_position_logs_an_outage_and_returns_keys_as_bytes(self):
+        change = {"key": "a", "sortBase64": "gA==", "after": {"document": 1}, "version": "v"}
+        change |= {"time": "2026-01-01T00:00:00Z", "position": "q"}
+        responses = [
+            (429, b"", ("Retry-After", 600)),
+            (200, {"changes": [change], "position": "q"}),
+        ]
+        self.cluster.script = lambda _: responses.pop(0)
+        with self.assertLogs("gamutdb", "WARNING"):
+            event = next(self.db.table("t").changes("p"))
+        self.assertEqual([event.key_bytes, event.after.key_bytes], [(b"a", b"\x80")] * 2)
 
     def test_a_bound_of_none_is_rejected(self):
         self.assertRaises(ValueError, gamutdb.Change().add, "count", -1, at_least=None)

@@ -74,6 +74,9 @@ class HttpProxy:
         self.target_address, self.seed = target_address, seed
         self.features, self.rate = features, rate
         self.used = Counter()
+        self.retries = 0
+        """The number of writes that a client has sent again despite a prompt response."""
+        self._answered = set()
         self._tls = tls
         self._numbers = itertools.count()
         self._cache = {}
@@ -122,6 +125,8 @@ class _Handler(BaseHTTPRequestHandler):
         number = next(self.proxy._numbers)
         self.random = random.Random(f"{self.proxy.seed}/{number}")
         self.chosen = {f for f in self.proxy.features if self.random.random() < self.proxy.rate}
+        start, operation = time.monotonic(), self.headers["Gamut-Operation-Id"]
+        self.proxy.retries += operation in self.proxy._answered
         if number % 2:  # Retries must be able to succeed.
             self.chosen -= set(FAULTS)
         status, fields, body = self.obtain(self.read_body())
@@ -132,6 +137,8 @@ class _Handler(BaseHTTPRequestHandler):
         is_detectable = "connection" not in fields or (is_json and body.startswith(b"{"))
         if data and is_detectable and self.uses("truncated"):
             data, self.close_connection = data[: self.random.randrange(len(data) // 2 + 1)], True
+        if operation and status == 200 and time.monotonic() - start < 0.5:
+            self.proxy._answered.add(operation)
         self.write(self.interim() + self.header(status, fields) + data)
         if not self.close_connection and self.uses("idle-408"):
             self.write(b"HTTP/1.1 408 Timeout\r\nConnection: close\r\nContent-Length: 0\r\n\r\n")

@@ -47,11 +47,13 @@ class _Handler(BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         port = self.server.server_port
         call = Call(self.connection, port, self.command, self.path, self.headers, body)
-        status, result = self.server.cluster.respond(call)
+        status, result, *fields = self.server.cluster.respond(call)
         data = result if isinstance(result, bytes) else json.dumps(result).encode()
         self.send_response(status)
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", len(data))
+        for field in fields:
+            self.send_header(*field)
         self.end_headers()
         self.wfile.write(data)
 
@@ -74,7 +76,7 @@ class ScriptedCluster(ExitStack):
         super().__enter__()
         self.calls = []
         self.script = lambda call: None
-        """Returns a status and a body, or None for the default. It may block."""
+        """Returns a status, a body and any header fields, or None for the default. It may block."""
         self._client_ids = itertools.count(1)
         self.credentials = Path(self.enter_context(TemporaryDirectory("-gamut")))
         (self.credentials / "token").write_text("first")
@@ -86,8 +88,8 @@ class ScriptedCluster(ExitStack):
         self.callback(event.set)
         return event
 
-    def node(self, certificate="ca"):
-        """Starts a node and returns its address. Clients trust only the default certificate."""
+    def tls(self, certificate="ca"):
+        """Returns a server context. Clients trust only the default certificate."""
         files = [self.credentials / f"{certificate}.{kind}" for kind in ("crt", "pem")]
         if not files[0].exists():
             request = (
@@ -99,6 +101,11 @@ class ScriptedCluster(ExitStack):
             subprocess.run(command, check=True, capture_output=True)
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(*files)
+        return tls
+
+    def node(self, certificate="ca"):
+        """Starts a node and returns its address."""
+        tls = self.tls(certificate)
         server = self.enter_context(_Server(("127.0.0.1", 0), _Handler))
         server.socket = tls.wrap_socket(server.socket, True, do_handshake_on_connect=False)
         server.cluster = self

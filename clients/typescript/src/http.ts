@@ -5,7 +5,7 @@ import http from "node:http";
 import https from "node:https";
 import { join } from "node:path";
 import type { TLSSocket } from "node:tls";
-import { decode, type Response } from "./response.js";
+import { decode, replaceHeaderTabs, type Response } from "./response.js";
 
 export interface ConnectOptions {
   /** A directory from `gamut user create --save`, with `ca.crt` and `token`. Enables TLS. */
@@ -168,6 +168,7 @@ export class Pool {
         const isUntrusted = Boolean((request.socket as TLSSocket | null)?.authorizationError);
         resolve({ cause, wasSent, isUntrusted });
       };
+      request.once("socket", replaceHeaderTabs);
       if (!wasSent) {
         request.once("socket", (socket) => {
           wasSent = !socket.connecting;

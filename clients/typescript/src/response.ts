@@ -1,5 +1,6 @@
 // HTTP responses in any form that a proxy may give them.
 import type { IncomingMessage } from "node:http";
+import type { Socket } from "node:net";
 import { gunzipSync, inflateSync } from "node:zlib";
 
 export interface Response {
@@ -8,6 +9,24 @@ export interface Response {
   /** The content type in lowercase, without parameters. */
   mediaType: string;
   body: Buffer;
+}
+
+const FINAL_HEADER = /(?:^|\n)HTTP\/1\.\d [2-9].*?\r?\n\r?\n/s;
+
+/**
+ * Replaces tabs with spaces in the header of the next response, before Node.js parses it. Its parser
+ * misreads the fields that frame a body if a tab follows their value, and returns chunk sizes as data.
+ */
+export function replaceHeaderTabs(socket: Socket): void {
+  let received = "";
+  socket.prependListener("data", function replace(data: Buffer) {
+    const start = received.length;
+    received += data.toString("latin1");
+    const header = FINAL_HEADER.exec(received);
+    if (header) socket.removeListener("data", replace);
+    const part = header ? data.subarray(0, header.index + header[0].length - start) : data;
+    for (let i = part.indexOf(9); i >= 0; i = part.indexOf(9, i)) part[i] = 32;
+  });
 }
 
 /** Reverses the transformations of proxies. Throws if the body is damaged. */

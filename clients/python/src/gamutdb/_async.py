@@ -11,7 +11,7 @@ from typing import Any, Self, TypeVar, Unpack
 from ._config import Config, ConnectOptions
 from ._errors import GamutError
 from ._http import AsyncPool, Attempt, NoResponse
-from ._iterators import AsyncioIterator, raise_pending_cancellation
+from ._iterators import AsyncioIterator
 from ._locks import Lease
 from ._responses import Response
 from ._retry import Cluster, Operation, Session
@@ -160,7 +160,7 @@ class AsyncClient:
     async def _run_concurrently(self, operation: Operation[T]) -> T:
         result: Response | NoResponse | None = None
         with closing(operation):
-            await raise_pending_cancellation()
+            await asyncio.sleep(0)  # A task that is already cancelled must send nothing.
             while True:
                 try:
                     step = operation.send(result)

@@ -70,19 +70,13 @@ class BlockingIterator(Generator[T, None, None]):
         self._cursor.end(error or kind)
 
 
-async def raise_pending_cancellation() -> None:
-    """Lets a cancellation take effect, which asyncio does only when the task suspends."""
-    if (task := asyncio.current_task()) and task.cancelling():
-        await asyncio.sleep(0)
-
-
 class AsyncioIterator(AsyncGenerator[T, None]):
     def __init__(self, cursor: Cursor[T], run: Callable[[Operation[None]], Awaitable[None]]):
         self._cursor = cursor
         self._run = run
 
     async def asend(self, value: None) -> T:
-        await raise_pending_cancellation()
+        await asyncio.sleep(0)  # A cancellation takes effect only when the task suspends.
         while self._cursor.needs_page():
             with self._cursor.fetch() as operation:
                 await self._run(operation)

@@ -131,7 +131,7 @@ class Lease:
     def _release_again(self) -> Operation[None]:
         """Repeats a release that may have overtaken the cancelled request for the lock."""
         yield min(self._lease, self._cluster.config.attempt_timeout)
-        if self._claim and not self._cluster.is_closed:
+        if self._claim:
             yield from self._delete_claim()
 
     def _delete_claim(self, deadline: float = inf) -> Operation[None]:

@@ -51,6 +51,10 @@ class Reader:
         if not data:
             return self._end_of_stream()
         try:
+            # llhttp misreads the fields that frame a body if a tab follows their value.
+            while not self._response.status and b"\t" in data:
+                line, newline, data = data.partition(b"\n")
+                self._parser.feed_data(line.replace(b"\t", b" ") + newline)
             self._parser.feed_data(data)
         except HttpParserCallbackError as error:
             # A signal handler raised an exception during a callback.

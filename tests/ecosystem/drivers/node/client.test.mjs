@@ -1,14 +1,18 @@
 // Tests of what only the TypeScript client has. See ../../client_test.py for the shared behavior.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { createServer } from "node:net";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { tmpdir } from "node:os";
 import { test } from "node:test";
-import { Change, connect, ExactNumber } from "gamutdb";
+import { inspect } from "node:util";
+import { Change, connect, ExactNumber, Item, SiblingsError } from "gamutdb";
 
 // A closed client sends nothing, and rejects valid calls with a RejectedError.
 const server = createServer().listen(0, "127.0.0.1").unref();
 await once(server, "listening");
-const db = connect(`127.0.0.1:${server.address().port}`);
+const address = `127.0.0.1:${server.address().port}`;
+const db = connect(address);
 await db.close();
 const table = db.table("t");
 
@@ -47,4 +51,49 @@ test("an unknown option is rejected", async () => {
   await assert.rejects(table.scan({ limit: 10 }).next(), TypeError);
   await assert.rejects(table.changes("start", { partitions: 1 }).next(), TypeError);
   assert.throws(() => new Change().add("count", -1, { atleast: 0 }), TypeError);
+});
+
+test("a value whose content JSON would omit is rejected", async () => {
+  const error = Object.assign(new Error("failed"), { code: 1 });
+  const opaque = [error, /a/, new Headers(), new URLSearchParams("a=1"), new WeakMap()];
+  for (const value of [...opaque, new Date(NaN)]) {
+    await assert.rejects(table.put("k", { value }), /JSON cannot represent/);
+  }
+  await assert.rejects(table.putMany([["k", () => 1]]), /JSON cannot represent/);
+  const tagged = { [Symbol.toStringTag]: "Order", id: 1 };
+  await assert.rejects(table.put("k", [{}, Object.create(null), new Date(), tagged]), /closed/);
+});
+
+test("a string is not a batch or an entry of its characters", async () => {
+  await assert.rejects(table.getMany("abc"), TypeError);
+  await assert.rejects(table.putMany(["ab", "cd"]), TypeError);
+});
+
+test("a copy of an item has its value, unless it has several", () => {
+  const sibling = { value: 1, version: "v" };
+  const [one, two] = [new Item("k", [sibling]), new Item("k", [sibling, sibling])];
+  assert.deepEqual([{ ...one }.value, JSON.parse(JSON.stringify(one)).value], [1, 1]);
+  assert.equal(JSON.parse(JSON.stringify(two)).siblings.length, 2);
+  assert.throws(() => two.value, SiblingsError);
+});
+
+test("logging a client does not reveal its token", () => {
+  assert.doesNotMatch(inspect(connect(address, { token: "s3cret" }), { depth: null }), /s3cret/);
+});
+
+test("an empty CA file is rejected", (t) => {
+  const credentials = mkdtempSync(`${tmpdir()}/gamut`);
+  t.after(() => rmSync(credentials, { recursive: true }));
+  writeFileSync(`${credentials}/ca.crt`, "\n");
+  assert.throws(() => connect(address, { credentials, token: "t" }), /no PEM certificate/);
+});
+
+test("a feed with a position warns about an outage", async () => {
+  server.on("request", (_, response) => response.writeHead(429, { "retry-after": 600 }).end());
+  const [client, stop] = [connect(address), new AbortController()];
+  process.once("warning", (warning) => stop.abort(warning));
+  setTimeout(() => stop.abort(), 10_000).unref();
+  const feed = client.table("t").changes("p", { signal: stop.signal });
+  await assert.rejects(feed.next(), /cannot read the change feed of t/);
+  await client.close();
 });
