@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// | `origins` | the same | the first origin that was not granted by then |
 /// | `before` | the same | what the other table was like: [TableSpec#write] in base 64 |
 /// | `reordered` | the same | 1 if the order of keys is another one since |
+/// | `reverts` | the copy | the id of the table whose migration it reverts |
 /// | `identity` | the copy | see [TableIdentity] |
 /// | `cutover` | the table that is copied | see [Cutover] |
 /// | `replacedBy` | the table that was replaced, while its changes are kept | the id of the copy |
@@ -49,6 +50,7 @@ public final class TableCopy {
   private static final String SWITCHED = "switched";
   private static final String REORDERED = "reordered";
   private static final String REPLACED_BY = "replacedBy";
+  private static final String REVERTS = "reverts";
   private static final String UNTIL = "until";
 
   /// For so long at least the changes of a table are kept that is copied: the copy takes them page
@@ -60,7 +62,11 @@ public final class TableCopy {
   public static final List<String> OPTIONS_SINCE_IDENTITY =
       Stream.concat(
               Stream.of(
-                  TableIdentity.OPTION, Cutover.OPTION, NameGeneration.OPTION, FormerNames.OPTION),
+                  TableIdentity.OPTION,
+                  Cutover.OPTION,
+                  NameGeneration.OPTION,
+                  FormerNames.OPTION,
+                  REVERTS),
               TableRestore.OPTIONS.stream())
           .toList();
 
@@ -186,6 +192,16 @@ public final class TableCopy {
             .withTtl(Duration.ofMillis(table.ttlMillis()))
             .with(settings)
             .with(settings.defaultLevel());
+  }
+
+  /// Returns a target table that is marked as reverting the last migration of a table.
+  public static TableSpec reverting(TableSpec wanted, TableId table) {
+    return with(wanted, REVERTS, table.value());
+  }
+
+  /// Returns whether a target table reverts the last migration of a table.
+  public static boolean reverts(TableSpec target, @Nullable TableId table) {
+    return table != null && table.equals(table(target, REVERTS));
   }
 
   /// Whether a table has the place of a leaderless or multi-leader one.
@@ -354,6 +370,7 @@ public final class TableCopy {
             REPLACES,
             SWITCHED,
             REORDERED,
+            REVERTS,
             REPLACED_BY,
             TableIdentity.OPTION,
             Cutover.OPTION,

@@ -63,6 +63,9 @@ final class TableCopies {
     TableId id = new TableId(catalog.counters().table());
     String name = name("copy_", catalog, id);
     TableSpec spec = TableCopy.copyOf(table.id(), TableCopy.forNew(wanted), name);
+    if (TableCopy.reverts(wanted, table.id())) {
+      spec = TableCopy.reverting(spec, table.id());
+    }
     TableIdentity identity = TableIdentity.of(table).inheritedBy(table.spec(), spec);
     Catalog made =
         TableMaker.add(catalog, version, cutover == null ? spec : identity.recordIn(spec));

@@ -3,6 +3,7 @@ package dev.gamut.cli.table;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
+import dev.gamut.cli.NodeReleases;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.backup.ScheduleCommand;
 import dev.gamut.cli.data.CatalogWait;
@@ -21,6 +22,7 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.server.diagnosis.TableText;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.RestoreStep;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -299,6 +301,11 @@ final class AlterCommand extends DataCommand.OfTable {
           "table " + tableName + " still has its original strategy and partitions",
           "There is no migration to revert.");
     }
+    if (TableCopy.reverts(table.spec(), TableCopy.replaced(table.spec()))) {
+      throw CommandException.refused(
+          "the last migration of table " + tableName + " was already reverted",
+          "To migrate it again, specify the options, such as --strategy.");
+    }
     return replace(client, client.catalog(connection.timeoutNanos()), table, before);
   }
 
@@ -331,7 +338,9 @@ final class AlterCommand extends DataCommand.OfTable {
     if (conflict != null) {
       throw CommandException.refused(conflict, "");
     }
-    run.begin(plan.wanted());
+    // Nodes of release 0.5.0, which lack this operation, do not know the mark either.
+    boolean isMarked = back && NodeReleases.allKnow(run.members(), RestoreStep.SWAP_NUMBER);
+    run.begin(isMarked ? TableCopy.reverting(plan.wanted(), table.id()) : plan.wanted());
     adjust(run, table);
     return run.finish(table, waitSeconds, fields);
   }

@@ -55,6 +55,7 @@ final class ConvertedTablesTest {
     assertEquals("pears\n", run("get", "carts", "ann").out());
     assertHas("apples", run("scan", "carts-siblings").out());
     run("table", "alter", "carts", "--back");
+    assertHas("already reverted", refusal("table", "alter", "carts", "--back"));
     assertHas("leaderless", run("table", "show", "carts").out());
     assertEquals("pears\n", run("get", "carts", "ann").out());
   }
