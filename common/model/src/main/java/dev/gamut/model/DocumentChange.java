@@ -275,6 +275,8 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
       case Integer unused -> Bytes.utf8(value.toString());
       case Long unused -> Bytes.utf8(value.toString());
       case java.math.BigInteger unused -> Bytes.utf8(value.toString());
+      case Float number when Float.isFinite(number) ->
+          Bytes.utf8(new BigDecimal(number.toString()).toString());
       case Double number when Double.isFinite(number) ->
           Bytes.utf8(BigDecimal.valueOf(number).toString());
       default ->
