@@ -191,7 +191,8 @@ public final class Documents<T> {
   }
 
   /// Deletes the values that an earlier read returned. Values written since that read remain, and
-  /// no exception reports them.
+  /// no exception reports them. On a last-writer-wins table, the client reads the key again to find
+  /// them; a write that this read misses is resolved by its timestamp.
   ///
   /// @param read the result of [#read(String)]
   public void delete(Seen<T> read) {

@@ -4,6 +4,8 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Context;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
@@ -128,7 +130,22 @@ final class Replacement {
     TableAttempt.perform(
         table,
         Intent.REPLACE,
-        attempt -> requireKnown(attempt.table().delete(key, attempt.superseding(read))));
+        attempt -> {
+          if (!wouldDeleteLaterWrite(attempt, key, read)) {
+            requireKnown(attempt.table().delete(key, attempt.superseding(read)));
+          }
+        });
+  }
+
+  /// Under last-writer-wins, a delete also wins against values that its context does not cover.
+  private static boolean wouldDeleteLaterWrite(TableAttempt attempt, Key key, ReadResult read) {
+    Context context = read.context();
+    return attempt.spec().quorums().conflict() == ConflictPolicy.LAST_WRITER_WINS
+        && attempt.table().get(key, attempt.quorumRead()).siblings().stream()
+            .anyMatch(
+                found ->
+                    !context.seen().covers(found.dot())
+                        && found.version().time().compareTo(context.time()) >= 0);
   }
 
   boolean isMajorityAway() {

@@ -66,6 +66,20 @@ final class SeenDocumentsTest {
     }
   }
 
+  @Test
+  void aDeleteSparesALaterWriteUnderLastWriterWins(Gamut gamut) {
+    Documents<Cart> carts =
+        gamut.openTable(TableSpec.leaderless("seen-latest").lastWriterWins()).as(Cart.class);
+    for (Cart later : List.of(Cart.of("apple"), Cart.of("pear"))) {
+      Seen<Cart> read = carts.read("alice");
+      carts.put(read, later);
+      carts.delete(read);
+      assertEquals(later, carts.get("alice").orElseThrow());
+    }
+    carts.delete(carts.read("alice"));
+    assertTrue(carts.get("alice").isEmpty());
+  }
+
   /// Somebody else is faster once more, between the merge and its write.
   @Test
   void whatOthersTookOutMeanwhileDoesNotComeBack(Table table) {
