@@ -141,6 +141,14 @@ final class ClusterRestoreTest {
   }
 
   @Test
+  void aDryRunLeavesTheClusterEmpty() {
+    String out = on.run("restore", backups, "--cluster", "--dry-run").out();
+    assertTrue(out.contains("items then, no table now"), out);
+    assertEquals(Map.of(), on.client().catalog().tables());
+    assertEquals(Map.of(), on.client().catalog().flags());
+  }
+
+  @Test
   void aConsumerThatStartsTooEarlyDoesNotBlockTheRestore() {
     assertThrows(
         GamutException.NoSuchTableException.class,
