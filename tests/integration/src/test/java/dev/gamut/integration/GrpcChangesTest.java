@@ -60,6 +60,22 @@ final class GrpcChangesTest extends GrpcTests {
   }
 
   @Test
+  void anIdleStreamReportsItsPositionBeforeTheFirstHeartbeat() throws Exception {
+    var idle = dev.gamut.api.v1.Table.newBuilder().setName("idle").setChangesMillis(60_000);
+    var _ = gamut.createTable(CreateTableRequest.newBuilder().setTable(idle).build());
+    var request = WatchChangesRequest.newBuilder().setTable("idle");
+    try (Context.CancellableContext context = Context.current().withCancellation()) {
+      var impatient = gamut.withDeadlineAfter(9, TimeUnit.SECONDS);
+      var first = context.call(() -> impatient.watchChanges(request.build()).next());
+      gamut.put(put("a", "1").setTable("idle").build());
+
+      request.setFrom(first.getPosition());
+      var resumed = context.call(() -> gamut.watchChanges(request.build()).next());
+      assertEquals(value("1"), resumed.getChanges(0).getAfter().getValue());
+    }
+  }
+
+  @Test
   void onePartitionIsFollowedForItself() throws Exception {
     var kept =
         dev.gamut.api.v1.Table.newBuilder()

@@ -33,6 +33,9 @@ final class ChangeStream {
   /// What the page holds that is being sent.
   private long held;
 
+  /// The first page does not wait for a change: until it has a position, a client cannot resume.
+  private Duration wait = Duration.ZERO;
+
   private boolean isReading;
   private boolean isOver;
 
@@ -72,12 +75,13 @@ final class ChangeStream {
       place.release(held);
       held = 0;
       var _ =
-          Revocation.guardWait(context, pages.next(QUIET)).whenCompleteAsync(this::answered, loop);
+          Revocation.guardWait(context, pages.next(wait)).whenCompleteAsync(this::answered, loop);
     }
   }
 
   private void answered(@Nullable Reply reply, @Nullable Throwable failure) {
     isReading = false;
+    wait = QUIET;
     if (isOver) {
       return;
     }

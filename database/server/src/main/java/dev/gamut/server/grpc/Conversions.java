@@ -194,7 +194,12 @@ final class Conversions {
       case ADD -> add(change, field, step.getAdd());
       case SET -> change.setJson(field, step.getSet());
       case APPEND -> change.appendJson(field, step.getAppend());
-      case REMOVE -> change.remove(field);
+      case REMOVE -> {
+        if (!step.getRemove()) {
+          throw ApiException.invalid("a step's remove is false: set it to true, or omit the step");
+        }
+        yield change.remove(field);
+      }
       case KIND_NOT_SET -> throw ApiException.invalid("a step must specify an operation");
     };
   }

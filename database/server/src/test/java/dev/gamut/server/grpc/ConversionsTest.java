@@ -12,7 +12,9 @@ import dev.gamut.api.v1.Item;
 import dev.gamut.api.v1.Key;
 import dev.gamut.api.v1.ReadResult;
 import dev.gamut.api.v1.ScanRequest;
+import dev.gamut.api.v1.Step;
 import dev.gamut.api.v1.TransactRequest;
+import dev.gamut.api.v1.UpdateRequest;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
@@ -64,6 +66,13 @@ final class ConversionsTest {
     assertEquals("1.2.3", node.getRelease());
     var older = new NodeStatus(member.id(), "serving", 1, 1, List.of(), Map.of());
     assertEquals("", Conversions.node(new Reply.MemberStatus(member, older, "")).getRelease());
+  }
+
+  @Test
+  void aStepWithRemoveSetToFalseIsRejected() {
+    Step step = Step.newBuilder().setField("n").setRemove(false).build();
+    UpdateRequest request = UpdateRequest.newBuilder().addSteps(step).build();
+    assertThrows(ApiException.class, () -> Conversions.change(request));
   }
 
   @Test

@@ -63,6 +63,12 @@ final class LockRoutesTest {
   }
 
   @Test
+  void aNameThatAPathCannotContainIsRejectedWithARemedyForLocks() throws Exception {
+    String reason = send(400, "post", "/v1/locks/a%2F..%2Fb", "").get("reason").stringValue();
+    assertTrue(reason.contains("for a lock, choose another name"), reason);
+  }
+
+  @Test
   void aRequestWhoseAnswerWasLostIsRepeatedWithItsClaim() throws Exception {
     String wanted = "{\"claim\": \"" + CLAIM + "\", \"owner\": \"ann\", \"permits\": 2}";
     JsonNode first = send(200, "post", "/v1/locks/again", wanted);
