@@ -140,6 +140,7 @@ class Database:
         self.tables = {}
         self.tokens = {}
         self.holders = {}
+        self.flags = {}
         self.user = None
         self.is_reachable = True
 

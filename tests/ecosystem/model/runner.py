@@ -18,6 +18,7 @@ DIFFERENCES_MAX = 20
 BUILD = Path(os.environ["GAMUT_DRIVERS"])
 COMMANDS = {
     "http": [sys.executable, "-m", "model.drivers.http_api"],
+    "grpc": [sys.executable, "-m", "model.drivers.grpc_api"],
     "python": [sys.executable, "-m", "model.drivers.python_client", "blocking"],
     "asyncio": [sys.executable, "-m", "model.drivers.python_client", "asyncio"],
     "typescript": ["node", BUILD / "node" / "driver.mjs"],

@@ -1,185 +1,323 @@
-"""The driver for the HTTP API. It uses no code of the client libraries."""
+"""The driver for the HTTP API. It takes its routes from the node's OpenAPI description."""
 
 import http.client
-import json
+import re
+import select
 import ssl
-import sys
-import traceback
-from base64 import b64decode, b64encode, urlsafe_b64encode
-from datetime import datetime
-from pathlib import Path
-from urllib.parse import quote, urlencode
+from base64 import b64encode
+from contextlib import closing
+from itertools import islice
+from urllib.parse import quote, quote_plus, urlencode
+
+from testbed import wait_for
 
 from ..documents import Rejected, dumps, loads
 from ..generator import given
+from . import http_values as to
+from .http_usage import Usage
+from .wire import WireDriver, coin, random
+
+JSON_TYPES = ["application/json", "Application/JSON; charset=utf-8", "text/json", "a/b+json"]
+OTHER_TYPES = [None, "application/octet-stream", "text/plain", "application/x-www-form-urlencoded"]
 
 
-def url_part(part):
-    return None if part is None else urlsafe_b64encode(bytes.fromhex(part)).decode().rstrip("=")
+def server_sent_events(stream):
+    fields = {}
+    for line in stream:
+        if line != b"\n":
+            name, _, value = line.decode().removesuffix("\n").partition(": ")
+            fields.setdefault(name, []).append(value)
+            continue
+        if "data" in fields:
+            body = loads("\n".join(fields["data"]))
+            assert fields["event"] == ["change"] and fields["id"] == [body["position"]], fields
+            yield to.event_of(body)
+        fields = {}
 
 
-def base64(part):
-    return b64encode(bytes.fromhex(part)).decode()
+def entity_tags(versions):
+    return versions and ", ".join(f'"{each}"' for each in versions)
 
 
-def number(text):
-    return text and loads(text)
+class HttpDriver(WireDriver):
+    usage = connection = None
 
-
-def millis(time):
-    return time and datetime.fromisoformat(time).timestamp() * 1000
-
-
-def ttl_text(ttl):
-    return f"{ttl}ms" if isinstance(ttl, int) else ttl
-
-
-def hex_of(body, text, encoded):
-    return (body.get(text, "").encode() + b64decode(body.get(encoded, ""))).hex()
-
-
-def key_of(body):
-    return [hex_of(body, "key", "keyBase64"), hex_of(body, "sort", "sortBase64")]
-
-
-def value_of(body):
-    if "document" in body:
-        return {"json": dumps(body["document"])}
-    return {"bytes": hex_of(body, "text", "base64")}
-
-
-def item_of(key, body):
-    siblings = [
-        {"value": value_of(it), "version": it.get("version"), "expires": millis(it.get("expires"))}
-        for it in body.get("siblings", [body])
-    ]
-    return {"key": key, "siblings": siblings, "context": body.get("context")}
-
-
-class Api:
-    def __init__(self):
-        self.claims = {}
-
-    def connect(self, **call):
-        for name in list(self.claims):
-            self.unlock(name)
-        self.headers = {"Gamut-Timeout-Millis": call["timeout_ms"]}
-        if directory := call.get("credentials"):
-            tls = ssl.create_default_context(cafile=f"{directory}/ca.crt")
-            self.connection = http.client.HTTPSConnection(call["http"], context=tls)
-            token = call.get("token") or Path(directory, "token").read_text().strip()
-            self.headers["Authorization"] = f"Bearer {token}"
+    def open(self, address, authority):
+        if self.connection:
+            self.connection.close()
+        if authority:
+            tls = ssl.create_default_context(cafile=authority)
+            self.connection = http.client.HTTPSConnection(address, context=tls)
         else:
-            self.connection = http.client.HTTPConnection(call["http"])
+            self.connection = http.client.HTTPConnection(address)
+        if not self.usage:
+            self.connection.request("GET", "/openapi.json", headers=self.headers)
+            self.usage = Usage(loads(self.connection.getresponse().read()))
 
-    def send(self, method, path, body=None, headers=None, **query):
-        target = f"/v1/{path}?{urlencode(given(**query), quote_via=quote)}"
+    def unused(self):
+        return sorted(self.usage.unused)
+
+    def request_headers(self):
+        headers = super().request_headers() | {"gamut-timeout-millis": self.timeout_ms}
+        if self.operation_id:
+            client, sequence = self.operation_id
+            headers["gamut-operation-id"] = f"{client}.{sequence}"
+            headers["gamut-lowest-unfinished"] = sequence
+        return headers
+
+    def send(self, operation, body=None, headers=None, **parameters):
+        method, template, locations = self.usage.route(operation)
+        headers, query = self.request_headers() | given(**headers or {}), given(**parameters)
+        self.usage.record(operation, [*headers, *query], body)
+        safe = random.choice(["", "!$&'()*+,;=:@"])
+        names = [name for name in locations if locations[name] == "path"]
+        target = template.format(**{name: quote(query.pop(name), safe) for name in names})
+        if query:
+            target += "?" + urlencode(query, quote_via=random.choice([quote, quote_plus]))
         data = dumps(body).encode() if isinstance(body, dict) else body
-        self.connection.request(method, target, data, self.headers | (headers or {}))
-        self.response = self.connection.getresponse()
-        data = self.response.read()
-        is_json = self.response.getheader("content-type", "").startswith("application/json")
-        body = loads(data) if is_json else data
-        if self.response.status >= 400:
-            raise Rejected(body["code"], message=body["reason"])
+        if data and random.random() < 0.2:
+            data = iter([data[:1], data[1:]])  # Sent with the chunked transfer coding.
+        if self.connection.sock and select.select([self.connection.sock], [], [], 0)[0]:
+            self.connection.close()  # The node has closed an idle connection.
+        try:
+            self.connection.request(method, target, data, headers)
+        except ConnectionRefusedError:
+            self.connection.close()
+            raise Rejected("unavailable") from None
+        return self.receive()
+
+    def receive(self):
+        response = self.response = self.connection.getresponse()
+        content_type = response.getheader("content-type", "").split(";")[0]
+        if content_type == "text/event-stream":
+            return server_sent_events(response)
+        data = response.read()
+        assert not response.getheader("gamut-ignored-parameters")
+        self.advance_session(response.getheader("gamut-session"))
+        body = loads(data) if data and content_type == "application/json" else data
+        if response.status >= 400:
+            error = to.error_of(body)
+            raise Rejected(error.pop("error"), **error)
         return body
 
-    def item(self, method, table, key, *rest, **query):
-        path = f"tables/{table}/items/{url_part(key[0])}"
-        return self.send(method, path, *rest, encoding="base64url", sort=url_part(key[1]), **query)
+    def grant_client(self, lifetime_ms):
+        granted = self.send("grantClient", lifetimeMillis=lifetime_ms)
+        assert granted["lifetimeMillis"] == (lifetime_ms or 600_000)
+        return granted["client"]
 
-    def create_table(self, table, options, exist_ok=False):
-        self.send("POST", "tables", {"name": table, **options})
+    def create(self, table, options):
+        assert self.send("createTable", {"name": table, **options})["name"] == table
+
+    def alter_table(self, table, options):
+        self.send("alterTable", options, table=table)
+
+    def table_definition(self, table):
+        return self.send("describeTable", table=table)
+
+    def list_tables(self, prefix):
+        return [it for it in self.send("listTables")["tables"] if it["name"].startswith(prefix)]
 
     def drop_table(self, table):
-        self.send("DELETE", f"tables/{table}")
+        self.send("dropTable", table=table)
 
     def create_index(self, table, index, fields):
-        self.send("POST", f"tables/{table}/indexes", {"name": index, "fields": fields})
+        body = given(name=index, fields=fields, scope=random.choice([None, "local"]))
+        self.send("createIndex", body, table=table)
+
+    def create_global_index(self, table, index, fields):
+        self.send("createIndex", {"name": index, "fields": fields, "scope": "global"}, table=table)
+
+    def list_indexes(self, table):
+        return self.send("listIndexes", table=table)["indexes"]
 
     def drop_index(self, table, index):
-        self.send("DELETE", f"tables/{table}/indexes/{index}")
+        self.send("dropIndex", table=table, index=index)
 
-    def get(self, table, key, level=None):
+    def get(self, table, key, level=None, headers=None):
         try:
-            body = self.item("GET", table, key, level=level)
+            body = self.send("get", None, headers, table=table, level=level, **to.url_key(key))
         except Rejected as error:
             if error.response["error"] == "not_found":
                 return None
             raise
         if self.response.status == 300:
-            return item_of(key, body)
+            return to.item_of(key, body)
         header = self.response.getheader
         value = {"base64": b64encode(body)} if isinstance(body, bytes) else {"document": body}
         value |= {"version": header("etag", "").strip('"'), "expires": header("gamut-expires")}
-        return item_of(key, value | {"context": header("gamut-context")})
+        return to.item_of(key, value | {"context": header("gamut-context")})
 
-    def put(self, table, key, value, ttl=None):
+    def conditional_get(self, table, key, match=None, none_match=None):
+        headers = {"if-match": entity_tags(match), "if-none-match": entity_tags(none_match)}
+        item = self.get(table, key, headers=headers)
+        return "not modified" if self.response.status == 304 else item
+
+    def write(self, operation, body, key, content_type=None, ttl=None, fenced_by=None, **options):
+        version = options.pop("if_version", None)
+        headers = {
+            "content-type": content_type,
+            "if-none-match": "*" if options.pop("if_absent", False) else None,
+            "if-match": "*" if options.pop("if_present", False) else version and f'"{version}"',
+            "gamut-context": options.pop("context", None),
+        }
+        query = to.url_key(key) | {"ttl": to.duration(ttl), "fenced-by": to.fence(fenced_by)}
+        return self.send(operation, body, headers, **query, **options)
+
+    def put(self, value, **options):
         body = value["json"].encode() if "json" in value else bytes.fromhex(value["bytes"])
-        headers = {"Content-Type": "application/json"} if "json" in value else {}
-        return self.item("PUT", table, key, body, headers, ttl=ttl_text(ttl))["version"]
+        content_type = random.choice(JSON_TYPES if "json" in value else OTHER_TYPES)
+        return self.write("put", body, content_type=content_type, **options)["version"]
 
-    def increment(self, table, key, amount="1", at_least=None, at_most=None):
-        body = given(add=number(amount), atLeast=number(at_least), atMost=number(at_most))
-        result = self.item("PATCH", table, key, body)
-        return dumps(result["number"]) if "number" in result else None
+    def delete(self, **options):
+        return self.write("delete", None, **options)["version"]
 
-    def rows(self, path, **query):
-        rows, token = [], None
-        while True:
-            page = self.send("GET", path, token=token, **query)
-            rows += [item_of(key_of(each), each) for each in page["items"]]
-            if not (token := page["token"]):
-                return rows
+    def compare_and_set(self, expected, value, ttl=None, **options):
+        values = {"expected": to.json_value(expected), "value": to.json_value(value)}
+        body = values | given(ttl=to.duration(ttl))
+        return self.write("compareAndSet", body, **options)["version"]
 
-    def scan(self, table):
-        return self.rows(f"tables/{table}/items")
+    def change(self, steps, initial=None, ttl=None, **options):
+        result = self.write("change", to.change(steps, initial, ttl), **options)
+        return result | {"numbers": {name: dumps(it) for name, it in result["numbers"].items()}}
 
-    def query(self, table, index, equal=None, start=None, end=None, level=None):
-        query = {"equal": equal and f"[{','.join(equal)}]", "from": start, "to": end}
-        return self.rows(f"tables/{table}/indexes/{index}/items", level=level, **query)
+    def increment(self, table, key, amount="1", **bounds):
+        body = to.operands(add=amount, **bounds)
+        return dumps(self.write("change", body, key, table=table)["number"])
 
-    def read_changes(self, table, start, wait_ms=None, partition=None):
+    def get_many(self, keys, **options):
+        sent = [it["key"] if it.keys() == {"key"} else it for it in map(to.json_key, keys)]
+        results = self.send("batchGet", {"keys": sent}, **options)["results"]
+        return [
+            to.error_of(it)
+            if "code" in it
+            else {"ok": to.item_of(key, it) if it["found"] else None}
+            for key, it in zip(keys, results, strict=True)
+        ]
+
+    def put_many(self, table, items, **options):
+        body = {"items": [to.entry(**item, **options) for item in items]}
+        results = self.send("batchPut", body, table=table)["results"]
+        return [to.error_of(it) if "code" in it else {"ok": it["version"]} for it in results]
+
+    def commit(self, parts):
+        return self.send("transact", {"items": [to.entry(**part) for part in parts]})["version"]
+
+    def pages(self, operation, **query):
+        pages, token = [], None
+        while token or not pages:
+            page = self.send(operation, token=token, **query)
+            pages.append([to.item_of(to.key_of(each), each) for each in page["items"]])
+            token = page["token"]
+        return pages
+
+    def scan_pages(self, table, limit=None, level=None, **bounds):
+        names = {"start": "from", "end": "to", "sort_prefix": "sort"}
+        query = to.url_keys(**{names.get(name, name): each for name, each in bounds.items()})
+        return self.pages("scan", table=table, limit=limit, level=level, **query)
+
+    def query_pages(self, equal=(), start=None, end=None, **options):
+        bounds = {"from": to.index_value(start), "to": to.index_value(end)}
+        return self.pages("query", equal=to.index_values(equal), **bounds, **options)
+
+    def read_changes(self, start, wait_ms=None, **feed):
         changes = []
         while True:
-            query = {"from": start, "waitMillis": wait_ms, "partition": partition}
-            page = self.send("GET", f"tables/{table}/changes", **query)
+            query = {"from": None if start == "now" and coin() else start, "waitMillis": wait_ms}
+            page = self.send("followChanges", **query, **feed)
             start = page["position"]
             if not page["changes"]:
                 return {"changes": changes, "position": start}
-            for it in page["changes"]:
-                event = {name: it.get(name) and value_of(it[name]) for name in ("before", "after")}
-                event |= {name: it[name] for name in ("version", "position")}
-                changes.append(event | {"key": key_of(it), "time": millis(it["time"])})
+            changes += map(to.event_of, page["changes"])
 
-    def follow_changes(self, count, **feed):
-        return self.read_changes(**feed)["changes"][:count]
+    def follow_changes(self, start, count, **feed):
+        """Reconnects once, as a browser does."""
+        changes, headers = [], {"accept": "text/event-stream"}
+        for total in sorted({random.randint(1, count), count}):
+            with closing(self.connection):
+                events = self.send("followChanges", None, headers, **{"from": start}, **feed)
+                changes += islice(events, total - len(changes))
+            headers["last-event-id"] = changes[-1]["position"]
+        return changes
 
-    def lock(self, name, lease_ms=None, wait_ms=None, owner=None):
-        body = given(leaseMillis=lease_ms, waitMillis=wait_ms, owner=owner)
-        held = self.send("POST", f"locks/{quote(name, safe='')}", body)
-        self.claims[name] = held["claim"]
-        return str(held["fencingToken"])
+    def list_lost_writes(self, log, key=None, **options):
+        operation = {"conflicts": "listConflicts", "losses": "listLosses"}[log]
+        return self.send(operation, **(to.url_key(key) if key else {}), **options)
 
-    def unlock(self, name):
-        self.send("DELETE", f"locks/{quote(name, safe='')}/{self.claims.pop(name)}")
+    def restore_lost_write(self, table, log, key, **fields):
+        operation = {"conflicts": "restoreConflict", "losses": "restoreLoss"}[log]
+        self.send(operation, to.json_key(key) | fields, table=table)
+
+    def acquire(self, name, lease_ms=None, wait_ms=None, **fields):
+        body = given(leaseMillis=lease_ms, waitMillis=wait_ms, **fields)
+        held = self.send("acquireLock", body or None, lock=name)
+        assert (held["lock"], held["leaseMillis"]) == (name, lease_ms or 10_000), held
+        return held["claim"], held["fencingToken"]
+
+    def renew(self, name, claim):
+        return self.send("renewLock", lock=name, claim=claim)["fencingToken"]
+
+    def release(self, name, claim):
+        self.send("releaseLock", lock=name, claim=claim)
 
     def lock_holders(self, name):
-        holders = self.send("GET", f"locks/{quote(name, safe='')}")["holders"]
-        return [{"owner": each["owner"], "token": str(each["fencingToken"])} for each in holders]
+        return to.holders_of(self.send("getLock", lock=name))
+
+    def list_locks(self, prefix, after=None):
+        locks = self.send("listLocks", after=after)["locks"]
+        return [[it["lock"], to.holders_of(it)] for it in locks if it["lock"].startswith(prefix)]
+
+    def roll_out_flag(self, name, percent, value=None):
+        self.send("setFlag", {"percent": percent} | to.operands(value=value), flag=name)
+        wait_for(name, lambda: "ok" in self.respond("evaluate_flag", name=name, target="any"))
+
+    def delete_flag(self, name):
+        self.send("removeFlag", flag=name)
+
+    def flag_definition(self, name):
+        return to.flag_of(self.send("getFlag", flag=name))
+
+    def list_flags(self, prefix):
+        flags = self.send("listFlags")["flags"]
+        return [to.flag_of(each) for each in flags if each["name"].startswith(prefix)]
+
+    def evaluate_flag(self, name, target=None):
+        body = {"context": given(targetingKey=target)}
+        return to.flag_of(self.send("evaluateFlag", body, flag=name))
+
+    def evaluate_flags(self, prefix, target):
+        body = {"context": {"targetingKey": target}}
+        flags = self.send("evaluateFlags", body)["flags"]
+        self.send("evaluateFlags", body, {"if-none-match": self.response.getheader("etag")})
+        assert self.response.status == 304
+        return [to.flag_of(each) for each in flags if each["key"].startswith(prefix)]
+
+    def list_nodes(self):
+        return self.send("status")["nodes"]
+
+    def list_users(self):
+        return self.send("listUsers")["users"]
+
+    def gather(self, operation, **query):
+        """These endpoints wait less than a second for the nodes, regardless of the timeout."""
+
+        def attempt():
+            response = self.respond("send", operation=operation, **query)
+            if response.get("error") == "unavailable":
+                return None
+            body = response["ok"]
+            return (operation != "overview" or body["tables"]) and body
+
+        return wait_for(operation, attempt)
+
+    def cluster_overview(self, table):
+        overview = self.gather("overview", partitions=table)
+        return overview | {"tables": [it for it in overview["tables"] if it["name"] == table]}
+
+    def monitor(self, endpoint):
+        body = self.gather(endpoint)
+        if endpoint == "metrics":
+            return dict(re.findall(r"^# TYPE (\S+) (\S+)$", body.decode(), re.MULTILINE))
+        return body
 
 
-def main():
-    api = Api()
-    for call in map(json.loads, sys.stdin):
-        arguments = {name: call[name] for name in call.keys() - {"op", "seed", "complete"}}
-        try:
-            response = {"ok": getattr(api, call["op"])(**arguments)}
-        except Rejected as error:
-            response = error.response
-        except Exception:
-            response = {"failure": traceback.format_exc()}
-        print(json.dumps(response), flush=True)
-
-
-main()
+HttpDriver().serve()

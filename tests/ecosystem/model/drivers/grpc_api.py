@@ -1,0 +1,248 @@
+"""The driver for the gRPC API. It generates its stubs from gamut.proto when it starts."""
+
+import sys
+from contextlib import closing
+from itertools import islice
+
+import grpc
+
+from testbed import HOME
+
+from ..documents import Rejected
+from . import grpc_values as to
+from .wire import Unsupported, WireDriver, coin
+
+sys.path.append(str(HOME / "clients/grpc/src/main/proto"))
+messages, services = grpc.protos_and_services("gamut/v1/gamut.proto")
+METHODS = messages.DESCRIPTOR.services_by_name["Gamut"].methods_by_name
+STATUSES = {
+    "invalid_request": "INVALID_ARGUMENT",
+    "forbidden": "PERMISSION_DENIED",
+    "changes_gone": "OUT_OF_RANGE",
+    **dict.fromkeys(["condition_not_met", "fenced", "lock_held"], "FAILED_PRECONDITION"),
+    **dict.fromkeys(["no_such_table", "no_such_index", "claim_gone"], "NOT_FOUND"),
+    **dict.fromkeys(["table_exists", "index_exists"], "ALREADY_EXISTS"),
+}
+
+
+def has_fields(field):
+    return field.message_type and not field.message_type.GetOptions().map_entry
+
+
+def declared_fields(descriptor):
+    for field in descriptor.fields:
+        yield field.full_name
+        if has_fields(field):
+            yield from declared_fields(field.message_type)
+
+
+def sent_fields(message):
+    for field, value in message.ListFields():
+        yield field.full_name
+        if has_fields(field):
+            for each in value if field.is_repeated else [value]:
+                yield from sent_fields(each)
+
+
+class GrpcDriver(WireDriver):
+    def __init__(self):
+        super().__init__()
+        self.channel = None
+        self.never_sent = set(METHODS)
+        for method in METHODS.values():
+            self.never_sent.update(declared_fields(method.input_type))
+
+    def unused(self):
+        return sorted(self.never_sent)
+
+    def open(self, address, authority):
+        if self.channel:
+            self.channel.close()
+        tls = grpc.ssl_channel_credentials(authority.read_bytes())
+        self.channel = grpc.secure_channel(address, tls, [("grpc.enable_http_proxy", 0)])
+        self.stub = services.GamutStub(self.channel)
+
+    def stream(self, method, **fields):
+        """Yields the responses of a call. Closing the generator cancels the call."""
+        if self.operation_id:
+            client, sequence = self.operation_id
+            numbers = {"sequence": sequence, "lowest_unfinished": sequence}
+            fields["operation_id"] = {"client": client, **numbers}
+        request = getattr(messages, METHODS[method].input_type.name)(**fields)
+        self.never_sent -= {method, *sent_fields(request)}
+        arguments = request, self.timeout_ms / 1000, list(self.request_headers().items())
+        stub, is_stream = getattr(self.stub, method), METHODS[method].server_streaming
+        call = stub(*arguments) if is_stream else stub.future(*arguments)
+        try:
+            yield from call if is_stream else [call.result()]
+            metadata = dict([*call.initial_metadata(), *call.trailing_metadata()])
+            self.advance_session(metadata.get("gamut-session"))
+        except grpc.RpcError as error:
+            raise self.rejection(error) from None
+        finally:
+            call.cancel()
+
+    def rejection(self, error):
+        trailers, status = dict(error.trailing_metadata() or ()), error.code().name
+        if not self.is_reachable and status in ("UNAVAILABLE", "DEADLINE_EXCEEDED"):
+            return Rejected("unavailable")
+        assert trailers.get("gamut-outcome") == "refused", error
+        code, item = trailers["gamut-code"], trailers.get("gamut-item")
+        assert status == STATUSES.get(code, status), error
+        details = {"current_version": trailers.get("gamut-current-version") or None}
+        return Rejected(code, message=error.details(), item=item and int(item), **details)
+
+    def send(self, method, **fields):
+        [response] = self.stream(method, **fields)
+        return response
+
+    def grant_client(self, lifetime_ms):
+        granted = self.send("GrantClient", lifetime_millis=lifetime_ms)
+        assert granted.lifetime_millis == (lifetime_ms or 600_000)
+        return granted.client
+
+    def create(self, table, options):
+        assert self.send("CreateTable", table=to.table(table, options)).table.name == table
+
+    def alter_table(self, table, options):
+        self.send("AlterTable", name=table, options={name: str(it) for name, it in options.items()})
+
+    def table_definition(self, table):
+        return to.table_of(self.send("DescribeTable", name=table).table)
+
+    def list_tables(self, prefix):
+        tables = self.send("ListTables").tables
+        return [to.table_of(each) for each in tables if each.name.startswith(prefix)]
+
+    def drop_table(self, table):
+        self.send("DropTable", name=table)
+
+    def create_index(self, table, index, **fields):
+        self.send("CreateIndex", table=table, index={"name": index, **fields})
+
+    def create_global_index(self, **index):
+        self.create_index(**index, **{"global": True})
+
+    def list_indexes(self, table):
+        scopes = {False: "local", True: "global"}
+        return [
+            {"name": it.name, "fields": list(it.fields), "scope": scopes[getattr(it, "global")]}
+            for it in self.send("DescribeTable", name=table).indexes
+        ]
+
+    def drop_index(self, table, index):
+        self.send("DropIndex", table=table, index=index)
+
+    def get(self, table, key, level=None):
+        if self.is_complete:
+            raise Unsupported  # An item has no expiration time.
+        return to.item_of(key, self.send("Get", table=table, key=to.key(key), level=level))
+
+    def put(self, **call):
+        return self.send("Put", **to.write(**call)).version
+
+    def delete(self, **call):
+        if "ttl" in call:
+            raise Unsupported
+        return self.send("Delete", **to.write(**call)).version
+
+    def compare_and_set(self, fenced_by=None, **call):
+        return self.send("CompareAndSet", fenced_by=to.fence(fenced_by), **to.write(**call)).version
+
+    def delete_if_value(self, expected, **item):
+        return self.delete(if_value=to.value(expected), **item)
+
+    def change(self, **call):
+        response = self.send("Update", **to.write(**call))
+        return {"version": response.version, "numbers": dict(response.numbers)}
+
+    def increment(self, table, key, amount="1", **bounds):
+        step = {"op": "add", "field": "", "amount": amount, **bounds}
+        return self.change(table=table, key=key, steps=[step])["numbers"][""]
+
+    def update_with_false(self, option, **item):
+        step = {"field": "n", "remove": option != "remove"}
+        condition = {} if option == "remove" else {option: False}
+        self.send("Update", **to.write(**item), steps=[step], condition=condition)
+
+    def get_many(self, keys, **options):
+        results = self.send("BatchGet", keys=map(to.key, keys), **options).results
+        pairs = zip(keys, results, strict=True)
+        return [to.response_of(result, to.item_of(key, result)) for key, result in pairs]
+
+    def put_many(self, table, items, **options):
+        entries = [to.write(**item, **options) for item in items]
+        results = self.send("BatchPut", table=table, entries=entries).results
+        return [to.response_of(result, result.version) for result in results]
+
+    def commit(self, parts):
+        return self.send("Transact", items=[to.part(**part) for part in parts]).version
+
+    def scan(self, **options):
+        [rows] = self.scan_pages(limit=0, **options)
+        return rows
+
+    def scan_pages(self, table, limit=100, level=None, **bounds):
+        if level:
+            raise Unsupported
+        request, pages, token = {"table": table, "limit": limit} | to.scan_range(**bounds), [], None
+        while token or not pages:
+            responses = list(self.stream("Scan", resume_token=token, **request))
+            pages.append([row for response in responses for row in to.rows_of(response)])
+            token = responses[-1].resume_token
+        return pages
+
+    def query_pages(self, equal=(), start=None, end=None, **request):
+        request["equal"] = list(map(to.field_value, equal))
+        request |= {"from": start and to.field_value(start), "to": end and to.field_value(end)}
+        pages, token = [], None
+        while token or not pages:
+            response = self.send("Query", resume_token=token, **request)
+            pages.append(to.rows_of(response))
+            token = response.resume_token
+        return pages
+
+    def watch(self, start, **feed):
+        feed["from"] = None if start == "now" and coin() else start
+        return closing(self.stream("WatchChanges", **feed))
+
+    def read_changes(self, start, wait_ms=None, **feed):
+        changes = []
+        while True:
+            with self.watch(start, **feed) as batches:
+                batch = next(batches)
+            changes += map(to.event_of, batch.changes)
+            start = batch.position
+            if batch.caught_up:
+                return {"changes": changes, "position": start}
+
+    def follow_changes(self, count, **feed):
+        with self.watch(**feed) as batches:
+            changes = (change for batch in batches for change in batch.changes)
+            return list(map(to.event_of, islice(changes, count)))
+
+    def acquire(self, name, lease_ms=None, wait_ms=None, **fields):
+        times = {"lease_millis": lease_ms, "wait_millis": wait_ms}
+        held = self.send("AcquireLock", lock=name, **times, **fields)
+        assert held.lease_millis == (lease_ms or 10_000)
+        return held.claim, held.fencing_token
+
+    def renew(self, name, claim):
+        return self.send("RenewLock", lock=name, claim=claim).fencing_token
+
+    def release(self, name, claim):
+        self.send("ReleaseLock", claim=claim)
+
+    def lock_holders(self, name):
+        return dict(self.list_locks(name)).get(name, [])
+
+    def list_locks(self, prefix, after=None):
+        locks = self.send("ListLocks", after=after).locks
+        return [[it.name, to.holders_of(it)] for it in locks if it.name.startswith(prefix)]
+
+    def list_nodes(self):
+        nodes = self.send("Status").nodes
+        return [{"node": f"n{it.id}", "mode": it.mode, "membership": it.membership} for it in nodes]
+
+
+GrpcDriver().serve()

@@ -1,0 +1,158 @@
+"""What an application without a client library does itself, over both HTTP and gRPC."""
+
+import json
+import sys
+import time
+import traceback
+from math import ceil
+from pathlib import Path
+from random import Random
+
+from testbed import wait_for
+
+from ..database import outcome
+from ..documents import Rejected, reject_if
+
+CONDITIONS = ("if_absent", "if_present", "if_version")
+random = Random()
+
+
+class Unsupported(Exception):
+    pass
+
+
+def coin():
+    return random.random() < 0.5
+
+
+class WireDriver:
+    """A subclass adds a method for each operation, and `open`, `commit`, `acquire` and so on."""
+
+    def __init__(self):
+        self.claims, self.sessions, self.headers = {}, {}, {}
+        self.session = self.operation_id = None
+
+    def serve(self):
+        for call in map(json.loads, sys.stdin):
+            random.seed(call.pop("seed"))
+            self.session, self.is_complete = call.pop("session", None), call.pop("complete", False)
+            try:
+                response = self.respond(**call)
+            except Unsupported:
+                response = {"unsupported": True}
+            except Exception:
+                response = {"failure": traceback.format_exc()}
+            print(json.dumps(response, default=float), flush=True)
+
+    def respond(self, op, **arguments):
+        def attempt():
+            response = outcome(getattr(self, op), **arguments)
+            return response.get("error") != "overloaded" and response
+
+        return wait_for("the end of an overload", attempt)
+
+    def connect(self, http, timeout_ms, credentials=None, token=None, is_reachable=True, **_):
+        for name in list(self.claims):
+            self.unlock(name)
+        self.timeout_ms, self.is_reachable = timeout_ms, is_reachable
+        self.headers = {"gamut-priority": "interactive"}
+        if credentials:
+            token = token or Path(credentials, "token").read_text().strip()
+            self.headers["authorization"] = f"Bearer {token}"
+        self.open(http, credentials and Path(credentials, "ca.crt"))
+
+    def request_headers(self):
+        session = {"gamut-session": self.sessions[self.session]} if self.session else {}
+        return self.headers | session
+
+    def advance_session(self, token):
+        if self.session and token:
+            self.sessions[self.session] = token
+
+    def open_session(self, name, resume=None):
+        self.sessions[name] = self.sessions[resume] if resume else "new"
+
+    def with_headers(self, headers, call):
+        saved, self.headers = self.headers, self.headers | headers
+        try:
+            return self.respond(**call)
+        finally:
+            self.headers = saved
+
+    def with_priority(self, priority, call):
+        return self.with_headers({"gamut-priority": priority}, call)
+
+    def with_operation_id(self, calls, lifetime_ms=None):
+        client, sequence = self.grant_client(lifetime_ms), random.choice([1, 2, 2**40])
+        key = random.choice(["{}.{}", '"{}.{}"']).format(client, sequence)
+        responses, started, is_key = [], time.monotonic(), coin()
+        for call in calls:
+            age_ms = ceil((time.monotonic() - started) * 1000) if responses else 0
+            headers = {"gamut-attempt-age-millis": str(age_ms)}
+            if is_key := not is_key:
+                headers["idempotency-key"] = key
+            else:
+                self.operation_id = client, sequence
+            try:
+                responses.append(self.with_headers(headers, call))
+            finally:
+                self.operation_id = None
+        return responses
+
+    def create_table(self, table, options, exist_ok=False):
+        try:
+            self.create(table, options)
+        except Rejected as error:
+            if not (exist_ok and error.response["error"] == "table_exists"):
+                raise
+
+    def scan(self, **options):
+        return [row for page in self.scan_pages(**options) for row in page]
+
+    def query(self, **options):
+        return [row for page in self.query_pages(**options) for row in page]
+
+    def transaction(self, steps, abort=False):
+        """Commits the last write of each key, on the condition that what was read is unchanged."""
+        reads, writes, conditions = [], {}, {}
+        for step in steps:
+            slot = step["table"], tuple(step["key"])
+            if step["op"] != "get":
+                writes[slot] = {name: step[name] for name in step if name not in CONDITIONS}
+                if condition := {name: step[name] for name in CONDITIONS if step.get(name)}:
+                    conditions[slot] = condition
+            elif slot in writes:
+                reads.append(writes[slot].get("value"))
+            else:
+                item = self.get(*slot)
+                read = item and item["siblings"][0]
+                reads.append(read and read["value"])
+                conditions[slot] = {"if_version": read["version"]} if read else {"if_absent": True}
+        reject_if(abort, "aborted")
+        checks = {slot: {"op": "check", "table": slot[0], "key": slot[1]} for slot in conditions}
+        self.commit([part | conditions.get(slot, {}) for slot, part in (checks | writes).items()])
+        return reads
+
+    def lock(self, name, **options):
+        claim = random.randbytes(8).hex() + f"{time.time_ns():016x}" if coin() else None
+        held = self.acquire(name, claim=claim, **options)
+        if claim:
+            assert self.acquire(name, claim=claim, **options) == held and held[0] == claim
+        self.claims[name], token = held
+        return str(token)
+
+    def renew_lock(self, name):
+        return str(self.renew(name, self.claims.get(name, "1" * 32)))
+
+    def unlock(self, name):
+        self.release(name, self.claims.pop(name))
+
+    def semaphore_fill(self, name, permits, attempts):
+        options = {"name": name, "permits": permits, "lease_ms": 600_000}
+        responses = [self.respond("acquire", **options) for _ in range(attempts)]
+        for response in responses:
+            if "ok" in response:
+                self.release(name, response["ok"][0])
+            else:
+                reject_if(response["error"] != "lock_held", response["error"])
+        return ["ok" in response for response in responses]
