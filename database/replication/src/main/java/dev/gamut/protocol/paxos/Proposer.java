@@ -16,7 +16,7 @@ import java.util.Map;
 ///     prepare   collect promises from a quorum, and first finish any proposal that is in doubt
 ///     choose    let the caller choose a proposal, based on what the quorum holds
 ///     accept    store the proposal locally, so that a crash cannot reuse its dot, then on a quorum
-///     commit    send the decision to all acceptors, and report the outcome
+///     commit    send the decision to all acceptors, and report a write once it is applied locally
 ///
 /// An operation takes two round trips, or one if this proposer made the key's previous decision. A
 /// proposer that meets a higher ballot retries after a randomized backoff.
@@ -264,17 +264,24 @@ public final class Proposer {
       }
     }
     key.refusals = 0;
-    if (key.aim != KeyRound.Aim.ANOTHERS) {
-      long done = key.operations.removeFirst().id;
-      byOperation.remove(done);
-      effects.add(key.outcome(done));
+    if (key.aim == KeyRound.Aim.NOTHING) {
+      reportOutcome(key);
     }
     key.phase = KeyRound.Phase.COMMIT_HERE;
     send(key);
   }
 
-  /// The decision is applied here: the next operation may look at it.
+  private void reportOutcome(KeyRound key) {
+    long done = key.operations.removeFirst().id;
+    byOperation.remove(done);
+    effects.add(key.outcome(done));
+  }
+
+  /// The local replica has applied the decision, so its reads and the next operation see it.
   private void committed(KeyRound key) {
+    if (key.aim == KeyRound.Aim.OWN) {
+      reportOutcome(key);
+    }
     key.held = key.isVoid ? null : key.ballot;
     proceed(key);
   }

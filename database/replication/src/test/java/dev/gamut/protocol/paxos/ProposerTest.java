@@ -105,6 +105,18 @@ final class ProposerTest {
     return ballot;
   }
 
+  @Test
+  void aWriteIsReportedOnlyAfterTheLocalReplicaHasAppliedIt() {
+    decide(1);
+    PaxosMessage.Accept accept = proposeNext(2);
+    var accepted = new PaxosMessage.Accepted(accept.id(), accept.ballot());
+    answer(SELF, accepted);
+    assertTrue(answer(B, accepted).stream().noneMatch(PaxosEffect.Decided.class::isInstance));
+    assertEquals(
+        List.of(new PaxosEffect.Decided(2, List.of(SELF, B))),
+        answer(SELF, new PaxosMessage.Committed(accept.id(), accept.ballot())));
+  }
+
   private PaxosMessage.Accept proposeNext(long operation) {
     assertTrue(step(new PaxosEvent.Begin(operation, KEY)).getLast() instanceof PaxosEffect.Choose);
     List<PaxosEffect> proposed = step(new PaxosEvent.Propose(operation, OLD));
