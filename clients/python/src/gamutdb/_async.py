@@ -18,6 +18,7 @@ from ._retry import Cluster, Operation, Session
 from ._tables import TableOperations, create_table
 from ._transactions import NamedTable, TransactionBuffer
 from ._values import (
+    BatchOptions,
     Change,
     Changed,
     ChangeEvent,
@@ -216,7 +217,7 @@ class AsyncTable:
         return await self._client._run(self._operations.get_many(keys, level))
 
     async def put_many(
-        self, items: Mapping[Any, Any], **options: Unpack[WriteOptions]
+        self, items: Mapping[Any, Any], **options: Unpack[BatchOptions]
     ) -> list[str | GamutError]:
         """Writes a batch, not atomically. Check each result: it is a version or an error."""
         return await self._client._run(self._operations.put_many(items, options))

@@ -23,6 +23,7 @@ from ._responses import Response
 from ._retry import SILENCE_SECONDS, Cluster, Operation, Request, Session
 from ._values import (
     BINARY,
+    BatchOptions,
     Change,
     Changed,
     ChangeEvent,
@@ -85,7 +86,7 @@ def _index_values(name: str, given: Any) -> bytes:
     return _json.dumps(values[0])
 
 
-def _fence(options: WriteOptions) -> str | None:
+def _fence(options: BatchOptions) -> str | None:
     lock = options.get("fenced_by")
     return None if lock is None else f"{plain(lock.name)}:{plain(lock.token)}"
 
@@ -196,9 +197,9 @@ class TableOperations:
         ]
 
     def put_many(
-        self, items: Mapping[Any, Any], options: WriteOptions
+        self, items: Mapping[Any, Any], options: BatchOptions
     ) -> Operation[list[str | GamutError]]:
-        check_options(options, WriteOptions.__optional_keys__ - {"context", "if_version"})
+        check_options(options, BatchOptions.__optional_keys__)
         shared = condition_json(options)
         shared.update(present(ttl=ttl_text(options.get("ttl")), fencedBy=_fence(options)))
         entries = [{**key_json(key), **value_json(value), **shared} for key, value in items.items()]

@@ -35,10 +35,16 @@ class Condition(TypedDict, total=False):
     if_version: str
 
 
-class WriteOptions(Condition, total=False):
+class BatchOptions(TypedDict, total=False):
+    if_absent: bool
+    if_present: bool
     ttl: Ttl
-    context: str | None
     fenced_by: Fence
+
+
+class WriteOptions(BatchOptions, total=False):
+    if_version: str
+    context: str | None
 
 
 class ScanOptions(TypedDict, total=False):
@@ -247,7 +253,7 @@ def change_json(change: Change, ttl: Ttl | None) -> dict[str, Any]:
     return present(steps=change.steps, initial=change.initial, ttl=ttl_text(ttl))
 
 
-def condition_json(options: Condition) -> dict[str, Any]:
+def condition_json(options: Mapping[str, Any]) -> dict[str, Any]:
     return present(
         ifAbsent=options.get("if_absent") or None,
         ifPresent=options.get("if_present") or None,

@@ -102,3 +102,14 @@ def resume_feed(g):
     g.observe("put", table=table, key=key, value=g.value())
     g.call("read_changes", table=table, start=rest["position"], wait_ms=20)
     g.call("read_changes", table=g.table("local"), start="start")
+
+
+@scenario()
+def resume_feed_of_dropped_table(g):
+    table, options = g.table("recreated"), {"partitions": 1, "changes": "1d"}
+    g.call("create_table", table=table, options=options)
+    start = g.call("read_changes", table=table, start="now", complete=True)["position"]
+    g.call("drop_table", table=table)
+    g.call("create_table", table=table, options=options)
+    g.call("read_changes", table=table, start=start)
+    g.call("follow_changes", table=table, start=start, count=1)
