@@ -83,7 +83,7 @@ public final class LocksCommand extends DataCommand {
       if (name.equals(BackupSchedule.LOCK)) {
         throw CommandException.refused(
             "lock '" + name + "' belongs to the node that runs the backup schedule",
-            "To stop the schedule, run `gamut backup schedule remove`.");
+            "To stop the schedule, run `gamut backup schedule drop`.");
       }
       LockView lock = LockList.find(client, name, connection.timeoutNanos());
       List<LockView.Member> released = new ArrayList<>();

@@ -29,7 +29,7 @@ function lastOf({ lastBackup }) {
 
 function verdictOf(last, folder) {
   const why = "Replication does not protect against accidental deletion or the loss of the whole cluster.";
-  const now = { title: "Back up all tables", text: "Tables stay online during a backup.", command: `gamut backup ${folder}` };
+  const now = { title: "Back up all tables", text: "Tables stay online during a backup.", command: `gamut backup create ${folder}` };
   if (!last) return { first: "No backups yet.", kind: "wait", lead: why, steps: [now] };
   return {
     first: `The last backup is ${length(last.age)} old.`,

@@ -18,7 +18,7 @@ export function Flags() {
   const on = flags.filter((flag) => flag.percent > 0).length;
   return html`<div class="board"><${Verdict} first=${flags.length === 0 ? "No feature flags." : `${on} of ${plural(flags.length, "flag")} ${on === 1 ? "is" : "are"} on.`}
       lead="A feature flag turns a feature on for all users or for a percentage of them. Running applications see a change within a second."
-      steps=${[{ title: "Evaluate a flag for a user", text: "Raising the percentage keeps the flag on for users who already have it.", command: `gamut flag get ${flags[0]?.flag ?? "new-checkout"} --key alice` }]} /></div>
+      steps=${[{ title: "Evaluate a flag for a user", text: "Raising the percentage keeps the flag on for users who already have it.", command: `gamut flag show ${flags[0]?.flag ?? "new-checkout"} --key alice` }]} /></div>
     <div class="sheet two"><section><h2>Flags</h2><p>Select a flag to edit it.</p><${Failure} error=${error} />
         ${shown.length > 0 && html`<table class="fixed flags"><thead><tr><th>flag</th><th>rollout</th><th>value</th><th class="num w">changed</th></tr></thead>
           <tbody>${shown.map((flag) => html`<tr key=${flag.flag}>

@@ -67,8 +67,8 @@ function consequence(tables) {
 function backupStep({ lastBackup, backupSchedule }) {
   if (backupSchedule) return { title: `Scheduled backups: ${backupSchedule.state}`, text: backupSchedule.error ?? "The cluster runs the schedule automatically.", command: "gamut backup schedule show" };
   return lastBackup
-    ? { title: `Last backup ${since(lastBackup.time)} ago`, text: "Back up at least once a day.", command: "gamut backup DIRECTORY" }
-    : { title: "Create the first backup", text: "Tables stay online during a backup.", command: "gamut backup DIRECTORY" };
+    ? { title: `Last backup ${since(lastBackup.time)} ago`, text: "Back up at least once a day.", command: "gamut backup create DIRECTORY" }
+    : { title: "Create the first backup", text: "Tables stay online during a backup.", command: "gamut backup create DIRECTORY" };
 }
 
 export function Overview({ cluster }) {

@@ -24,7 +24,7 @@ export function Users({ cluster }) {
 const CHANGES = [
   { title: "Grant or revoke a privilege", command: "gamut user grant shop --write orders", text: "To revoke it, replace grant with revoke." },
   { title: "Rotate a token", command: "gamut user alter shop --new-token", text: "The old token stops working immediately." },
-  { title: "Delete a user", command: "gamut user delete shop", text: "Requests with the user’s token are then rejected." },
+  { title: "Delete a user", command: "gamut user drop shop", text: "Requests with the user’s token are then rejected." },
 ];
 
 function verdictOf(users, cluster) {
