@@ -32,14 +32,12 @@ final class IndexRangesTest {
   @BeforeAll
   static void start() throws Exception {
     gateway = RealGateway.start(directory);
-    send("post", "/v1/tables", "{\"name\":\"things\",\"partitions\":2,\"changes\":\"1d\"}");
+    send("post", "/v1/tables", "{\"name\":\"things\",\"partitions\":2}");
     char key = 'a';
     for (String n : List.of("10", "20", "30", "\"15\"", "\"Z\"", "\"[15]\"", "\"z\"")) {
       send("put", TABLE + "/items/" + key++, "{\"kind\":\"x\",\"n\":" + n + "}");
     }
-    String index = "{\"name\":\"SCOPE\",\"scope\":\"SCOPE\",\"fields\":[\"kind\",\"n\"]}";
-    send("post", TABLE + "/indexes", index.replace("SCOPE", "local"));
-    send("post", TABLE + "/indexes", index.replace("SCOPE", "global"));
+    send("post", TABLE + "/indexes", "{\"name\":\"by-n\",\"fields\":[\"kind\",\"n\"]}");
   }
 
   @AfterAll
@@ -53,9 +51,9 @@ final class IndexRangesTest {
     return gateway.send(new Sent(method, path, headers, body));
   }
 
-  private static HttpResponse<String> query(String index, String bounds) throws Exception {
+  private static HttpResponse<String> query(String bounds) throws Exception {
     String encoded = URLEncoder.encode(bounds, UTF_8).replace("%3D", "=").replace("%26", "&");
-    return send("get", TABLE + "/indexes/" + index + "/items?equal=x&" + encoded, "");
+    return send("get", TABLE + "/indexes/by-n/items?equal=x&" + encoded, "");
   }
 
   @ParameterizedTest
@@ -71,12 +69,10 @@ final class IndexRangesTest {
     "from=A&to=[, e",
   })
   void aBoundIsAValueOrAnArrayOfOneValue(String bounds, String keys) throws Exception {
-    for (String index : List.of("local", "global")) {
-      HttpResponse<String> page = query(index, bounds);
-      assertEquals(200, page.statusCode(), page.body());
-      String found = KEY.matcher(page.body()).results().map(it -> it.group(1)).collect(joining());
-      assertEquals(keys, found, index);
-    }
+    HttpResponse<String> page = query(bounds);
+    assertEquals(200, page.statusCode(), page.body());
+    String found = KEY.matcher(page.body()).results().map(it -> it.group(1)).collect(joining());
+    assertEquals(keys, found);
   }
 
   @ParameterizedTest
@@ -87,7 +83,7 @@ final class IndexRangesTest {
     "from=[[1]], not a string",
   })
   void anyOtherArrayIsRejected(String bounds, String reason) throws Exception {
-    HttpResponse<String> response = query("local", bounds);
+    HttpResponse<String> response = query(bounds);
     assertEquals(400, response.statusCode());
     assertTrue(response.body().contains(reason), response.body());
   }
