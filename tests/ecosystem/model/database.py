@@ -141,6 +141,8 @@ class Database:
         self.tokens = {}
         self.holders = {}
         self.flags = {}
+        self.snapshots = {}
+        self.grants = set()
         self.user = None
         self.is_reachable = True
 
@@ -150,7 +152,7 @@ class Database:
         return self.tables[name]
 
     def writable(self, name):
-        reject_if(self.user == "reader", "forbidden")
+        reject_if(self.user == "reader" and (self.user, name) not in self.grants, "forbidden")
         return self.table(name)
 
 

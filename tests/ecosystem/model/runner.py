@@ -16,6 +16,11 @@ RESPONSE_SECONDS = 180
 DIFFERENCES_MAX = 20
 # .ci/model builds the drivers in this directory.
 BUILD = Path(os.environ["GAMUT_DRIVERS"])
+JAVA_ARGUMENTS = [
+    *("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED"),
+    *("-Dgamut.testMode=true", f"-Djava.io.tmpdir={BUILD}/java"),
+    *("-cp", f"{BUILD}/java/classes:{BUILD}/java/lib/*", "dev.gamut.conformance.model.ModelDriver"),
+]
 COMMANDS = {
     "http": [sys.executable, "-m", "model.drivers.http_api"],
     "grpc": [sys.executable, "-m", "model.drivers.grpc_api"],
@@ -23,6 +28,7 @@ COMMANDS = {
     "asyncio": [sys.executable, "-m", "model.drivers.python_client", "asyncio"],
     "typescript": ["node", BUILD / "node" / "driver.mjs"],
     "go": [BUILD / "go" / "driver"],
+    "java": [BUILD / "java" / "jdk" / "bin" / "java", *JAVA_ARGUMENTS],
 }
 
 

@@ -1,0 +1,214 @@
+"""The model of the other operations that only the Java client has."""
+
+from dataclasses import dataclass, replace
+
+from . import database
+from .database import Database, decode, operation, value_pattern
+from .documents import canonical, loads, reject_if
+from .patterns import AnyOrder, Json, Pattern, Rows, Time, require
+
+
+@dataclass
+class Containing(Pattern):
+    text: str
+
+    def match(self, bindings, actual):
+        require(self.text in actual, self, actual)
+
+
+def check_quorum(table, quorum):
+    reject_if(quorum and (table.is_ordered or quorum > 1))
+
+
+@operation
+def item_get(db, table, key, quorum):
+    check_quorum(db.table(table), quorum)
+    return database.get(db, table, key)
+
+
+@operation
+def item_put(db, table, key, value, quorum=0, if_value=None):
+    check_quorum(db.table(table), quorum)
+    current = db.table(table).current(key)
+    fails = if_value and not (current and canonical(current.value) == canonical(decode(if_value)))
+    reject_if(fails, "condition_not_met", current_version=current and current.version)
+    return database.put(db, table, key, value)
+
+
+@operation
+def item_receipts(db, table, key, value, level):
+    """Returns the version in the receipt of a put, and the level in that of a get."""
+    return {"version": database.put(db, table, key, value), "level": level}
+
+
+@operation
+def range_query(db, limit, **options):
+    """Requires distinct index entries."""
+    return Rows(database.query(db, **options).groups[:limit])
+
+
+@operation
+def range_explain(db, table, start):
+    table = db.table(table)
+    count = len(table.options["splitAt"]) + 1
+    return Containing(f"reads {count - table.partition((start, b''))} of {count} partitions")
+
+
+@operation
+def snapshot_open(db, name, tables):
+    snapshot = db.snapshots[name] = Database()
+    for each in tables:
+        table = db.table(each)
+        snapshot.tables[each] = replace(table, items=dict(table.items), events=list(table.events))
+    return {"time": Time(), "strategies": [table.strategy for table in snapshot.tables.values()]}
+
+
+@operation
+def snapshot_read(db, name, table, **options):
+    reject_if(name not in db.snapshots, "unavailable")
+    reject_if(table not in db.snapshots[name].tables)
+    return database.scan(db.snapshots[name], table, **options)
+
+
+@operation
+def snapshot_position(db, name, table):
+    reject_if("changes" not in db.table(table).options)
+    return db.table(table).position(len(db.snapshots[name].table(table).events))
+
+
+@operation
+def snapshot_close(db, name):
+    del db.snapshots[name]
+
+
+@operation
+def consumer_run(db, table, name, start, count):
+    """Interrupts the consumer after `count` changes, which must be all that there are."""
+    table = db.table(table)
+    changes = database.changes_after(table, name if name in table.positions else start, None)
+    assert len(changes) == count
+    table.positions[name] = len(table.events)
+    return Rows([changes])
+
+
+@operation
+def consumer_restart(db, table, name, start):
+    db.table(table).positions[name] = db.table(table).positions[start]
+
+
+@operation
+def lock_revoke(db, name):
+    """Forcibly releases a lock twice, and runs a task under it that waits for the notification."""
+    database.unlock(db, name)
+    return {"released": [True, False], "finished": False, "is_held": False}
+
+
+@operation
+def election_run(db, name, owner, lease_ms):
+    """Returns the leader during and after the task."""
+    token = database.lock(db, name, lease_ms)
+    database.unlock(db, name)
+    return [{"token": token, "owner": owner, "lease_ms": lease_ms}, None]
+
+
+@operation
+def table_open_index(db, table, index, fields):
+    reject_if(db.table(table).indexes.setdefault(index, fields) != fields, "index_exists")
+
+
+@operation
+def table_describe(db, table):
+    return {name: str(each) for name, each in db.table(table).options.items()}
+
+
+@operation
+def table_alter(db, table, option, value):
+    db.table(table).options = db.table(table).options | {option: value}
+
+
+@operation
+def table_convert(db, table, partitions):
+    """Returns the position at which a reader of an old partition has to continue."""
+    table_alter(db, table, "partitions", partitions)
+    return db.table(table).position(len(db.table(table).events))
+
+
+@operation
+def user_grant(db, user, table):
+    db.grants.add((user, table))
+
+
+@operation
+def user_revoke(db, user, table):
+    db.grants.remove((user, table))
+
+
+@operation
+def flag_set(db, name, is_on, value=None):
+    """Returns the names that a listener has received."""
+    before, db.flags[name] = db.flags.get(name), (is_on, value)
+    return [] if before == db.flags[name] else [name]
+
+
+@operation
+def flag_remove(db, name):
+    db.flags.pop(name, None)
+
+
+@operation
+def flag_get(db, name):
+    is_on, text = db.flags.get(name, (False, None))
+    value = text and Json(loads(text))
+    return {"is_on": is_on, "value": value, "served": value if is_on else None}
+
+
+@operation
+def client_limited_put(db, longest_ms, deadline_ms, **item):
+    reject_if(deadline_ms > longest_ms, "limit_exceeded")
+    return database.put(db, **item)
+
+
+@operation
+def client_trace(db, table, key, value):
+    """Deletes a key in a transaction whose first attempt conflicts with an asynchronous put."""
+    database.put(db, table, key, value)
+    database.delete(db, table, key)
+    events = ["transaction", "call", "carried", "sent", "served", "retried", "ended"]
+    return {"attempts": 2, "events": AnyOrder(events)}
+
+
+@operation
+def client_loop(db, table):
+    return {"table": table, "batch": "GET_ALL", "calls": 30}
+
+
+@operation
+def client_lose_responses(db, table):
+    """Retries a put and an increment without receiving a response, and closes the client."""
+    for key in (b"put", b"add"):
+        database.put(db, table, (key, b""), {"json": "1"})
+    return [{"error": "unknown_outcome"}] * 2
+
+
+@operation
+def client_simulate(db, table, key):
+    """Reads through the kind of client that the simulator uses."""
+    return database.get(db, table, key)
+
+
+@operation
+def embedded_connect(db, key, value):
+    """Reads an item while its node is stopped, and then through each kind of connection."""
+    return [{"error": "unavailable"}, *[{"ok": value_pattern(decode(value))}] * 4]
+
+
+@operation
+def embedded_reopen(db, name, key, value):
+    return {"value": value_pattern(decode(value)), "http_ports": 1}
+
+
+@operation
+def embedded_sites(db, key, value):
+    """Moves and rebuilds a replica, and writes in the partitioned sites a and b, in that order."""
+    item = value_pattern(decode(value))
+    return {"nodes": 3, "moved": item, "rebuilt": item, "lost": "a"}

@@ -1,0 +1,144 @@
+package dev.gamut.conformance.model;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.Version;
+import dev.gamut.client.HeldLock;
+import dev.gamut.client.ReadOptions;
+import dev.gamut.client.WriteOptions;
+import dev.gamut.model.Change;
+import dev.gamut.model.Context;
+import dev.gamut.model.DocumentChange;
+import dev.gamut.model.Level;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/// Builds the options and document changes of a call.
+final class Options {
+  private Options() {}
+
+  static ReadOptions read(Request call) {
+    Level level = call.has("level") ? Level.parse(call.text("level")) : Level.OF_TABLE;
+    int quorum = call.has("quorum") ? call.number("quorum") : 0;
+    ReadOptions options = ReadOptions.DEFAULT.at(level).quorum(quorum);
+    ReadOptions timed = options.within(Request.PATIENCE);
+    return call.either(() -> options)
+        .or(options::withReceipt)
+        .or(
+            call.has("level"),
+            () -> new ReadOptions(timed.level(), timed.deadline(), timed.receipt(), timed.quorum()))
+        .run();
+  }
+
+  /// Returns whether the overloads without options can make a write.
+  static boolean isPlain(Request call) {
+    return conditions(call).isEmpty()
+        && Stream.of("ttl", "fenced_by", "quorum").noneMatch(call::has);
+  }
+
+  private static List<WriteOptions> conditions(Request call) {
+    List<WriteOptions> given = new ArrayList<>();
+    if (call.is("if_absent")) {
+      given.add(
+          call.either(WriteOptions::ifAbsent).or(() -> WriteOptions.ifVersion(Version.NONE)).run());
+    }
+    if (call.is("if_present")) {
+      given.add(WriteOptions.ifPresent());
+    }
+    if (call.has("if_value")) {
+      given.add(WriteOptions.ifValue(call.value("if_value")));
+    }
+    try {
+      if (call.has("if_version")) {
+        given.add(WriteOptions.ifVersion(Version.parse(call.text("if_version"))));
+      }
+      if (call.has("context")) {
+        given.add(WriteOptions.seen(Context.parse(call.text("context"))));
+      }
+    } catch (MalformedException e) {
+      throw new IllegalArgumentException(e);
+    }
+    return given;
+  }
+
+  static WriteOptions write(Request call, Client client) {
+    List<WriteOptions> conditions = conditions(call);
+    if (conditions.size() > 1) {
+      throw Responses.unsupported();
+    }
+    WriteOptions base = conditions.isEmpty() ? WriteOptions.DEFAULT : conditions.getFirst();
+    WriteOptions expiring =
+        !call.has("ttl")
+            ? base
+            : call.either(() -> base.ttl(call.ttl()))
+                .or(() -> WriteOptions.expiringAfter(call.ttl()).when(base.condition()))
+                .run();
+    WriteOptions options =
+        fenced(call, client, expiring).quorum(call.has("quorum") ? call.number("quorum") : 0);
+    WriteOptions timed = options.within(Request.PATIENCE);
+    return call.either(() -> options)
+        .or(options::withReceipt)
+        .or(
+            timed.ttl() == null,
+            () ->
+                new WriteOptions(
+                    timed.condition(), timed.deadline(), timed.receipt(), timed.quorum()))
+        .run();
+  }
+
+  private static WriteOptions fenced(Request call, Client client, WriteOptions options) {
+    if (!call.has("fenced_by")) {
+      return options;
+    }
+    String name = call.json().at("/fenced_by/name").asString();
+    long token = call.json().at("/fenced_by/token").asLong();
+    HeldLock held = client.locks.get(name);
+    return call.either(() -> options.fencedBy(name, token))
+        .or(
+            held != null && held.fencingToken() == token,
+            () -> options.fencedBy(requireNonNull(held)))
+        .run();
+  }
+
+  static DocumentChange change(Request call) {
+    DocumentChange change = Change.none();
+    for (Request step : call.parts("steps")) {
+      change = withStep(change, step);
+    }
+    return call.has("initial") ? change.orCreate(call.text("initial")) : change;
+  }
+
+  private static DocumentChange withStep(DocumentChange change, Request step) {
+    String field = step.text("field");
+    if (step.op().equals("remove")) {
+      return change.remove(field);
+    }
+    if (step.op().equals("add")) {
+      BigDecimal amount = step.decimal("amount");
+      return bounded(
+          step,
+          step.either(() -> change.add(field, amount))
+              .or(Request.isLong(amount), () -> change.add(field, amount.longValue()))
+              .run());
+    }
+    String json = step.text("value");
+    Object value = step.scalar(json);
+    boolean isScalar = !(value instanceof JsonNode);
+    return step.op().equals("set")
+        ? step.either(() -> change.setJson(field, json))
+            .or(isScalar, () -> change.set(field, value))
+            .run()
+        : step.either(() -> change.appendJson(field, json))
+            .or(isScalar, () -> change.append(field, value))
+            .run();
+  }
+
+  static DocumentChange bounded(Request call, DocumentChange change) {
+    DocumentChange lower = call.has("at_least") ? change.atLeast(call.decimal("at_least")) : change;
+    return call.has("at_most") ? lower.atMost(call.decimal("at_most")) : lower;
+  }
+}

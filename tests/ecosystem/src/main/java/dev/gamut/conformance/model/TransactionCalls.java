@@ -1,0 +1,106 @@
+package dev.gamut.conformance.model;
+
+import static dev.gamut.conformance.model.Responses.agree;
+import static dev.gamut.conformance.model.Responses.done;
+
+import dev.gamut.client.GamutException;
+import dev.gamut.client.ReadOptions;
+import dev.gamut.client.Table;
+import dev.gamut.client.Transaction;
+import dev.gamut.client.TransactionTable;
+import dev.gamut.model.DocumentChange;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Runs the steps of a transaction.
+record TransactionCalls(Request call, Client client) {
+  Object run() {
+    try {
+      return call.either(this::withoutResult)
+          .or(() -> client.gamut.inTransaction(Request.PATIENCE, this::body))
+          .run();
+    } catch (GamutException.TransactionRefusedException e) {
+      agree(
+          true,
+          call.parts("steps").stream()
+              .anyMatch(
+                  step ->
+                      e.table().equals(Optional.of(step.text("table")))
+                          && e.key().equals(Optional.of(step.key()))));
+      throw e;
+    }
+  }
+
+  private Object withoutResult() {
+    List<Object> attempts = new ArrayList<>();
+    client.gamut.transaction(transaction -> attempts.add(body(transaction)));
+    return attempts.getLast();
+  }
+
+  private Object body(Transaction transaction) {
+    List<Object> reads = new ArrayList<>();
+    for (Request step : call.parts("steps")) {
+      Table table = client.table(call, step.text("table"));
+      TransactionTable<Value> view =
+          step.either(() -> transaction.in(table))
+              .or(() -> transaction.in(table.as(ItemCalls.VALUES)))
+              .run();
+      if (step.op().equals("get")) {
+        reads.add(get(step, view).map(Responses::value));
+      } else {
+        checkCondition(step, table, view);
+        write(step, view).run();
+      }
+    }
+    if (call.is("abort")) {
+      throw new Responses.ResponseException("error", "aborted");
+    }
+    return reads;
+  }
+
+  /// Checks a condition that has no method as an application would: by reading the item.
+  private static void checkCondition(Request step, Table table, TransactionTable<Value> view) {
+    if ((step.is("if_present") && get(step, view).isEmpty())
+        || (step.is("if_absent") && !step.op().equals("put") && get(step, view).isPresent())
+        || (step.has("if_version")
+            && !table
+                .get(step.key(), ReadOptions.DEFAULT.at(Level.linearizable()))
+                .version()
+                .token()
+                .equals(step.text("if_version")))) {
+      throw new Responses.ResponseException("error", "condition_not_met");
+    }
+  }
+
+  private static Optional<Value> get(Request step, TransactionTable<Value> view) {
+    return step.either(() -> view.get(step.key()))
+        .or(step.hasTextKey(), () -> view.get(step.keyText()))
+        .or(step.hasTextKey(), () -> view.getAll(List.of("other", step.keyText())).get(1))
+        .run();
+  }
+
+  private static Choice<Object> write(Request step, TransactionTable<Value> view) {
+    Key key = step.key();
+    String text = step.keyText();
+    if (step.op().equals("delete")) {
+      return step.either(() -> done(() -> view.delete(key)))
+          .or(step.hasTextKey(), () -> done(() -> view.delete(text)));
+    }
+    if (step.op().equals("change")) {
+      DocumentChange change =
+          step.has("ttl") ? Options.change(step).expiringAfter(step.ttl()) : Options.change(step);
+      return step.either(() -> done(() -> view.change(key, change)))
+          .or(step.hasTextKey(), () -> done(() -> view.change(text, change)));
+    }
+    Value value = step.has("ttl") ? step.value().expiringAfter(step.ttl()) : step.value();
+    return step.is("if_absent")
+        ? step.either(() -> done(() -> view.putIfAbsent(key, value)))
+            .or(step.hasTextKey(), () -> done(() -> view.putIfAbsent(text, value)))
+        : step.either(() -> done(() -> view.put(key, value)))
+            .or(step.hasTextKey(), () -> done(() -> view.put(text, value)));
+  }
+}
