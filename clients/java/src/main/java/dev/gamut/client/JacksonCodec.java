@@ -15,15 +15,13 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.type.TypeFactory;
 
-/// JSON documents as Jackson 3 writes and reads them by default, except for [ExactNumbers],
-/// [HiddenFields] and [SortableTimeSerializer]. Only these classes need Jackson: [Codec] says so
-/// when it is missing.
+/// JSON documents as Jackson 3 writes and reads them by default, except for [ExactNumbers] and
+/// [HiddenFields]. Only these classes need Jackson: [Codec] says so when it is missing.
 final class JacksonCodec<T> implements Codec<T> {
   private static final JsonMapper MAPPER =
       JsonMapper.builder()
           .addModule(ExactNumbers.module())
           .addModule(HiddenFields.module())
-          .addModule(SortableTimeSerializer.module())
           .build();
 
   private final JavaType type;

@@ -32,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// index reads every partition of the table, so it costs more than a read by key. If the index is
 /// still being built, the query waits for it.
 ///
-/// A `java.time` argument stands for the string that [Codec#json] stores for it.
-///
 /// Iteration blocks while a page is fetched and throws a [GamutException] if the page cannot be
 /// read.
 public final class Query<T> implements Iterable<T> {
@@ -69,7 +67,7 @@ public final class Query<T> implements Iterable<T> {
   /// Returns a copy of this query that matches items whose leading index fields equal the given
   /// values, in field order.
   ///
-  /// @throws IllegalArgumentException if a value is not a string, number, boolean or time
+  /// @throws IllegalArgumentException if a value is not a string, number or boolean
   public Query<T> equalTo(Object... values) {
     Wanted changed =
         new Wanted(

@@ -5,10 +5,8 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
-import dev.gamut.base.TimeText;
 import java.math.BigDecimal;
 import java.time.Duration;
-import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -213,8 +211,8 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
     return new DocumentChange(all, initial, ttlMillis);
   }
 
-  /// Appends a step that sets a field to a string, number, boolean or `java.time` value. Use
-  /// [#setJson] for other values.
+  /// Appends a step that sets a field to a string, number or boolean. Use [#setJson] for other
+  /// values.
   public DocumentChange set(String field, Object value) {
     return with(new Set(field, ofValue(value)));
   }
@@ -229,8 +227,8 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
     return with(new Remove(field));
   }
 
-  /// Appends a step that adds a string, number, boolean or `java.time` value to the end of an
-  /// array. Use [#appendJson] for other values.
+  /// Appends a step that adds a string, number or boolean to the end of an array. Use [#appendJson]
+  /// for other values.
   public DocumentChange append(String field, Object value) {
     return with(new Append(field, ofValue(value)));
   }
@@ -267,7 +265,6 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
   private static Bytes ofValue(Object value) {
     return switch (Invariant.requireGiven(value, "value")) {
       case String text -> Bytes.utf8(JsonSyntax.quoted(text));
-      case Temporal time -> ofValue(TimeText.format(time));
       case Boolean flag -> Bytes.utf8(flag.toString());
       case BigDecimal number -> Bytes.utf8(ExactNumbers.text(number));
       case Byte unused -> Bytes.utf8(value.toString());

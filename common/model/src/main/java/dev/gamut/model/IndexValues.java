@@ -3,11 +3,9 @@ package dev.gamut.model;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
-import dev.gamut.base.TimeText;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
-import java.time.temporal.Temporal;
 import java.util.regex.Pattern;
 
 /// Values of fields in a form whose bytes sort as the values do: false, true, then numbers by what
@@ -39,7 +37,7 @@ public final class IndexValues {
 
   /// What a caller looks for.
   ///
-  /// @param value a string, number, boolean or `java.time` value
+  /// @param value a text, a number, or true or false
   /// @throws IllegalArgumentException for anything else, and for a text longer than 1,024 bytes
   public static Bytes of(Object value) {
     return switch (Invariant.requireGiven(value, "value")) {
@@ -53,7 +51,6 @@ public final class IndexValues {
             Limits.INDEX_TEXT_SIZE_MAX);
         yield text(utf8);
       }
-      case Temporal time -> of(TimeText.format(time));
       case BigDecimal number -> number(number);
       case BigInteger number -> number(new BigDecimal(number));
       case Double unused -> number(new BigDecimal(value.toString()));

@@ -15,8 +15,7 @@ import org.apache.kafka.common.config.ConfigDef.Importance;
 
 /// The configuration that the source and the sink share.
 class ConnectionConfig extends AbstractConfig {
-  static final String TOLERANCE = "errors.tolerance";
-
+  private static final String TOLERANCE = "errors.tolerance";
   private static final String ADDRESSES = "gamut.addresses";
   private static final String CREDENTIALS = "gamut.credentials";
   private static final String TOKEN = "gamut.token";
@@ -59,12 +58,8 @@ class ConnectionConfig extends AbstractConfig {
                 + " during an outage.");
   }
 
-  static boolean toleratesErrors(Map<String, String> properties) {
-    return "all".equalsIgnoreCase(String.valueOf(properties.get(TOLERANCE)).strip());
-  }
-
   final boolean toleratesErrors() {
-    return toleratesErrors(originalsStrings());
+    return "all".equalsIgnoreCase(String.valueOf(originals().get(TOLERANCE)).strip());
   }
 
   final Gamut connect() {

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.source.ExactlyOnceSupport;
 import org.apache.kafka.connect.source.SourceConnector;
@@ -40,14 +39,8 @@ public final class GamutSourceConnector extends SourceConnector {
   /// Also checks that the tables can be read and have change feeds.
   @Override
   public Config validate(Map<String, String> given) {
-    List<ConfigValue> values = new ArrayList<>(super.validate(given).configValues());
-    if (ConnectionConfig.toleratesErrors(given)) {
-      ConfigValue tolerance = new ConfigValue(ConnectionConfig.TOLERANCE);
-      tolerance.addErrorMessage(SourceConfig.TOLERANCE_PROBLEM);
-      values.add(tolerance);
-    }
     return ConnectionConfig.withClusterCheck(
-        new Config(values),
+        super.validate(given),
         given,
         gamut ->
             new SourceConfig(given)

@@ -39,7 +39,6 @@ public final class GamutSourceTask extends SourceTask {
   public void start(Map<String, String> properties) {
     SourceConfig config = new SourceConfig(properties);
     if (config.toleratesErrors()) {
-      // Release 0.5.0 accepted the setting, and a deployed connector is not validated again.
       LOG.warn(SourceConfig.TOLERANCE_PROBLEM);
     }
     Gamut client = config.connect();

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -228,7 +229,8 @@ final class RecordWrites {
   private static String time(Instant instant, @Nullable String logicalType, boolean isName) {
     return switch (logicalType) {
       case Date.LOGICAL_NAME -> LocalDate.ofInstant(instant, ZoneOffset.UTC).toString();
-      case Time.LOGICAL_NAME -> TimeText.format(LocalTime.ofInstant(instant, ZoneOffset.UTC));
+      case Time.LOGICAL_NAME ->
+          DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.ofInstant(instant, ZoneOffset.UTC));
       case null, default -> isName ? instant.toString() : TimeText.format(instant);
     };
   }

@@ -377,12 +377,12 @@ final class SourceTest {
   }
 
   @Test
-  void validationRejectsSkippingChanges() {
+  void aSourceThatToleratesErrorsIsValidAsInRelease05() {
     filled(TableSpec.consensus("tolerant"), 1);
     Map<String, String> settings = new HashMap<>(settings("tolerant"));
     settings.put("errors.tolerance", "all");
     String errors = errors(new GamutSourceConnector(), settings);
-    assertTrue(errors.contains("errors.tolerance=none"), errors);
+    assertEquals("", errors);
   }
 
   @Test

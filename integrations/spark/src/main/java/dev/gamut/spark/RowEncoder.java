@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -269,7 +270,8 @@ final class RowEncoder {
       case TimestampNTZType unused ->
           value ->
               new JsonString(
-                  TimeText.format(LocalDateTime.ofInstant(instant(value), ZoneOffset.UTC)));
+                  DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(
+                      LocalDateTime.ofInstant(instant(value), ZoneOffset.UTC)));
       case NullType unused -> value -> Literal.NULL;
       default ->
           throw new IllegalArgumentException(
