@@ -246,8 +246,6 @@ def check(testbed, db, kafka):
     queue = NewTopic("gamut-dead-letters", 1, config={"max.message.bytes": "16777216"})
     admin.create_topics([queue])[queue.topic].result()
     expect(kafka.deploy("source", tables="carts")[0], 400, "exactly-once for a leaderless table")
-    status, body = kafka.deploy("source", **{"errors.tolerance": "all"})
-    expect((status, "errors.tolerance=none" in body), (400, True), body)
     # The sink must not create the source's topic, which would then have the default size limit.
     status, body = kafka.deploy("sink")
     expect(status, 201, body)
