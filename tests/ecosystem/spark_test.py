@@ -172,12 +172,13 @@ class Checks:
     def absent_sort_keys(self) -> None:
         table = self.db.create_table("unsorted", partitions=1)
         columns = ("'a' as _key", "if(id = 0, null, '') as _sort", "id")
-        for tasks in (1, 2):
-            frame = self.spark.range(0, 2, 1, tasks).selectExpr(*columns)
-            expect_failure("both null and empty", partial(self.write, frame, "unsorted"))
+        frame = self.spark.range(0, 2, 1, 1).selectExpr(*columns)
+        expect_failure("both null and empty", partial(self.write, frame, "unsorted"))
         for row in (0, 1):
             self.write(frame.where(f"id = {row}"), "unsorted")
             expect([item.value for item in table.scan()], [{"id": row}], "the item")
+        self.write(frame.selectExpr("string(id) as _key", "_sort"), "unsorted")
+        expect(sorted(item.key for item in table.scan()), ["0", "1", "a"], "distinct keys")
 
     def times(self) -> None:
         table = self.db.create_table("times", partitions=1)

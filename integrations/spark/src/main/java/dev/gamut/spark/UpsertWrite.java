@@ -20,12 +20,18 @@ import org.apache.spark.sql.connector.write.PhysicalWriteInfo;
 import org.apache.spark.sql.connector.write.Write;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
 import org.apache.spark.sql.types.StructType;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Upserts the rows of a DataFrame. Repeating a task is harmless, but a job is not atomic.
 record UpsertWrite(SourceOptions options, StructType schema) implements Write, BatchWrite {
   private static final int BATCH_COUNT = 1_000;
   private static final long BATCH_BYTES = 4 << 20;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final Logger LOG = LoggerFactory.getLogger(UpsertWrite.class);
+  private static final String MIXED_SORT_KEYS =
+      "the sort key column has both null and empty values, which address the same item under one"
+          + " key; replace one of them, for example with fillna, and write the rows again";
 
   /// Records how rows denote an item without a sort key. Spark distinguishes null from empty, so
   /// with both, rows whose keys are distinct in Spark could overwrite each other.
@@ -33,12 +39,7 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
     static final AbsentSortKeys NONE = new AbsentSortKeys(false, false);
 
     AbsentSortKeys merge(AbsentSortKeys other) {
-      var merged = new AbsentSortKeys(hasNull || other.hasNull, hasEmpty || other.hasEmpty);
-      Invariant.require(
-          !(merged.hasNull && merged.hasEmpty),
-          "the sort key column has both null and empty values, which address the same item;"
-              + " replace one of them, for example with fillna, and write the rows again");
-      return merged;
+      return new AbsentSortKeys(hasNull || other.hasNull, hasEmpty || other.hasEmpty);
     }
   }
 
@@ -76,6 +77,10 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
     for (WriterCommitMessage message : messages) {
       all = all.merge((AbsentSortKeys) message);
     }
+    // Rows of different batches cannot be compared, and need not have the same key.
+    if (all.hasNull() && all.hasEmpty()) {
+      LOG.warn(MIXED_SORT_KEYS);
+    }
   }
 
   @Override
@@ -88,6 +93,9 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
 
     /// Has only the last row of each key, so that a batch needs no consecutive round trips.
     private final Map<Key, Upserts.Write> batch = new LinkedHashMap<>();
+
+    /// For each key of the batch that has no sort key, whether its row had null.
+    private final Map<Key, Boolean> wasNull = new LinkedHashMap<>();
 
     private long bytes;
     private AbsentSortKeys absentSortKeys = AbsentSortKeys.NONE;
@@ -103,6 +111,8 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
       Upserts.Write write = encoder.encode(row);
       if (write.key().sortKey().isEmpty()) {
         boolean isNull = encoder.hasNullSortKey(row);
+        Boolean previous = wasNull.put(write.key(), isNull);
+        Invariant.require(previous == null || previous == isNull, MIXED_SORT_KEYS);
         absentSortKeys = absentSortKeys.merge(new AbsentSortKeys(isNull, !isNull));
       }
       batch.put(write.key(), write);
@@ -129,6 +139,7 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
             "cannot write item " + writes.get(first.getKey()).key() + ": " + first.getValue());
       }
       batch.clear();
+      wasNull.clear();
       bytes = 0;
     }
 
