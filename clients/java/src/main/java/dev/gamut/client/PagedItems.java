@@ -10,11 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Items that are read page by page, as they are asked for.
 abstract class PagedItems<T> implements Iterator<T> {
+  private final Gamut gamut;
   private final Function<Reply.Row, T> item;
   private final ArrayDeque<Reply.Row> rows = new ArrayDeque<>();
   private boolean isMore = true;
 
-  PagedItems(Function<Reply.Row, T> item) {
+  PagedItems(Gamut gamut, Function<Reply.Row, T> item) {
+    this.gamut = gamut;
     this.item = item;
   }
 
@@ -37,6 +39,12 @@ abstract class PagedItems<T> implements Iterator<T> {
   public final T next() {
     if (!hasNext()) {
       throw new NoSuchElementException();
+    }
+    if (gamut.isClosed()) {
+      throw Results.failure(Mailbox.CLOSED);
+    }
+    if (Thread.currentThread().isInterrupted()) {
+      throw new GamutException.InterruptedCallException("interrupted while iterating over items");
     }
     return item.apply(rows.remove());
   }

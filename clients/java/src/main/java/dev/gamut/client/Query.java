@@ -136,7 +136,7 @@ public final class Query<T> implements Iterable<T> {
     private @Nullable Bytes resume;
 
     Items(IndexRange range) {
-      super(item);
+      super(table.gamut(), item);
       this.range = range;
     }
 

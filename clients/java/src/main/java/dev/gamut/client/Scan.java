@@ -135,7 +135,7 @@ public final class Scan<T> implements Iterable<T> {
         new PageRequest(scheduler().pageCount(), scheduler().pageBytes(), null);
 
     Items() {
-      super(item);
+      super(table.gamut(), item);
     }
 
     @Override

@@ -26,7 +26,7 @@ final class SplitRows extends PagedItems<Row> {
   private boolean isAtEnd;
 
   SplitRows(ClientSnapshotCalls client, SnapshotSplit split) {
-    super(Row::of);
+    super(client.gamut(), Row::of);
     this.client = client;
     this.split = split;
     isAtEnd = split.bounds().isEmpty();

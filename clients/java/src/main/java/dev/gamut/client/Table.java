@@ -105,6 +105,10 @@ public final class Table {
     return async.deadline();
   }
 
+  Gamut gamut() {
+    return gamut;
+  }
+
   Scheduler scheduler() {
     return gamut.scheduler();
   }

@@ -96,6 +96,8 @@ final class ClientLifecycleTest {
               gamut.read(snapshot.splits("tags").getFirst()))) {
         Iterator<?> iterator = items.iterator();
         List<Object> seen = new ArrayList<>(List.of(iterator.next()));
+        Thread.currentThread().interrupt();
+        assertEquals(INTERRUPTED, BlockedCall.outcomeOf(iterator::next));
         client.stall();
         assertEquals(
             INTERRUPTED, BlockedCall.start(() -> iterator.forEachRemaining(seen::add)).interrupt());
@@ -105,6 +107,15 @@ final class ClientLifecycleTest {
         assertEquals(1100, seen.stream().map(Object::toString).distinct().count());
       }
     }
+  }
+
+  @Test
+  void aClosedClientDeliversNoBufferedItem() {
+    write(table, 0, 3);
+    Iterator<?> items = table.scan().iterator();
+    assertTrue(items.hasNext());
+    gamut.close();
+    assertThrows(GamutException.ClosedException.class, items::next);
   }
 
   @Test
