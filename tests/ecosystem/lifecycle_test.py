@@ -353,6 +353,7 @@ class AsyncioTest(Fixture, unittest.IsolatedAsyncioTestCase):
         async def count(iterator, uses_scope):
             received = 0
             with suppress(asyncio.CancelledError), anyio.CancelScope() as scope:
+                await anext(iterator)
                 async for _ in iterator:
                     received += 1
                     (scope if uses_scope else asyncio.current_task()).cancel()
@@ -362,6 +363,15 @@ class AsyncioTest(Fixture, unittest.IsolatedAsyncioTestCase):
         for (name, start), uses_scope in product(ITERATORS.items(), (False, True)):
             with self.subTest(name, uses_scope=uses_scope):
                 self.assertEqual(await asyncio.create_task(count(start(db), uses_scope)), 1)
+
+    async def test_an_iterator_does_not_wait_for_other_tasks_before_each_element(self):
+        table, prefix = (await self.connect()).table("scratch"), uuid4().hex
+        await table.put_many({f"{prefix}{i}": i for i in range(200)})
+        ran, observed = [], set()
+        async for item in table.scan(prefix=prefix):
+            asyncio.get_running_loop().call_soon(ran.append, item)
+            observed.add(len(ran))
+        self.assertIn(len(observed), range(1, 100))
 
     async def test_a_transaction_that_is_cancelled_before_its_commit_writes_nothing(self):
         async def transact(key, uses_scope):

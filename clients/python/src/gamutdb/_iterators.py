@@ -5,13 +5,19 @@ it would appear to be complete. These iterators continue with the next element i
 """
 
 import asyncio
+import sys
 from collections import deque
 from collections.abc import AsyncGenerator, Awaitable, Callable, Generator, Iterator
 from contextlib import contextmanager
+from math import inf
 from threading import Lock
+from time import monotonic
 from typing import Any, Generic, NoReturn, TypeVar
 
 from ._retry import Cluster, Operation
+
+# The time for which an asyncio iterator delivers elements before it lets timeouts and tasks run.
+_SLICE_SECONDS = 0.001
 
 T = TypeVar("T")
 ReadPage = Callable[[str | None], Operation[tuple[list[T], str | None]]]
@@ -70,13 +76,27 @@ class BlockingIterator(Generator[T, None, None]):
         self._cursor.end(error or kind)
 
 
+def _is_cancelled() -> bool:
+    """Returns whether the current task may be cancelled when it next suspends."""
+    task = asyncio.current_task()
+    if task is None or task.cancelling():
+        return True
+    # An AnyIO scope does not cancel its task while the task is running.
+    deadline = getattr(sys.modules.get("anyio"), "current_effective_deadline", None)
+    return deadline is not None and deadline() <= task.get_loop().time()
+
+
 class AsyncioIterator(AsyncGenerator[T, None]):
     def __init__(self, cursor: Cursor[T], run: Callable[[Operation[None]], Awaitable[None]]):
         self._cursor = cursor
         self._run = run
+        self._suspend_at = -inf
 
     async def asend(self, value: None) -> T:
-        await asyncio.sleep(0)  # A cancellation takes effect only when the task suspends.
+        # Suspending for every element would make each one wait for all other tasks.
+        if monotonic() >= self._suspend_at or _is_cancelled():
+            await asyncio.sleep(0)
+            self._suspend_at = monotonic() + _SLICE_SECONDS
         while self._cursor.needs_page():
             with self._cursor.fetch() as operation:
                 await self._run(operation)
