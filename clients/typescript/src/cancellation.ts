@@ -12,6 +12,13 @@ type ReadPage<T> = (
   signal: AbortSignal,
 ) => Promise<{ items: T[]; token?: string }>;
 
+const iterators = new WeakSet<object>();
+
+/** Returns whether an object is the iterator of a scan, query or change feed. */
+export function isClientIterator(value: object): boolean {
+  return iterators.has(value);
+}
+
 /**
  * Iterates over pages. It delivers nothing, even from a page that it has fetched, after the signal
  * has aborted, the client was closed or `return` was called.
@@ -59,5 +66,6 @@ export function iterate<T>(
     stop.abort(error);
     return fail(error);
   };
+  iterators.add(iterator);
   return iterator;
 }

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isGeneratorObject } from "node:util/types";
+import { isClientIterator } from "./cancellation.js";
 import { hasCode, UnavailableError } from "./errors.js";
 import { type ConnectOptions, Pool } from "./http.js";
 import { stringify } from "./json.js";
@@ -28,9 +29,12 @@ export function connect(
   return new Client(new Cluster(new Pool(addresses, options), options));
 }
 
-/** Rejects a generator, whose code would run only after its transaction or lock has ended. */
+/**
+ * Rejects the result of a generator function, whose code would run only after its transaction or
+ * lock has ended. A promise of a generator, or a scan, is the result of a function that has run.
+ */
 function executed<R>(result: R): R {
-  if (!isGeneratorObject(result)) return result;
+  if (!isGeneratorObject(result) || isClientIterator(result)) return result;
   throw new TypeError("the function returned a generator; complete its work before it returns");
 }
 
@@ -104,7 +108,7 @@ export class Client {
       const transaction = new Transaction(this.cluster, this.currentSession);
       let finished: { result: R } | undefined;
       try {
-        finished = { result: executed(await body(transaction)) };
+        finished = { result: await executed(body(transaction)) };
       } catch (error) {
         if (!(await transaction.runsAgain(error))) throw error;
       }
@@ -133,7 +137,7 @@ export class Client {
   ): Promise<R> {
     const lock = await this.lock(name, options);
     try {
-      const result = executed(await body(lock));
+      const result = await executed(body(lock));
       if (!lock.isHeld) throw lock.lostError();
       return result;
     } finally {

@@ -89,8 +89,11 @@ export interface Changed {
 /** A change to one item. `after` is undefined if the item was deleted or has expired. */
 export interface ChangeEvent<T> {
   key: Key;
-  /** The partition key and the sort key as bytes. `key` has text for valid UTF-8. */
-  readonly keyBytes: [Buffer, Buffer];
+  /**
+   * The partition key and the sort key as bytes. `key` has text for valid UTF-8. Every event from a
+   * feed has this property, but a copy does not.
+   */
+  readonly keyBytes?: [Buffer, Buffer];
   before?: Item<T>;
   after?: Item<T>;
   version: string;
@@ -208,9 +211,7 @@ export function valueJson(value: unknown): ItemJson {
   if (typeof value === "function" || typeof value === "symbol") {
     throw new TypeError(`JSON cannot represent ${typeof value}`);
   }
-  return isUint8Array(value)
-    ? { base64: toBuffer(value).toString("base64") }
-    : { document: value };
+  return isUint8Array(value) ? { base64: toBuffer(value).toString("base64") } : { document: value };
 }
 
 export function changeJson(change: Change, ttl?: Ttl): object {

@@ -160,6 +160,16 @@ test("a generator is rejected as the function of a transaction or lock", async (
   }
 });
 
+test("the function of a transaction or lock can return an iterator", async () => {
+  function* results() {
+    yield 1;
+  }
+  for (const body of [() => letters.scan(), async () => results()]) {
+    assert.equal((await (await direct.transaction(body)).next()).done, false);
+    assert.equal((await (await direct.withLock(randomUUID(), body)).next()).done, false);
+  }
+});
+
 test("a binary key can be reused in a transaction, and is returned as bytes", async () => {
   const table = await direct.createTable(`t${randomUUID()}`, { partitions: 1, changes: "1h" });
   const key = Buffer.alloc(1);

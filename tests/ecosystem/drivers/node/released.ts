@@ -1,0 +1,10 @@
+// Applications construct these results in their tests. Code for release 0.5.0 must keep compiling.
+import { type ChangePage, Item, type Page } from "gamutdb";
+
+const item = new Item("k", [{ value: 1, version: "v" }]);
+
+export const page: Page<number> = { items: [item] };
+export const feed: ChangePage<number> = {
+  changes: [{ key: "k", after: item, version: "v", time: new Date(), position: "p" }],
+  position: "p",
+};
