@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"log"
+	"math/big"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -70,6 +71,16 @@ func TestAValueWithoutExportedFieldsIsRejectedInsteadOfEmptied(t *testing.T) {
 		expectRejection(t, err, "without exported fields")
 	}
 	_, err := table.Put(t.Context(), K("k"), []any{struct{}{}, time.Now(), nil, (*Key)(nil)})
+	expectRejection(t, err, "the client is closed")
+}
+
+func TestAValueThatOnlyItsPointerEncodesIsRejectedInsteadOfEmptied(t *testing.T) {
+	table, account := closedTable(t), struct{ Balance big.Int }{*big.NewInt(5)}
+	for _, value := range []any{account, map[string]big.Int{"ann": account.Balance}} {
+		_, err := table.Put(t.Context(), K("k"), value)
+		expectRejection(t, err, "use a pointer")
+	}
+	_, err := table.Put(t.Context(), K("k"), []any{&account, []big.Int{account.Balance}, struct{}{}})
 	expectRejection(t, err, "the client is closed")
 }
 

@@ -238,7 +238,11 @@ func marshal(value any) ([]byte, error) {
 	if isSuspect && contains(reflect.ValueOf(value), isInvalidString) {
 		return nil, invalid("not sent: a string is not valid UTF-8; use []byte for binary data", nil)
 	}
-	if bytes.Contains(encoded, []byte("{}")) && contains(reflect.ValueOf([]any{value}), isOpaque) {
+	hasEmptyObject := bytes.Contains(encoded, []byte("{}"))
+	if hasEmptyObject && contains(reflect.ValueOf(value), needsPointer) {
+		return nil, invalid("not sent: a value whose pointer has the marshal method, such as a big.Int, would be stored as {}; use a pointer", nil)
+	}
+	if hasEmptyObject && contains(reflect.ValueOf([]any{value}), isOpaque) {
 		return nil, invalid("not sent: a value without exported fields, such as an error, would be stored as {}; convert it first", nil)
 	}
 	return encoded, nil
@@ -250,10 +254,15 @@ func isInvalidString(v reflect.Value) bool {
 
 // isOpaque reports whether v is an interface value with a struct whose fields are all unexported.
 func isOpaque(v reflect.Value) bool {
-	if v.Kind() != reflect.Interface {
-		return false
-	}
-	v = reflect.Indirect(v.Elem())
+	return v.Kind() == reflect.Interface && losesAllFields(reflect.Indirect(v.Elem()))
+}
+
+// needsPointer reports whether v loses its content because encoding/json cannot take its address.
+func needsPointer(v reflect.Value) bool {
+	return losesAllFields(v) && !v.IsZero() && encodesItself(reflect.New(v.Type()))
+}
+
+func losesAllFields(v reflect.Value) bool {
 	return v.Kind() == reflect.Struct && v.NumField() > 0 && !encodesItself(v) &&
 		!slices.ContainsFunc(reflect.VisibleFields(v.Type()), reflect.StructField.IsExported)
 }
