@@ -1,5 +1,7 @@
 """Requests and parameters of HTTP and gRPC that the shared scenarios do not reach."""
 
+from itertools import product
+
 from .. import api_operations, inputs  # noqa: F401 (it registers operations)
 from ..documents import dumps
 from ..generator import INDEXED, ORDERED, scenario
@@ -173,9 +175,14 @@ def table_options(g):
 @scenario(1, BOTH)
 def global_index(g):
     for table in (g.table("local"), g.table("hashed")):
+        values = [{"json": dumps({"kind": "x", "n": n})} for n in range(5)]
+        items = [{"key": (b"g%d" % n, b""), "value": it} for n, it in enumerate(values)]
+        g.call("put_many", table=table, items=items)
         g.call("create_global_index", table=table, index="global", fields=["kind", "n"])
         g.call("list_indexes", table=table)
-        g.call("query", table=table, index="global", equal=['"x"'])
+        query = {"table": table, "index": "global", "equal": ['"x"']}
+        for start, end in product((None, "1", "3"), (None, "3")):
+            g.call("query", **query, start=start, end=end)
         g.call("drop_index", table=table, index="global")
 
 
