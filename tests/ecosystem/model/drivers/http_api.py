@@ -35,6 +35,17 @@ def server_sent_events(stream):
         fields = {}
 
 
+def request_in_one_write(connection, *request):
+    """A node closes the connection after an invalid path, so a later write could fail."""
+    parts = []
+    connection.send = parts.append
+    try:
+        connection.request(*request)
+    finally:
+        del connection.send
+    connection.send(b"".join(parts))
+
+
 def entity_tags(versions):
     return versions and ", ".join(f'"{each}"' for each in versions)
 
@@ -80,7 +91,7 @@ class HttpDriver(WireDriver):
         if self.connection.sock and select.select([self.connection.sock], [], [], 0)[0]:
             self.connection.close()  # The node has closed an idle connection.
         try:
-            self.connection.request(method, target, data, headers)
+            request_in_one_write(self.connection, method, target, data, headers)
         except ConnectionRefusedError:
             self.connection.close()
             raise Rejected("unavailable") from None
