@@ -20,10 +20,13 @@ final class CommandSuggestions {
           List.of("check", "verify", "validate"),
           List.of("abandon", "abort", "cancel"));
 
-  /// Guesses whose counterpart is under another command.
+  /// Guesses whose counterpart is under another command, or is not a synonym in general.
   private static final Map<String, String> ELSEWHERE =
       Map.of(
           "backup status", "backup schedule show",
+          "backup schedule off", "backup schedule drop",
+          "backup schedule stop", "backup schedule drop",
+          "backup schedule disable", "backup schedule drop",
           "backup restore", "restore",
           "elect list", "lock list",
           "elect status", "lock list");

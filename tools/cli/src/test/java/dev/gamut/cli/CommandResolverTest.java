@@ -76,6 +76,7 @@ final class CommandResolverTest {
   @ParameterizedTest
   @CsvSource({
     "backup status, gamut backup schedule show",
+    "backup schedule off, gamut backup schedule drop",
     "backup --full --key-file k now, gamut backup create now",
     "backup lsit /b, mean \"list\"",
     "backup LIST /b, mean \"list\"",
