@@ -46,10 +46,11 @@ record RestoreConflicts(RestoreRun run, Selection backup, Set<String> names, Tim
       if (replaced.contains(swap.name()) && (run.repeats(swap) || mayRepeat)) {
         throw CommandException.refused(
             Text.format(
-                "table %s was already replaced%s at %s",
+                "table %s was already replaced%s at %s%s",
                 swap.name(),
                 run.repeats(swap) ? " from " + backup.id() : "",
-                at.withAge(swap.millis())),
+                at.withAge(swap.millis()),
+                swap.isUndone(catalog) ? ", and that was undone" : ""),
             "Another replacement would roll back the writes made since then. To confirm it, add"
                 + " --again.");
       }

@@ -17,7 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /// `gamut restore --undo`: gives the tables of a replacement their previous names.
 final class RestoreUndo {
@@ -47,21 +47,24 @@ final class RestoreUndo {
 
   private static TableSwap lastSwap(Catalog catalog, String name, boolean again) {
     Table table = catalog.table(name);
-    Stream<TableSwap> swaps =
-        table == null
-            ? TableSwap.all(catalog)
-            : again ? Stream.ofNullable(TableSwap.thatPublished(table)) : TableSwap.of(table);
-    return swaps
-        .filter(swap -> swap.name().equals(name))
+    List<TableSwap> swaps =
+        (table == null ? TableSwap.all(catalog) : TableSwap.of(table))
+            .filter(swap -> swap.name().equals(name))
+            .toList();
+    if (swaps.isEmpty()) {
+      throw CommandException.refused(
+          "table " + name + (table == null ? " does not exist" : " has no replacement to undo"),
+          "Specify a table that `gamut restore --replace` has replaced. If a node ran"
+              + " release 0.5.0 at the time, use `gamut table rename`.");
+    }
+    return swaps.stream()
+        .filter(swap -> !again || !swap.isUndone(catalog))
         .max(Comparator.comparingLong(TableSwap::number))
         .orElseThrow(
             () ->
                 CommandException.refused(
-                    table == null
-                        ? "table " + name + " does not exist"
-                        : "table " + name + " has no replacement to undo",
-                    "Specify a table that `gamut restore --replace` has replaced. If a node ran"
-                        + " release 0.5.0 at the time, use `gamut table rename`."));
+                    "table " + name + " has no earlier replacement to undo",
+                    "Its last replacement is already undone."));
   }
 
   ExitCode run(boolean isDryRun, boolean skipsFences) throws InterruptedException {
@@ -82,9 +85,12 @@ final class RestoreUndo {
             isDryRun,
             "kept",
             Map.of());
+    List<String> absent =
+        pending.stream().filter(swap -> swap.kept().isEmpty()).map(TableSwap::name).toList();
+    fields.put("absent", absent);
     if (pending.isEmpty() || isDryRun) {
       String state = pending.isEmpty() ? " is already undone" : " would be undone";
-      output.say(what + state + "; nothing was changed", fields);
+      output.say(what + state + "; nothing was changed" + describeAbsent(absent), fields);
       return ExitCode.DONE;
     }
     if (!skipsFences) {
@@ -99,8 +105,14 @@ final class RestoreUndo {
         (name, as) ->
             text.append("\nthe restored table " + name + ", with its later writes, is now " + as));
     fields.put("kept", kept);
-    output.sayDone(text.toString(), fields);
+    output.sayDone(text + describeAbsent(absent), fields);
     return ExitCode.DONE;
+  }
+
+  private static String describeAbsent(List<String> names) {
+    return names.stream()
+        .map(name -> "\nafter the undo, no table is named " + name + ", as before the restore")
+        .collect(Collectors.joining());
   }
 
   /// Returns the swaps that are still in effect, or fails if one of them cannot be undone.

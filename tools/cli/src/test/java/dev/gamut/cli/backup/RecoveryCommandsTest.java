@@ -137,6 +137,38 @@ final class RecoveryCommandsTest {
     assertEquals(Map.of("k", "changed"), on.items("b"));
   }
 
+  @Test
+  void anUndoReportsTheNamesThatItLeavesWithoutATable() {
+    backUp("stays", "goes");
+    on.client().dropTable("goes");
+    on.run("restore", backups, "stays", "goes", "--replace");
+    String preview = on.run("restore", "--undo", "stays", "--dry-run", "-o", "json").out();
+    assertTrue(preview.contains("\"absent\":[\"goes\"]"), preview);
+    String text = on.run("restore", "--undo", "stays").out();
+    assertTrue(text.contains("no table is named goes"), text);
+    assertFalse(on.tables().contains("goes"));
+  }
+
+  @Test
+  void rejectionsAfterAnUndoMentionIt() {
+    backUp("back");
+    on.run("restore", backups, "back", "--replace");
+    on.run("restore", "--undo", "back");
+    assertRejected("that was undone", "restore", backups, "back", "--replace");
+    assertRejected("no earlier replacement", "restore", "--undo", "back", "--again");
+  }
+
+  @Test
+  void anEarlierReplacementIsUndoneAlthoughItsTableWasDropped() {
+    backUp("gap");
+    on.run("restore", backups, "gap", "--replace");
+    on.client().dropTable("gap");
+    on.run("restore", backups, "gap", "--replace");
+    on.run("restore", "--undo", "gap");
+    on.run("restore", "--undo", "gap", "--again");
+    assertEquals(Map.of("k", "changed"), on.items("gap"));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"dropped", "renamed", "undone", "recreated"})
   void readersAndConsumersAreToldThatChangesAreGone(String name) {
