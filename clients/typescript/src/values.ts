@@ -38,38 +38,47 @@ export interface Sibling<T> {
 
 /** An item with its values. Only leaderless and multi-leader tables have several. */
 export class Item<T> {
-  /** The only value. Throws a SiblingsError if there are several. */
-  declare readonly value: T;
-  /** The version of the only value, for `ifVersion`. */
-  declare readonly version: string;
-  declare readonly expires: Date | undefined;
-
   constructor(
     readonly key: Key,
     readonly siblings: readonly Sibling<T>[],
     readonly context?: string,
   ) {
-    const [first, second] = siblings;
-    if (first !== undefined && second === undefined) {
-      // Unlike getters, own properties are part of JSON.stringify(item) and { ...item }.
-      this.value = first.value;
-      this.version = first.version;
-      this.expires = first.expires;
-      return;
+    // Unlike getters, own properties are part of JSON.stringify(item) and { ...item }. They would
+    // hide the getters of a subclass.
+    if (new.target !== Item || siblings.length !== 1) return;
+    for (const name of ["value", "version", "expires"] as const) {
+      const value = this[name];
+      Object.defineProperty(this, name, { value, enumerable: true, configurable: true });
     }
-    const get = () => {
-      throw new SiblingsError(
-        `the key has ${siblings.length} concurrent values;` +
-          " merge item.siblings, and write the result with item.context",
-        "siblings",
-      );
-    };
-    Object.defineProperties(this, { value: { get }, version: { get }, expires: { get } });
   }
 
   /** The partition key and the sort key as bytes. `key` has text for valid UTF-8. */
   get keyBytes(): [Buffer, Buffer] {
     return splitKey(this.key);
+  }
+
+  /** The only value. Throws a SiblingsError if there are several. */
+  get value(): T {
+    return this.single().value;
+  }
+
+  /** The version of the only value, for `ifVersion`. */
+  get version(): string {
+    return this.single().version;
+  }
+
+  get expires(): Date | undefined {
+    return this.single().expires;
+  }
+
+  private single(): Sibling<T> {
+    const [first, second] = this.siblings;
+    if (first !== undefined && second === undefined) return first;
+    throw new SiblingsError(
+      `the key has ${this.siblings.length} concurrent values;` +
+        " merge item.siblings, and write the result with item.context",
+      "siblings",
+    );
   }
 }
 

@@ -97,3 +97,12 @@ test("a feed with a position warns about an outage", async () => {
   await assert.rejects(feed.next(), /cannot read the change feed of t/);
   await client.close();
 });
+
+test("a subclass of Item can override its getters", () => {
+  class Doubled extends Item {
+    get value() {
+      return 2 * super.value;
+    }
+  }
+  assert.equal(new Doubled("k", [{ value: 2, version: "v" }]).value, 4);
+});

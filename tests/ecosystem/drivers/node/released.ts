@@ -8,3 +8,9 @@ export const feed: ChangePage<number> = {
   changes: [{ key: "k", after: item, version: "v", time: new Date(), position: "p" }],
   position: "p",
 };
+
+export class Doubled extends Item<number> {
+  override get value(): number {
+    return 2 * super.value;
+  }
+}

@@ -76,7 +76,9 @@ function valueOf(owner) {
 
 function itemOf(item) {
   if (item === undefined) return null;
-  if (item.siblings.length > 1) assert.throws(() => item.value, gamutdb.SiblingsError);
+  for (const name of item.siblings.length > 1 ? ["value", "version", "expires"] : []) {
+    assert.throws(() => item[name], gamutdb.SiblingsError);
+  }
   const owners = item.siblings.length > 1 ? item.siblings : choose(item.siblings, [item]);
   const siblings = owners.map((each) => ({
     value: valueOf(each),
