@@ -14,6 +14,7 @@ import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limit;
+import dev.gamut.model.Limits;
 import dev.gamut.model.Value;
 import dev.gamut.wire.TransactionRequest;
 import java.util.HashSet;
@@ -69,6 +70,7 @@ final class CallLimits {
 
   private static Reply.@Nullable Failed check(Call.Update update) {
     Reply.Failed wrong = check(update.key(), update.change().initial(), update.condition());
+    wrong = wrong != null ? wrong : checkTtl(update.change().ttlMillis());
     return wrong != null ? wrong : check(Limit.CHANGE, update.change().size());
   }
 
@@ -167,8 +169,16 @@ final class CallLimits {
     }
     String fault = value.fault();
     return fault == null
-        ? null
+        ? checkTtl(value.ttlMillis())
         : Reply.Failed.of(Failure.Reason.BAD_REQUEST, "not sent: the value is " + fault);
+  }
+
+  private static Reply.@Nullable Failed checkTtl(long millis) {
+    return millis >= Value.FOREVER && millis <= Limits.TTL_MILLIS_MAX
+        ? null
+        : Reply.Failed.of(
+            Failure.Reason.BAD_REQUEST,
+            "not sent: a TTL of " + millis + " ms is out of range: specify 1 ms to 10 years");
   }
 
   private static Reply.@Nullable Failed check(Limit limit, long found) {
