@@ -2,6 +2,7 @@ package dev.gamut.client;
 
 import static dev.gamut.base.Invariant.requireGiven;
 
+import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.lock.Claim;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster-wide lock or semaphore. Obtain it from [Locks]. Immutable and thread-safe. The lock is
@@ -33,6 +35,8 @@ public final class DistributedLock {
 
   /// As good as for ever.
   private static final Duration WAIT_MAX = Duration.ofDays(3650);
+
+  private static final Duration PROBE_INTERVAL_MIN = Duration.ofSeconds(1);
 
   private final Gamut gamut;
   private final String name;
@@ -80,7 +84,7 @@ public final class DistributedLock {
   }
 
   /// Acquires the lock, waiting indefinitely while it is held by others or the cluster is
-  /// unreachable.
+  /// unreachable. An unreachable cluster is logged as a warning, at most once a minute.
   ///
   /// @return the held lock, which the caller must close
   public HeldLock acquire() {
@@ -138,6 +142,7 @@ public final class DistributedLock {
         attempt = ask(Math.max(0, waitNanos - (scheduler.nanoTime() - began)));
       } catch (GamutException e) {
         if (e.mayPass() && pauses.isTimeLeft(began, began + waitNanos)) {
+          warn(String.valueOf(e.getMessage()));
           continue;
         }
         throw e;
@@ -160,9 +165,7 @@ public final class DistributedLock {
     if (gamut.isClosed()) {
       throw Results.failure(Mailbox.CLOSED);
     }
-    UUID random = gamut.scheduler().randomUuid();
-    Claim claim =
-        claim(new ClaimId(random.getMostSignificantBits(), random.getLeastSignificantBits()));
+    Claim claim = claim(newClaimId());
     long timeout = gamut.deadline().toNanos();
     CompletableFuture<Attempt> asked =
         gamut.send(
@@ -178,6 +181,11 @@ public final class DistributedLock {
     }
   }
 
+  private ClaimId newClaimId() {
+    UUID random = gamut.scheduler().randomUuid();
+    return new ClaimId(random.getMostSignificantBits(), random.getLeastSignificantBits());
+  }
+
   private void withdraw(Claim claim) {
     var release = new LockCall.Release(claim.id(), gamut.deadline().toNanos());
     gamut.resources.add(gamut.send(release), ending -> {});
@@ -185,6 +193,14 @@ public final class DistributedLock {
 
   private Attempt await(CompletableFuture<Attempt> asked) {
     try {
+      long intervalNanos = Math.max(gamut.deadline().toNanos(), PROBE_INTERVAL_MIN.toNanos());
+      while (gamut.outages != null && !gamut.scheduler().isSimulated()) {
+        try {
+          return gamut.scheduler().get(asked, intervalNanos);
+        } catch (TimeoutException unused) {
+          probe(asked, intervalNanos);
+        }
+      }
       return gamut.scheduler().get(asked);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -192,6 +208,28 @@ public final class DistributedLock {
           "interrupted while waiting for lock '" + name + "'; the request was withdrawn");
     } catch (ExecutionException e) {
       throw e.getCause() instanceof GamutException cause ? cause : new IllegalStateException(e);
+    }
+  }
+
+  /// Distinguishes an outage from a busy lock, because a request reports neither until its wait
+  /// ends. Renewing an unknown claim changes nothing and requires no further privilege.
+  private void probe(CompletableFuture<Attempt> asked, long timeoutNanos) {
+    var unused =
+        gamut
+            .send(new LockCall.Renew(newClaimId(), timeoutNanos))
+            .thenAccept(
+                reply -> {
+                  if (!asked.isDone()
+                      && reply instanceof Reply.Failed(Failure failure)
+                      && failure.reason() == Failure.Reason.UNAVAILABLE) {
+                    warn(failure.message());
+                  }
+                });
+  }
+
+  private void warn(String cause) {
+    if (gamut.outages != null && !gamut.isClosed()) {
+      gamut.outages.warn("the request for lock '" + name + "'", cause);
     }
   }
 

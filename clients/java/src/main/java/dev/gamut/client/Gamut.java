@@ -74,7 +74,7 @@ public final class Gamut implements AutoCloseable, Locks {
   final OpenResources resources = new OpenResources();
 
   /// Null for gateways and tools, which report outages to their own callers.
-  private final @Nullable OutageLog outages;
+  final @Nullable OutageLog outages;
 
   private final @Nullable CallLoops loops;
 

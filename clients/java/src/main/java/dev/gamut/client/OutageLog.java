@@ -5,8 +5,8 @@ import dev.gamut.client.core.Reply;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Logs that a client's change feeds are waiting for the cluster, at most once a minute. They would
-/// otherwise look idle. Used only on the client's loop.
+/// Logs that a client's change feeds or lock requests are waiting for the cluster, at most once a
+/// minute. A feed would otherwise look idle, and a lock busy. Thread-safe.
 final class OutageLog {
   private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -19,16 +19,17 @@ final class OutageLog {
 
   void observe(String table, Reply reply) {
     if (reply instanceof Reply.Failed(Failure failure)
-        && failure.reason() == Failure.Reason.UNAVAILABLE
-        && (loggedNanos == null || scheduler.nanoTime() - loggedNanos >= INTERVAL_NANOS)) {
+        && failure.reason() == Failure.Reason.UNAVAILABLE) {
+      warn("the change feed of table " + table, failure.message());
+    }
+  }
+
+  synchronized void warn(String waiter, String cause) {
+    if (loggedNanos == null || scheduler.nanoTime() - loggedNanos >= INTERVAL_NANOS) {
       loggedNanos = scheduler.nanoTime();
       scheduler
           .logger()
-          .log(
-              System.Logger.Level.WARNING,
-              "the change feed of table {0} is waiting for the cluster: {1}",
-              table,
-              failure.message());
+          .log(System.Logger.Level.WARNING, "{0} is waiting for the cluster: {1}", waiter, cause);
     }
   }
 }

@@ -3,23 +3,32 @@ package dev.gamut.integration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.client.ClientOptions;
+import dev.gamut.client.DistributedLock;
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
+import dev.gamut.client.HeldLock;
 import dev.gamut.client.Table;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What goes on by itself once the cluster is back.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
@@ -94,6 +103,42 @@ final class OutagesTest {
     seen.remove("led");
     assertEquals("1", seen.take());
     end(consumer);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLockRequestWarnsOfAnOutageAndKeepsWaiting(boolean isQueued) throws Exception {
+    Logger logger = Logger.getLogger(Gamut.class.getName());
+    CountDownLatch warned = new CountDownLatch(1);
+    logger.setFilter(
+        entry -> {
+          String text = new SimpleFormatter().formatMessage(entry);
+          if (text.startsWith("the request for lock 'job' is waiting for the cluster: ")) {
+            warned.countDown();
+          }
+          return true;
+        });
+    DistributedLock lock = cluster.client().lock("job");
+    FutureTask<HeldLock> waiter = new FutureTask<>(gamut.lock("job")::acquire);
+    long token;
+    try (HeldLock first = lock.acquire()) {
+      token = first.fencingToken();
+      if (isQueued) {
+        Thread.startVirtualThread(waiter);
+        assertFalse(warned.await(3, TimeUnit.SECONDS), "a busy lock is not an outage");
+        cluster.stop(1);
+      } else {
+        cluster.stop(1);
+        Thread.startVirtualThread(waiter);
+      }
+      assertTrue(warned.await(15, TimeUnit.SECONDS), "no warning");
+      cluster.start(1);
+    } finally {
+      logger.setFilter(null);
+    }
+    try (HeldLock second = waiter.get()) {
+      assertTrue(second.fencingToken() > token);
+    }
   }
 
   /// As lambdas of Kotlin may throw it.
