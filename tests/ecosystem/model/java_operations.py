@@ -7,6 +7,8 @@ from .database import Database, decode, operation, value_pattern
 from .documents import canonical, loads, reject_if
 from .patterns import AnyOrder, Json, Pattern, Rows, Time, require
 
+TTL_MS_MAX = 3650 * 86_400_000
+
 
 @dataclass
 class Containing(Pattern):
@@ -33,6 +35,22 @@ def item_put(db, table, key, value, quorum=0, if_value=None):
     fails = if_value and not (current and canonical(current.value) == canonical(decode(if_value)))
     reject_if(fails, "condition_not_met", current_version=current and current.version)
     return database.put(db, table, key, value)
+
+
+def ttl_option(ttl_ms):
+    """Converts the TTL of a value or a change, where 0 selects the default and -1 none."""
+    reject_if(not -1 <= ttl_ms <= TTL_MS_MAX)
+    return "never" if ttl_ms == -1 else ttl_ms
+
+
+@operation
+def item_put_expiring(db, ttl_ms, **item):
+    return database.put(db, **item, ttl=ttl_option(ttl_ms))
+
+
+@operation
+def item_change_expiring(db, ttl_ms, **item):
+    return database.change(db, **item, initial="{}", ttl=ttl_option(ttl_ms))
 
 
 @operation
@@ -112,8 +130,34 @@ def election_run(db, name, owner, lease_ms):
 
 
 @operation
-def table_open_index(db, table, index, fields):
+def table_open_index(db, table, index, fields, is_global=False):
     reject_if(db.table(table).indexes.setdefault(index, fields) != fields, "index_exists")
+    return "global" if is_global else "local"
+
+
+@operation
+def table_define(db, table, options, nodes=1):
+    """Returns the options with their defaults for a cluster size, without creating the table."""
+    strategy, points = options.get("strategy", "consensus"), options.get("splitAt", [])
+    replicas = options.get("replicas", 1 if strategy == "local" else min(3, nodes))
+    result = {"strategy": strategy, "replicas": replicas, "partitionBy": "hash", "splitAt": points}
+    result["partitions"] = len(points) + 1 if points else 8
+    if strategy in ("leaderless", "multi-leader"):
+        majority = replicas // 2 + 1
+        result |= {"readQuorum": majority, "writeQuorum": majority, "conflict": "siblings"}
+    if strategy == "leaderless":
+        result |= {"sloppy": False, "conditionalOnly": False}
+    if strategy == "single-leader":
+        result |= {"acknowledge": "semi-sync", "whenTooFew": "refuse"}
+    result |= options
+    for name in options.keys() & {"ttl", "changes"}:
+        result[f"{name}Millis"] = int(result.pop(name).removesuffix("h")) * 3_600_000
+    return result
+
+
+@operation
+def table_options(db, table):
+    return table_define(db, table, db.table(table).options)
 
 
 @operation
@@ -148,6 +192,15 @@ def flag_set(db, name, is_on, value=None):
     """Returns the names that a listener has received."""
     before, db.flags[name] = db.flags.get(name), (is_on, value)
     return [] if before == db.flags[name] else [name]
+
+
+@operation
+def flag_roll_out(db, name, percent):
+    """Returns the stored flag, and the rounded fraction of 5,000 keys for which it is on."""
+    share = loads(percent) * 100
+    reject_if(share % 1 or share > 10_000)
+    db.flags[name] = share == 10_000, None
+    return {"share": int(share), "time": Time(), "tenths": round(share / 1000)}
 
 
 @operation

@@ -5,8 +5,8 @@ import static dev.gamut.conformance.model.Responses.done;
 import static dev.gamut.conformance.model.Responses.fields;
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.client.Changes;
-import dev.gamut.client.Codec;
 import dev.gamut.client.Flags;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
@@ -14,19 +14,19 @@ import dev.gamut.client.Table;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Degradation;
 import dev.gamut.model.Flag;
-import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Level;
 import dev.gamut.model.Right;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.Value;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
 /// Tables, indexes, privileges and feature flags.
@@ -43,8 +43,9 @@ record CatalogCalls(Request call, Client client) {
                       .createIndex(
                           call.text("index"), call.texts("fields").toArray(String[]::new)));
       case "drop_index" -> done(() -> table().dropIndex(call.text("index")));
-      case "table_open_index" ->
-          done(() -> table().openIndex(new IndexSpec(call.text("index"), call.texts("fields"))));
+      case "table_open_index" -> openIndex();
+      case "table_define" -> define(Definitions.table(call));
+      case "table_options" -> options(table().spec());
       case "table_describe" -> describe();
       case "table_alter" -> done(this::alter);
       case "table_convert" -> convert();
@@ -53,6 +54,7 @@ record CatalogCalls(Request call, Client client) {
       case "user_revoke" ->
           done(() -> gamut.revoke(call.text("user"), Right.WRITE, call.text("table")));
       case "flag_set" -> setFlag();
+      case "flag_roll_out" -> rollOut(gamut.flags(), call.text("name"));
       case "flag_remove" -> done(() -> gamut.flags().remove(call.text("name")));
       case "flag_get" -> getFlag(gamut.flags(), call.text("name"));
       default -> throw Responses.unsupported();
@@ -64,12 +66,28 @@ record CatalogCalls(Request call, Client client) {
   }
 
   private void create() {
-    Map<String, Object> options =
-        Codec.jsonMap(Object.class).decode(Value.document(call.json().path("options").toString()));
-    TableSpec spec = TableOptions.create(call.text("table"), options);
+    TableSpec spec = Definitions.table(call);
     Table table =
         call.is("exist_ok") ? client.gamut.openTable(spec) : client.gamut.createTable(spec);
     agree(spec.name(), table.name());
+  }
+
+  private Object define(TableSpec spec) {
+    return options(
+        call.has("nodes")
+            ? spec.forNodes(call.number("nodes"))
+            : spec.forMembers(client.gamut.catalog().members()));
+  }
+
+  private static Object options(TableSpec spec) {
+    Map<String, Object> options = new TreeMap<>(TableOptions.fields(spec));
+    options.put("splitAt", spec.splitAt().stream().map(Bytes::toUtf8).toList());
+    return options;
+  }
+
+  private Object openIndex() {
+    table().openIndex(Definitions.index(call));
+    return requireNonNull(table().lineage().newest().index(call.text("index"))).scope().label();
   }
 
   private Object describe() {
@@ -119,6 +137,15 @@ record CatalogCalls(Request call, Client client) {
     flags.onChange(changed::addAll);
     flags.set(call.has("value") ? flag.withValue(call.text("value")) : flag);
     return List.copyOf(changed);
+  }
+
+  private Object rollOut(Flags flags, String name) {
+    // The cluster must replace the modification time.
+    flags.set(Flag.on(name, call.decimal("percent").doubleValue()).changedAt(1));
+    Flag flag = flags.get(name).orElseThrow();
+    long enabled = IntStream.range(0, 5000).filter(i -> flags.isOn(name, "user" + i)).count();
+    return fields(
+        "share", flag.share(), "time", flag.changedMillis(), "tenths", Math.round(enabled / 500.0));
   }
 
   private static Object getFlag(Flags flags, String name) {

@@ -4,6 +4,7 @@ import static dev.gamut.conformance.model.Responses.agree;
 
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.core.Call;
+import dev.gamut.model.Limits;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -28,23 +29,31 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedMethod;
 import jdk.jfr.consumer.RecordingFile;
 
-/// Finds the public methods and constructors of `dev.gamut.client` that the driver has not used.
+/// Finds the public methods and constructors of `dev.gamut.client`, and the [ArgumentBuilders],
+/// that the driver has not used.
 ///
 /// A method is used if the driver's class files refer to it and it has run. The JDK's Flight
 /// Recorder counts the invocations, which requires Java 25.
 final class Coverage {
   private final List<Class<?>> api;
+  private final List<Method> builders;
   private final Recording recording = new Recording();
 
   Coverage() {
     // Instrumenting a class that is already loaded can cause a NoSuchFieldError on Java 25.
     List<String> names = classNames(Call.class, "dev.gamut.client");
+    List<String> model =
+        Stream.of("dev.gamut.model", "dev.gamut.model.lock")
+            .flatMap(name -> classNames(Limits.class, name).stream())
+            .filter(name -> !name.equals(Limits.class.getName()))
+            .toList();
     recording
         .enable("jdk.MethodTiming")
         .with("period", "endChunk")
-        .with("filter", String.join(";", names));
+        .with("filter", String.join(";", names) + ";" + String.join(";", model));
     recording.start();
     api = load(names).stream().filter(Coverage::isPublic).toList();
+    builders = ArgumentBuilders.find(api, load(model).stream().filter(Coverage::isPublic).toList());
   }
 
   private static boolean isPublic(Class<?> type) {
@@ -87,13 +96,15 @@ final class Coverage {
     List<Class<?>> driver = load(classNames(Coverage.class, Coverage.class.getPackageName()));
     String code = disassemble(driver);
     Set<String> executed = executed();
-    return api.stream()
-        .filter(type -> !type.isEnum())
-        .<Executable>flatMap(
-            type ->
-                Stream.concat(
-                    Arrays.stream(type.getDeclaredMethods()),
-                    Arrays.stream(type.getConstructors())))
+    Stream<Executable> members =
+        api.stream()
+            .filter(type -> !type.isEnum())
+            .flatMap(
+                type ->
+                    Stream.concat(
+                        Arrays.stream(type.getDeclaredMethods()),
+                        Arrays.stream(type.getConstructors())));
+    return Stream.concat(members, builders.stream())
         .filter(member -> Modifier.isPublic(member.getModifiers()) && !member.isSynthetic())
         .filter(member -> !Set.of("toString", "equals", "hashCode").contains(member.getName()))
         .filter(member -> !(isReferenced(member, driver, code) && hasRun(member, executed)))
@@ -111,7 +122,7 @@ final class Coverage {
             : owner == EmbeddedCluster.Provider.class
                 || driver.stream().anyMatch(owner::isAssignableFrom);
     return isCalledByClient
-        || api.stream()
+        || Stream.concat(Stream.of(owner), api.stream())
             .filter(owner::isAssignableFrom)
             .anyMatch(type -> code.contains(signature(type, member)));
   }

@@ -15,12 +15,12 @@ import dev.gamut.client.WriteOptions;
 import dev.gamut.client.WriteResult;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
-import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Key;
+import dev.gamut.model.Limits;
 import dev.gamut.model.Value;
-import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -47,9 +47,16 @@ final class ItemCalls {
   Object run() {
     return switch (call.op()) {
       case "get", "item_get" -> Responses.read(call.key(), get());
-      case "put", "item_put" -> Responses.written(put());
+      case "put", "item_put" -> Responses.written(put(call.value()));
+      case "item_put_expiring" -> Responses.written(put(expiring(call.value())));
       case "delete" -> Responses.written(delete());
-      case "change" -> change();
+      case "change" -> change(Options.change(call));
+      case "item_change_expiring" ->
+          change(
+              new DocumentChange(
+                  Options.change(call).steps(),
+                  Value.document("{}"),
+                  call.millis("ttl_ms").toMillis()));
       case "increment" -> increment();
       case "get_many" -> getMany();
       case "put_many" -> putMany();
@@ -72,14 +79,23 @@ final class ItemCalls {
         .run();
   }
 
-  private WriteResult put() {
+  private Value expiring(Value value) {
+    Duration ttl = call.millis("ttl_ms");
+    Value built = value.withTtl(ttl.toMillis());
+    if (ttl.isPositive() && ttl.toMillis() <= Limits.TTL_MILLIS_MAX) {
+      agree(built.ttlMillis(), value.expiringAfter(ttl).ttlMillis());
+    }
+    return built;
+  }
+
+  private WriteResult put(Value value) {
     WriteOptions options = Options.write(call, client);
-    Value value = call.value();
     String key = call.keyText();
     String text = value.asText();
     boolean isPlain = Options.isPlain(call);
-    boolean isJson = call.hasTextKey() && value.kind() == Value.Kind.DOCUMENT;
-    boolean isText = call.hasTextKey() && value.equals(Value.text(text));
+    boolean fitsStrings = call.hasTextKey() && value.ttlMillis() == 0;
+    boolean isJson = fitsStrings && value.kind() == Value.Kind.DOCUMENT;
+    boolean isText = fitsStrings && value.equals(Value.text(text));
     return call.either(() -> table.put(call.key(), value, options))
         .or(() -> async.put(call.key(), value, options).join())
         .or(isPlain, () -> table.put(call.key(), value))
@@ -149,16 +165,15 @@ final class ItemCalls {
     return result;
   }
 
-  private Object change() {
-    ChangeResult result = apply(Options.change(call));
+  private Object change(DocumentChange change) {
+    ChangeResult result = apply(change);
     Map<String, String> numbers = new LinkedHashMap<>();
     result.numbers().forEach((field, number) -> numbers.put(field, number.toString()));
     return fields("version", result.version().token(), "numbers", numbers);
   }
 
   private Object increment() {
-    BigDecimal amount = call.has("amount") ? call.decimal("amount") : BigDecimal.ONE;
-    return apply(Options.bounded(call, Change.add(amount))).number("").toString();
+    return apply(Options.increment(call)).number("").toString();
   }
 
   private Object getMany() {

@@ -8,6 +8,7 @@ import static java.util.Objects.requireNonNull;
 import dev.gamut.client.DistributedLock;
 import dev.gamut.client.Election;
 import dev.gamut.client.HeldLock;
+import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockView;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +76,8 @@ record LockCalls(Request call, Client client) {
     try (held) {
       CompletableFuture<String> lost = new CompletableFuture<>();
       held.onLost(lost::complete);
-      List<Boolean> released = new ArrayList<>(List.of(client.gamut.release(held.claim())));
+      ClaimId parsed = ClaimId.parse(held.claim().toString());
+      List<Boolean> released = new ArrayList<>(List.of(client.gamut.release(parsed)));
       boolean finished = held.run(lock -> Responses.await(lost));
       released.add(client.gamut.release(held.claim()));
       return fields("released", released, "finished", finished, "is_held", held.isHeld());

@@ -1,5 +1,6 @@
 package dev.gamut.conformance.model;
 
+import static dev.gamut.conformance.model.Responses.agree;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.MalformedException;
@@ -11,6 +12,7 @@ import dev.gamut.model.Change;
 import dev.gamut.model.Context;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Level;
+import dev.gamut.model.TimeToLive;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +24,7 @@ final class Options {
   private Options() {}
 
   static ReadOptions read(Request call) {
-    Level level = call.has("level") ? Level.parse(call.text("level")) : Level.OF_TABLE;
+    Level level = call.has("level") ? level(call.text("level")) : Level.ofTable();
     int quorum = call.has("quorum") ? call.number("quorum") : 0;
     ReadOptions options = ReadOptions.DEFAULT.at(level).quorum(quorum);
     ReadOptions timed = options.within(Request.PATIENCE);
@@ -32,6 +34,32 @@ final class Options {
             call.has("level"),
             () -> new ReadOptions(timed.level(), timed.deadline(), timed.receipt(), timed.quorum()))
         .run();
+  }
+
+  static Level level(String chain) {
+    Level built =
+        Stream.of(chain.split(" \\| ", -1))
+            .map(Options::singleLevel)
+            .reduce(Level::orElse)
+            .orElseThrow();
+    agree(Level.parse(chain), built);
+    return built;
+  }
+
+  private static Level singleLevel(String text) {
+    String[] parts = text.split("[=<]", -1);
+    Level level =
+        switch (parts[0]) {
+          case "linearizable" -> Level.linearizable();
+          case "atomic" -> Level.atomic();
+          case "regular" -> Level.regular();
+          case "bounded" -> Level.bounded(TimeToLive.parse(parts[1]));
+          case "causal" -> Level.causal();
+          case "session" -> Level.session();
+          case "eventual" -> Level.eventual();
+          default -> Level.parse(text);
+        };
+    return text.contains("<") ? level.within(TimeToLive.parse(parts[parts.length - 1])) : level;
   }
 
   /// Returns whether the overloads without options can make a write.
@@ -109,13 +137,16 @@ final class Options {
     for (Request step : call.parts("steps")) {
       change = withStep(change, step);
     }
-    return call.has("initial") ? change.orCreate(call.text("initial")) : change;
+    DocumentChange built = call.has("initial") ? change.orCreate(call.text("initial")) : change;
+    // The client must replace this default TTL with the table's.
+    return call.either(() -> built).or(() -> built.createdFor(0)).run();
   }
 
   private static DocumentChange withStep(DocumentChange change, Request step) {
     String field = step.text("field");
+    boolean isFirst = change.steps().isEmpty();
     if (step.op().equals("remove")) {
-      return change.remove(field);
+      return step.either(() -> change.remove(field)).or(isFirst, () -> Change.remove(field)).run();
     }
     if (step.op().equals("add")) {
       BigDecimal amount = step.decimal("amount");
@@ -123,6 +154,8 @@ final class Options {
           step,
           step.either(() -> change.add(field, amount))
               .or(Request.isLong(amount), () -> change.add(field, amount.longValue()))
+              .or(isFirst, () -> Change.add(field, amount))
+              .or(isFirst && Request.isLong(amount), () -> Change.add(field, amount.longValue()))
               .run());
     }
     String json = step.text("value");
@@ -131,14 +164,41 @@ final class Options {
     return step.op().equals("set")
         ? step.either(() -> change.setJson(field, json))
             .or(isScalar, () -> change.set(field, value))
+            .or(isScalar && isFirst, () -> Change.set(field, value))
             .run()
         : step.either(() -> change.appendJson(field, json))
             .or(isScalar, () -> change.append(field, value))
+            .or(isScalar && isFirst, () -> Change.append(field, value))
             .run();
   }
 
-  static DocumentChange bounded(Request call, DocumentChange change) {
-    DocumentChange lower = call.has("at_least") ? change.atLeast(call.decimal("at_least")) : change;
-    return call.has("at_most") ? lower.atMost(call.decimal("at_most")) : lower;
+  static DocumentChange increment(Request call) {
+    BigDecimal amount = call.has("amount") ? call.decimal("amount") : BigDecimal.ONE;
+    return bounded(
+        call,
+        call.either(() -> Change.add(amount))
+            .or(() -> Change.none().add(amount))
+            .or(Request.isLong(amount), () -> Change.add(amount.longValue()))
+            .or(Request.isLong(amount), () -> Change.none().add(amount.longValue()))
+            .run());
+  }
+
+  private static DocumentChange bounded(Request call, DocumentChange change) {
+    DocumentChange lower = call.has("at_least") ? atLeast(call, change) : change;
+    return call.has("at_most") ? atMost(call, lower) : lower;
+  }
+
+  private static DocumentChange atLeast(Request call, DocumentChange change) {
+    BigDecimal bound = call.decimal("at_least");
+    return call.either(() -> change.atLeast(bound))
+        .or(Request.isLong(bound), () -> change.atLeast(bound.longValue()))
+        .run();
+  }
+
+  private static DocumentChange atMost(Request call, DocumentChange change) {
+    BigDecimal bound = call.decimal("at_most");
+    return call.either(() -> change.atMost(bound))
+        .or(Request.isLong(bound), () -> change.atMost(bound.longValue()))
+        .run();
   }
 }

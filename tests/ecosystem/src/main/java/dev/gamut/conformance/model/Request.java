@@ -1,5 +1,7 @@
 package dev.gamut.conformance.model;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.client.Codec;
 import dev.gamut.model.ChangePosition;
@@ -84,6 +86,7 @@ record Request(JsonNode json, Random random) {
     Bytes sort = hex(pair.path(1));
     return either(() -> new Key(partition, sort))
         .or(sort.isEmpty(), () -> Key.of(partition))
+        .or(sort.isEmpty() && isText(partition), () -> Key.of(partition.toUtf8()))
         .or(isText(partition) && isText(sort), () -> Key.of(partition.toUtf8(), sort.toUtf8()))
         .run();
   }
@@ -109,7 +112,10 @@ record Request(JsonNode json, Random random) {
   Value value(String name) {
     JsonNode given = json.path(name);
     if (given.has("bytes")) {
-      return Value.bytes(hex(given.path("bytes")));
+      Bytes bytes = hex(given.path("bytes"));
+      return either(() -> Value.bytes(bytes))
+          .or(isText(bytes), () -> Value.text(bytes.toUtf8()))
+          .run();
     }
     String text = given.path("json").asString();
     Value value = Value.document(text);
@@ -153,6 +159,25 @@ record Request(JsonNode json, Random random) {
   }
 
   ChangePosition start() {
-    return ChangePosition.parse(text("start"));
+    ChangePosition parsed = ChangePosition.parse(text("start"));
+    boolean isOfTable = parsed.kind() == ChangePosition.Kind.OF_TABLE;
+    return either(() -> parsed)
+        .or(isOfTable, () -> ChangePosition.of(parsed.table(), parsed.partitions()))
+        .or(isOfTable, () -> reassemble(parsed, false))
+        .or(isOfTable, () -> reassemble(parsed, true))
+        .run();
+  }
+
+  private static ChangePosition reassemble(ChangePosition position, boolean hasWitnesses) {
+    ChangePosition built = ChangePosition.of(position.table());
+    for (var partition : position.partitions().keySet()) {
+      ChangePosition part = position.of(partition);
+      Bytes offset = requireNonNull(part.partitions().get(partition));
+      built =
+          hasWitnesses
+              ? built.with(partition, offset, part.witnesses().get(partition))
+              : built.with(partition, offset);
+    }
+    return built;
   }
 }
