@@ -32,10 +32,10 @@ type call struct {
 	IfPresent        bool                          `json:"if_present"`
 	IfVersion        string                        `json:"if_version"`
 	FencedBy         *struct{ Name, Token string } `json:"fenced_by"`
-	TimeoutMs        time.Duration                 `json:"timeout_ms"`
-	AttemptTimeoutMs time.Duration                 `json:"attempt_timeout_ms"`
-	LeaseMs          time.Duration                 `json:"lease_ms"`
-	WaitMs           *time.Duration                `json:"wait_ms"`
+	TimeoutMs        int64                         `json:"timeout_ms"`
+	AttemptTimeoutMs int64                         `json:"attempt_timeout_ms"`
+	LeaseMs          int64                         `json:"lease_ms"`
+	WaitMs           *int64                        `json:"wait_ms"`
 	addition
 }
 
@@ -68,7 +68,7 @@ func (c call) wait() time.Duration {
 	if c.WaitMs == nil {
 		return 0
 	}
-	return *c.WaitMs * time.Millisecond
+	return time.Duration(*c.WaitMs) * time.Millisecond
 }
 
 func (c call) position() string {

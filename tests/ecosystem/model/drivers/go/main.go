@@ -99,13 +99,13 @@ func connect(c call) (err error) {
 	config := gamutdb.Config{
 		Addresses:   choose([]string{c.HTTP}, []string{c.HTTP, c.HTTP}, []string{c.HTTP + ", " + c.HTTP}),
 		Credentials: c.Credentials,
-		Timeout:     c.TimeoutMs * time.Millisecond,
+		Timeout:     time.Duration(c.TimeoutMs) * time.Millisecond,
 	}
 	if c.Token != "" {
 		config.Token = c.Token
 	}
 	if c.AttemptTimeoutMs != 0 {
-		config.AttemptTimeout = c.AttemptTimeoutMs * time.Millisecond
+		config.AttemptTimeout = time.Duration(c.AttemptTimeoutMs) * time.Millisecond
 	}
 	sessions[""], err = gamutdb.Connect(config)
 	return err
@@ -208,7 +208,7 @@ func changes(c call) (any, error) {
 }
 
 func lock(c call) (any, error) {
-	options := gamutdb.LockOptions{Lease: c.LeaseMs * time.Millisecond, Wait: c.wait(), Owner: c.Owner}
+	options := gamutdb.LockOptions{Lease: time.Duration(c.LeaseMs) * time.Millisecond, Wait: c.wait(), Owner: c.Owner}
 	if c.WaitMs != nil && *c.WaitMs == 0 {
 		options.Wait = gamutdb.NoWait
 	}
