@@ -36,6 +36,7 @@ const waitMax = 4 * time.Minute
 type Lock struct {
 	cluster    *cluster
 	name, path string
+	query      string
 	claim      atomic.Pointer[string]
 	released   sync.Once
 	lease      time.Duration
@@ -61,6 +62,10 @@ func (c *Client) Lock(ctx context.Context, name string, options LockOptions) (*L
 	host, _ := os.Hostname()
 	owner := strings.ToValidUTF8(cmp.Or(options.Owner, fmt.Sprintf("%s/%d", host, os.Getpid())), "?")
 	l := &Lock{cluster: c.cluster, name: name, path: "/v1/locks/" + url.PathEscape(name)}
+	// Proxies remove dot segments from a path, and nodes reject "..".
+	if name == "." || strings.Contains("/"+name+"/", "/../") {
+		l.path, l.query = "/v1/locks/"+base64URL(name), "?encoding=base64url"
+	}
 	l.lease = cmp.Or(options.Lease, 10*time.Second)
 	l.held, l.end = context.WithCancelCause(context.WithoutCancel(ctx))
 	c.cluster.locks.Store(l, nil)
@@ -146,7 +151,7 @@ func (l *Lock) request(ctx context.Context, owner string, waitUntil time.Time) (
 	claim := hex.EncodeToString(random)
 	l.claim.Store(&claim)
 	var sentAt time.Time
-	r := &request{method: http.MethodPost, target: l.path, waitUntil: waitUntil, isUrgent: true}
+	r := &request{method: http.MethodPost, target: l.path + l.query, waitUntil: waitUntil, isUrgent: true}
 	r.prepare = func() {
 		sentAt = time.Now()
 		r.body, _ = marshal(map[string]any{ // Valid strings and integers can always be encoded.
@@ -174,7 +179,7 @@ func (l *Lock) extend(ctx context.Context, timeout time.Duration) (time.Time, er
 	var sentAt time.Time
 	_, err := l.cluster.send(ctx, &request{
 		method:         http.MethodPut,
-		target:         l.path + "/" + *l.claim.Load(),
+		target:         l.path + "/" + *l.claim.Load() + l.query,
 		isUrgent:       true,
 		attemptTimeout: min(l.lease/8, l.cluster.attemptTimeout),
 		prepare:        func() { sentAt = time.Now() },
@@ -206,7 +211,7 @@ func (l *Lock) abandon(ctx context.Context) {
 	if claim == nil {
 		return
 	}
-	r := &request{method: http.MethodDelete, target: l.path + "/" + *claim, isUrgent: true, isRelease: true}
+	r := &request{method: http.MethodDelete, target: l.path + "/" + *claim + l.query, isUrgent: true, isRelease: true}
 	r.timeout = min(l.lease, l.cluster.timeout)
 	_, _ = l.cluster.send(context.WithoutCancel(ctx), r) // The lease ends by itself.
 }

@@ -23,6 +23,7 @@ const WAIT_MAX_MS = 240_000;
 /** A held distributed lock, which is renewed in the background until it is released or lost. */
 export class Lock {
   private readonly path: string;
+  private readonly query: string = "";
   private readonly leaseMs: number;
   private readonly lost = new AbortController();
   private readonly released = new AbortController();
@@ -38,6 +39,11 @@ export class Lock {
     private readonly options: LockOptions,
   ) {
     this.path = `/v1/locks/${encodeURIComponent(name)}`;
+    // Proxies remove dot segments from a path, and nodes reject "..".
+    if (/^\.$|(^|\/)\.\.(\/|$)/.test(name)) {
+      this.path = `/v1/locks/${Buffer.from(name).toString("base64url")}`;
+      this.query = "?encoding=base64url";
+    }
     this.leaseMs = options.leaseMs ?? 10_000;
   }
 
@@ -124,7 +130,7 @@ export class Lock {
     let sentAt = 0;
     const response = await this.cluster.send({
       method: "POST",
-      path: this.path,
+      path: this.path + this.query,
       headers: {},
       waitUntil,
       signal,
@@ -152,7 +158,7 @@ export class Lock {
     let sentAt = 0;
     await this.cluster.send({
       method: "PUT",
-      path: `${this.path}/${this.claim}`,
+      path: `${this.path}/${this.claim}${this.query}`,
       headers: {},
       timeoutMs,
       isStrict: true,
@@ -185,7 +191,7 @@ export class Lock {
   private async abandon(): Promise<void> {
     this.validUntil = 0;
     const timeoutMs = Math.min(this.leaseMs, this.cluster.timeoutMs);
-    const path = `${this.path}/${this.claim}`;
+    const path = `${this.path}/${this.claim}${this.query}`;
     await this.cluster
       .send({ method: "DELETE", path, headers: {}, timeoutMs, isRelease: true })
       .catch(() => undefined);

@@ -5,6 +5,7 @@ import os
 import secrets
 import socket
 import threading
+from base64 import urlsafe_b64encode
 from contextlib import suppress
 from math import inf
 from time import monotonic
@@ -13,6 +14,7 @@ from urllib.parse import quote
 from . import _json
 from ._errors import GamutError, LockLostError, RejectedError, UnavailableError
 from ._retry import Cluster, Operation, Request
+from ._values import to_bytes
 
 # A renewal guarantees the lock for this part of the lease, from when it was sent.
 _GUARANTEED = 7 / 8
@@ -31,7 +33,7 @@ class Lease:
         self._lease = lease
         self._wait = wait
         self._owner = owner or f"{socket.gethostname()}/{os.getpid()}"
-        self._path = "/v1/locks/" + quote(name, safe="")
+        self._encoded_name = to_bytes(name)
         self._pid = os.getpid()
         self._claim = ""
         self._token: int | None = None
@@ -53,6 +55,13 @@ class Lease:
     def _check_unused(self) -> None:
         if self._claim:
             raise RuntimeError("a lock object can be acquired once; call lock() again")
+
+    def _target(self, suffix: str = "") -> str:
+        # Proxies remove dot segments from a path, and nodes reject "..".
+        if self._encoded_name == b"." or b".." in self._encoded_name.split(b"/"):
+            encoded = urlsafe_b64encode(self._encoded_name).decode()
+            return f"/v1/locks/{encoded}{suffix}?encoding=base64url"
+        return f"/v1/locks/{quote(self._encoded_name, safe='')}{suffix}"
 
     def _acquire(self) -> Operation[None]:
         """Waits for the lock. After any exception, the caller must run `_release`."""
@@ -85,7 +94,7 @@ class Lease:
             wait = max(0, int((wait_until - sent_at) * 1000))
             request.body = _json.dumps({**claim, "waitMillis": wait})
 
-        request = Request("POST", self._path, wait_until=wait_until, prepare=prepare)
+        request = Request("POST", self._target(), wait_until=wait_until, prepare=prepare)
         request.probe = lambda: self._extend(self._cluster.config.timeout)
         held = self._cluster.loads((yield from self._cluster.send(request)).body)
         self._token = held["fencingToken"]
@@ -96,7 +105,7 @@ class Lease:
         return self.is_held
 
     def _extend(self, timeout: float) -> Operation[float]:
-        request = Request("PUT", f"{self._path}/{self._claim}", timeout=timeout, is_strict=True)
+        request = Request("PUT", self._target("/" + self._claim), timeout=timeout, is_strict=True)
         request.attempt_timeout = min(self._lease / 8, self._cluster.config.attempt_timeout)
         sent_at = 0.0
 
@@ -135,7 +144,7 @@ class Lease:
             yield from self._delete_claim()
 
     def _delete_claim(self, deadline: float = inf) -> Operation[None]:
-        request = Request("DELETE", f"{self._path}/{self._claim}", is_release=True)
+        request = Request("DELETE", self._target("/" + self._claim), is_release=True)
         remaining = max(0.001, deadline - monotonic())
         request.timeout = min(self._lease, self._cluster.config.timeout, remaining)
         with suppress(GamutError):  # The lease ends by itself.

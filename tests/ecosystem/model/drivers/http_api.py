@@ -260,18 +260,20 @@ class HttpDriver(WireDriver):
 
     def acquire(self, name, lease_ms=None, wait_ms=None, **fields):
         body = given(leaseMillis=lease_ms, waitMillis=wait_ms, **fields)
-        held = self.send("acquireLock", body or None, lock=name)
+        held = self.send("acquireLock", body or None, **to.url_keys(lock=name.encode().hex()))
         assert (held["lock"], held["leaseMillis"]) == (name, lease_ms or 10_000), held
         return held["claim"], held["fencingToken"]
 
     def renew(self, name, claim):
-        return self.send("renewLock", lock=name, claim=claim)["fencingToken"]
+        return self.send("renewLock", claim=claim, **to.url_keys(lock=name.encode().hex()))[
+            "fencingToken"
+        ]
 
     def release(self, name, claim):
-        self.send("releaseLock", lock=name, claim=claim)
+        self.send("releaseLock", claim=claim, **to.url_keys(lock=name.encode().hex()))
 
     def lock_holders(self, name):
-        return to.holders_of(self.send("getLock", lock=name))
+        return to.holders_of(self.send("getLock", **to.url_keys(lock=name.encode().hex())))
 
     def list_locks(self, prefix, after=None):
         locks = self.send("listLocks", after=after)["locks"]

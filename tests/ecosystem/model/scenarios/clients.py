@@ -64,3 +64,12 @@ def lock(g):
     g.observe("lock", name=name, lease_ms=60_000)
     g.call("lock", name=name, wait_ms=g.random.choice([0, 30]))
     g.observe("unlock", name=name)
+
+
+@scenario()
+def lock_names_that_resemble_paths(g):
+    for name in (".", "..", "a/../b", "a/./b", "a//b", "/"):
+        g.call("lock", name=name, lease_ms=60_000, complete=True)
+        g.observe("list_locks", prefix=name)
+        g.call("unlock", name=name)
+        g.observe("lock_holders", name=name)

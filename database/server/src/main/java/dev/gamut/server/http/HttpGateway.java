@@ -293,9 +293,8 @@ public final class HttpGateway implements AutoCloseable {
       return switch (status.code()) {
         case 400 ->
             "; a path must not contain control characters or a '..' segment, and each %"
-                + " must be followed by two hexadecimal digits: send such keys in base64url, with"
-                + " ?encoding=base64url; for a lock, choose another name, or use gRPC or the Java"
-                + " client";
+                + " must be followed by two hexadecimal digits: send such keys and lock names in"
+                + " base64url, with ?encoding=base64url";
         case 404 ->
             isItem
                 ? "; encode a '/' in a key as %2F, and pass the sort key in the parameter sort"

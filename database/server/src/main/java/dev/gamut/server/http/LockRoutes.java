@@ -2,8 +2,11 @@ package dev.gamut.server.http;
 
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Utf8;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.LockView;
+import dev.gamut.server.gateway.ApiException;
 import dev.gamut.server.gateway.LockClient;
 import java.time.Instant;
 import java.util.List;
@@ -33,14 +36,19 @@ final class LockRoutes {
         Endpoint.operation(HttpMethod.GET, LOCKS, this::list)
             .withQuery("after")
             .withAnswer(LIST_BYTES),
-        Endpoint.operation(HttpMethod.GET, LOCK, this::find),
-        Endpoint.operation(HttpMethod.POST, LOCK, this::acquire),
-        Endpoint.operation(HttpMethod.PUT, CLAIM, this::renew),
-        Endpoint.operation(HttpMethod.DELETE, CLAIM, this::release));
+        Endpoint.operation(HttpMethod.GET, LOCK, this::find).withQuery("encoding"),
+        Endpoint.operation(HttpMethod.POST, LOCK, this::acquire).withQuery("encoding"),
+        Endpoint.operation(HttpMethod.PUT, CLAIM, this::renew).withQuery("encoding"),
+        Endpoint.operation(HttpMethod.DELETE, CLAIM, this::release).withQuery("encoding"));
   }
 
   private static String name(Exchange exchange) {
-    return exchange.target().segment("the name of the lock", NAME_SEGMENT);
+    String subject = "the name of the lock";
+    Bytes name = exchange.bytes(subject, exchange.target().segment(subject, NAME_SEGMENT));
+    if (Utf8.indexOfInvalid(name) >= 0) {
+      throw ApiException.invalid(subject + " is not valid UTF-8");
+    }
+    return name.toUtf8();
   }
 
   private static String claim(Exchange exchange) {

@@ -63,9 +63,12 @@ final class LockRoutesTest {
   }
 
   @Test
-  void aNameThatAPathCannotContainIsRejectedWithARemedyForLocks() throws Exception {
+  void aNameThatAPathCannotContainIsSentInBase64Url() throws Exception {
     String reason = send(400, "post", "/v1/locks/a%2F..%2Fb", "").get("reason").stringValue();
-    assertTrue(reason.contains("for a lock, choose another name"), reason);
+    assertTrue(reason.contains("lock names in base64url"), reason);
+    JsonNode found = send(200, "get", "/v1/locks/YS8uLi9i?encoding=base64url", "");
+    assertEquals("a/../b", found.get("lock").stringValue());
+    send(400, "post", "/v1/locks/_w?encoding=base64url", "");
   }
 
   @Test
