@@ -139,7 +139,7 @@ final class TestRunnerTest {
 
   @Test
   void ciRunsFewerPartsOnASlowMachine() throws Exception {
-    // Eight minutes remain, at two thirds of the estimated speed.
+    // Ten minutes remain, at two thirds of the estimated speed.
     Result selected = run(List.of(".ci/select", "1800"));
     assertTrue(selected.output().contains("fourth\n"), selected.output());
     assertTrue(selected.output().contains("second is left to the full tier"), selected.output());
