@@ -20,15 +20,13 @@ import org.apache.spark.sql.connector.write.PhysicalWriteInfo;
 import org.apache.spark.sql.connector.write.Write;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
 import org.apache.spark.sql.types.StructType;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Upserts the rows of a DataFrame. Repeating a task is harmless, but a job is not atomic.
 record UpsertWrite(SourceOptions options, StructType schema) implements Write, BatchWrite {
   private static final int BATCH_COUNT = 1_000;
   private static final long BATCH_BYTES = 4 << 20;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
-  private static final Logger LOG = LoggerFactory.getLogger(UpsertWrite.class);
+  private static final System.Logger LOG = System.getLogger(UpsertWrite.class.getName());
   private static final String MIXED_SORT_KEYS =
       "the sort key column has both null and empty values, which address the same item under one"
           + " key; replace one of them, for example with fillna, and write the rows again";
@@ -79,7 +77,7 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
     }
     // Rows of different batches cannot be compared, and need not have the same key.
     if (all.hasNull() && all.hasEmpty()) {
-      LOG.warn(MIXED_SORT_KEYS);
+      LOG.log(System.Logger.Level.WARNING, MIXED_SORT_KEYS);
     }
   }
 
