@@ -71,8 +71,7 @@ import picocli.CommandLine.Option;
       "  gamut bench peers --against etcd --clients 64 --seconds 15",
       "  gamut bench peers --against cassandra --work put,get,get-one",
       "  gamut bench peers --against postgres --work put",
-      "  gamut bench peers --work lock  # locks with leases, against etcd's lock"
-          + " service",
+      "  gamut bench peers --work lock  # locks with leases, against etcd's lock service",
       "  gamut bench peers --against postgres --work put,change,transaction,transaction-across",
       "  gamut bench peers --api java,grpc,http",
       "  gamut bench peers --work put,get --rate 2000  # latency at a fixed rate",
