@@ -33,8 +33,18 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
 
   /// Records how rows denote an item without a sort key. Spark distinguishes null from empty, so
   /// with both, rows whose keys are distinct in Spark could overwrite each other.
-  private record AbsentSortKeys(boolean hasNull, boolean hasEmpty) implements WriterCommitMessage {
+  ///
+  /// This is not a record, because Kryo cannot serialize the fields of one.
+  private static final class AbsentSortKeys implements WriterCommitMessage {
     static final AbsentSortKeys NONE = new AbsentSortKeys(false, false);
+
+    private final boolean hasNull;
+    private final boolean hasEmpty;
+
+    AbsentSortKeys(boolean hasNull, boolean hasEmpty) {
+      this.hasNull = hasNull;
+      this.hasEmpty = hasEmpty;
+    }
 
     AbsentSortKeys merge(AbsentSortKeys other) {
       return new AbsentSortKeys(hasNull || other.hasNull, hasEmpty || other.hasEmpty);
@@ -76,7 +86,7 @@ record UpsertWrite(SourceOptions options, StructType schema) implements Write, B
       all = all.merge((AbsentSortKeys) message);
     }
     // Rows of different batches cannot be compared, and need not have the same key.
-    if (all.hasNull() && all.hasEmpty()) {
+    if (all.hasNull && all.hasEmpty) {
       LOG.log(System.Logger.Level.WARNING, MIXED_SORT_KEYS);
     }
   }
