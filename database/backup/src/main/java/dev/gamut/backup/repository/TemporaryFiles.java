@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /// Files in `TMPDIR` that are removed when they are closed or the process ends.
-final class TemporaryFiles {
+public final class TemporaryFiles {
   private TemporaryFiles() {}
 
   private static Path directory() {
@@ -18,7 +18,8 @@ final class TemporaryFiles {
     return Path.of(chosen.isEmpty() ? System.getProperty("java.io.tmpdir") : chosen);
   }
 
-  static FileChannel open() throws IOException {
+  /// Creates an empty file that only this user can read.
+  public static FileChannel open() throws IOException {
     try {
       return FileChannel.open(
           Files.createTempFile(directory(), "gamut-changes", null),
@@ -31,7 +32,7 @@ final class TemporaryFiles {
   }
 
   /// Returns a failure to write, with its remedy.
-  static IOException failure(IOException cause) {
+  public static IOException failure(IOException cause) {
     return new IOException(
         cause.getMessage(),
         BackupException.unavailable(

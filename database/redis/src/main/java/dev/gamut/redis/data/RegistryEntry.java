@@ -17,8 +17,11 @@ public record RegistryEntry(Bytes key, long origin, long writtenMillis) {
 
   /// Returns the put of this entry.
   public ItemWrite toWrite(long collection) {
-    ByteWriter out = new ByteWriter().u8(FORMAT).i64(origin).i64(writtenMillis).bytes(key);
-    return ItemWrite.put(InternalKeys.registryOf(collection), out.take());
+    return ItemWrite.put(InternalKeys.registryOf(collection), encode());
+  }
+
+  Bytes encode() {
+    return new ByteWriter().u8(FORMAT).i64(origin).i64(writtenMillis).bytes(key).take();
   }
 
   /// Decodes an entry.

@@ -14,7 +14,6 @@ import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Table;
-import dev.gamut.redis.data.InternalKeys;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -80,15 +79,8 @@ final class AbsentWriter implements ImportRun.Target {
     }
     long now = System.currentTimeMillis();
     List<KeptValue> live = wanted.values().stream().filter(each -> !each.isGoneAt(now)).toList();
-    // The elements of a large Redis collection are valid only with its header, which is reported.
-    if (item != null || live.isEmpty() || InternalKeys.isInternal(wanted.key())) {
+    if (item != null || live.isEmpty()) {
       return CompletableFuture.completedFuture(ImportRun.SKIPPED);
-    }
-    if (RedisCollections.isHeader(wanted)) {
-      return CompletableFuture.completedFuture(
-          rejection(
-              "a large Redis collection cannot be added to a table in use: restore the table under"
-                  + " another name, and copy the elements with Redis commands"));
     }
     if (ItemConversion.counts(table.spec())) {
       return new CounterWriter(client, table, timeoutNanos, merged).add(wanted, null);

@@ -52,7 +52,7 @@ import picocli.CommandLine.Parameters;
       "",
       "A record that cannot be written is reported with its line number and the reason, and saved"
           + " to a rejects file; the other records are imported. An import is idempotent, so it"
-          + " is safe to run again, but large Redis collections need a new table each time."
+          + " is safe to run again, but large Redis collections need a new table or --if-absent."
           + " It waits for a slow cluster, and aborts if nothing is written"
           + " for six times --timeout.",
       "",
@@ -212,8 +212,10 @@ public final class ImportCommand extends DataCommand.OfTable {
               timeout,
               ifAbsent);
       ImportRun run = new ImportRun(writer, plan, rejects, output::progress);
-      try (Interruption _ = new Interruption(() -> sayInterrupted(run, writer, rejects))) {
-        copy(source, run);
+      try (Interruption _ = new Interruption(() -> sayInterrupted(run, writer, rejects));
+          MissingCollections missing = new MissingCollections(client, tableName, timeout)) {
+        copy(source, run, ifAbsent ? missing : ImportRun.Deferral.NONE);
+        missing.write(run, source.share());
       } catch (CommandException stopped) {
         throw stopped.adding(soFar(run, writer));
       } finally {
@@ -341,10 +343,11 @@ public final class ImportCommand extends DataCommand.OfTable {
     }
   }
 
-  private void copy(RecordFile source, ImportRun run) throws IOException, InterruptedException {
+  private void copy(RecordFile source, ImportRun run, ImportRun.Deferral deferral)
+      throws IOException, InterruptedException {
     long next = System.nanoTime() + PROGRESS_NANOS;
     for (FileEntry entry = next(source, run); entry != null; entry = next(source, run)) {
-      run.add(entry, source.share());
+      run.add(entry, source.share(), deferral);
       if (System.nanoTime() - next >= 0) {
         next += PROGRESS_NANOS;
         output.progressInPlace(run.progress());

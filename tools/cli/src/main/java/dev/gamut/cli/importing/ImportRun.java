@@ -84,6 +84,14 @@ public final class ImportRun {
     CompletableFuture<List<Reply>> write(List<Wanted> wanted);
   }
 
+  /// Holds back exported items that must be written after the others.
+  interface Deferral {
+    Deferral NONE = (_, _) -> false;
+
+    /// Returns whether it has taken over the item.
+    boolean defer(FileEntry entry, Wanted item) throws IOException;
+  }
+
   /// What a key is to hold.
   ///
   /// @param values several are to be concurrent
@@ -117,12 +125,20 @@ public final class ImportRun {
   ///
   /// @param read what part of the file has been read; negative if nobody knows
   public void add(FileEntry entry, double read) throws IOException, InterruptedException {
+    add(entry, read, Deferral.NONE);
+  }
+
+  void add(FileEntry entry, double read, Deferral deferral)
+      throws IOException, InterruptedException {
     lines = entry.line();
     ExportedItem item = entry.error().isEmpty() ? ExportedItem.parse(entry.text()) : null;
     if (item != null) {
       undated += item.values().stream().allMatch(KeptValue::isDated) ? 0 : 1;
       List<KeptValue> values = item.values().stream().map(this::kept).toList();
-      add(entry, new Wanted(item.key(), values), read);
+      Wanted wanted = new Wanted(item.key(), values);
+      if (!deferral.defer(entry, wanted)) {
+        add(entry, wanted, read);
+      }
       return;
     }
     JsonDocuments.Keyed keyed =
@@ -146,8 +162,7 @@ public final class ImportRun {
     return value.isDated() ? value : KeptValue.fresh(value.value().withTtl(plan.ttlMillis()));
   }
 
-  private void add(FileEntry entry, Wanted wanted, double read)
-      throws IOException, InterruptedException {
+  void add(FileEntry entry, Wanted wanted, double read) throws IOException, InterruptedException {
     String error = error(wanted);
     if (!error.isEmpty()) {
       reject(entry, error);
@@ -273,7 +288,7 @@ public final class ImportRun {
         && failure.reason() == Failure.Reason.LIMIT;
   }
 
-  private void reject(FileEntry entry, String reason) throws IOException {
+  void reject(FileEntry entry, String reason) throws IOException {
     rejects.add(entry);
     if (rejects.count() <= SAID_MAX) {
       say.accept("line " + entry.line() + ": " + reason);
@@ -303,6 +318,14 @@ public final class ImportRun {
   /// Exported items that do not say when they expire: earlier releases did not write "never".
   long undated() {
     return undated;
+  }
+
+  void skip() {
+    skipped++;
+  }
+
+  long rejected() {
+    return rejects.count();
   }
 
   long skipped() {

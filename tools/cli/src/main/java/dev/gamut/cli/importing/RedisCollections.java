@@ -43,7 +43,7 @@ final class RedisCollections implements ImportRun.Target {
   private volatile boolean hasHeaders;
   private volatile boolean hasElements;
 
-  /// @param ifAbsent whether the writer is an [AbsentWriter], which writes no collections
+  /// @param ifAbsent whether collections come from [MissingCollections], which makes them safe
   RedisCollections(
       ImportRun.Target writer,
       TcpClient client,

@@ -165,6 +165,30 @@ final class ImportTest {
   }
 
   @Test
+  void aMissingRedisCollectionIsAddedWholeAndUnderANewId() {
+    create("live");
+    String id = "00000000000000aa";
+    String header = "{'@redis':{'format':1,'type':'hash','id':'ID','count':1,'next':0}}";
+    node.run("put", "live", "h", header.replace('\'', '"').replace("ID", id));
+    node.run("put", "live", "@redis", "entry", "--sort", "owner/" + id);
+    String incomplete = node.run("export", "live").out();
+    node.run("put", "live", "@redis", "element", "--sort", "data/" + id + "/f00");
+    String export = node.run("export", "live").out();
+    node.run("delete", "live", "h");
+    assertEquals(1, load("live", incomplete, "--if-absent").exit());
+    assertEquals(1, node.run("get", "live", "h").exit());
+
+    long before = node.run("export", "live").out().lines().count();
+    Run run = load("live", export, "--if-absent");
+    assertEquals(0, run.exit(), run.err());
+    String newId = node.run("get", "live", "h").out().replaceAll("(?s).*(\\p{XDigit}{16}).*", "$1");
+    assertEquals(
+        "element\n", node.run("get", "live", "@redis", "--sort", "data/" + newId + "/f00").out());
+    assertTrue(load("live", export, "--if-absent").out().contains("skipped 3 records"));
+    assertEquals(before + 3, node.run("export", "live").out().lines().count());
+  }
+
+  @Test
   void aLargeRedisCollectionIsImportedOnlyWholeAndIntoATableWithoutOthers() {
     create("queues");
     create("queues-copy");
