@@ -7,6 +7,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableLineage;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.UndoMark;
 import dev.gamut.model.Value;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -82,7 +83,8 @@ final class ConsumerPositions {
     Map<Key, ChangePosition> saved = all();
     ChangePosition noted = saved.get(stageKey());
     ChangePosition resumed = lineage.resumeAt(noted, saved.values());
-    if (resumed != null && lineage.at(resumed) == null) {
+    if ((resumed != null && lineage.at(resumed) == null)
+        || saved.values().stream().anyMatch(each -> UndoMark.invalidates(each, lineage))) {
       throw gone();
     }
     if (noted == null && !TableLineage.hasPredecessor(lineage.newest().spec())) {
@@ -173,7 +175,9 @@ final class ConsumerPositions {
         || before.values().stream().anyMatch(each -> lineage.at(each) == null)) {
       before.forEach(
           (key, each) -> {
-            if (position.partitions().isEmpty() || lineage.at(each) == null) {
+            if (position.partitions().isEmpty()
+                || lineage.at(each) == null
+                || UndoMark.invalidates(each, lineage)) {
               saved.delete(key);
             }
           });

@@ -21,6 +21,7 @@ import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TrackedPosition;
+import dev.gamut.model.UndoMark;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.RequestRules;
@@ -200,7 +201,9 @@ public final class Snapshot implements AutoCloseable {
             new ChangeWitness(0, tracked.witnessIndex(), tracked.witnessMillis(), index));
       }
     }
-    return new ChangePosition(ChangePosition.Kind.OF_TABLE, table.id(), partitions, witnesses);
+    return UndoMark.marked(
+        new ChangePosition(ChangePosition.Kind.OF_TABLE, table.id(), partitions, witnesses),
+        UndoMark.millis(table.spec()));
   }
 
   private TrackedPosition positionOf(Reply.PartitionView view) {

@@ -142,7 +142,8 @@ public record ChangePosition(
   /// Returns this position restricted to one partition.
   public ChangePosition of(PartitionId partition) {
     Bytes position = partitions.get(partition);
-    ChangePosition none = of(table);
+    ChangePosition none =
+        new ChangePosition(Kind.OF_TABLE, table, new TreeMap<>(), UndoMark.of(this));
     return position == null ? none : none.with(partition, position, witnesses.get(partition));
   }
 
@@ -151,19 +152,20 @@ public record ChangePosition(
     if (kind != Kind.OF_TABLE) {
       return kind.name().toLowerCase(Locale.ROOT);
     }
-    Bytes body = encode(partitions);
-    if (!witnesses.isEmpty()) {
-      TreeMap<PartitionId, Bytes> all = new TreeMap<>(partitions);
-      all.put(WITNESSES, ChangeWitness.encode(witnesses));
-      Bytes witnessed = encode(all);
-      body = witnessed.length() <= WITNESSED_SIZE_MAX ? witnessed : body;
+    Bytes body = encode(witnesses);
+    if (body.length() > WITNESSED_SIZE_MAX) {
+      body = encode(UndoMark.of(this));
     }
     byte[] all =
         new ByteWriter(4 + body.length()).i32(Crc32c.of(body)).raw(body).take().toByteArray();
     return Base64.getUrlEncoder().withoutPadding().encodeToString(all);
   }
 
-  private Bytes encode(SortedMap<PartitionId, Bytes> all) {
+  private Bytes encode(SortedMap<PartitionId, ChangeWitness> included) {
+    TreeMap<PartitionId, Bytes> all = new TreeMap<>(partitions);
+    if (!included.isEmpty()) {
+      all.put(WITNESSES, ChangeWitness.encode(included));
+    }
     ByteWriter out = new ByteWriter(64).u8(FORMAT).varint(table.value()).varint(all.size());
     long before = 0;
     for (Map.Entry<PartitionId, Bytes> each : all.entrySet()) {

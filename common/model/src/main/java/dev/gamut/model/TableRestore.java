@@ -28,7 +28,7 @@ public final class TableRestore {
   static final String RESTORED_AT = "restoredAt";
 
   static final List<String> OPTIONS =
-      List.of(RESTORE_AS, RESTORE_OF, RESTORED_AT, TableSwap.IN, TableSwap.OUT);
+      List.of(RESTORE_AS, RESTORE_OF, RESTORED_AT, TableSwap.IN, TableSwap.OUT, UndoMark.OPTION);
 
   private TableRestore() {}
 

@@ -71,7 +71,7 @@ public record TableSwap(long number, long millis, String name, String kept, Stri
   /// Returns the target table of a migration with the records of its source table.
   static TableSpec inherit(TableSpec original, TableSpec target) {
     TableSettings settings = target.settings();
-    for (String option : List.of(IN, OUT)) {
+    for (String option : List.of(IN, OUT, UndoMark.OPTION)) {
       settings = settings.with(option, original.settings().more().getOrDefault(option, ""));
     }
     return target.with(settings);

@@ -16,6 +16,7 @@ import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PartitionPosition;
 import dev.gamut.model.Table;
+import dev.gamut.model.UndoMark;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -47,7 +48,9 @@ public final class TableReader {
 
   private ChangeReader changes(ChangePosition from) {
     Surroundings of = turn.surroundings();
-    return new ChangeReader(client, of.loop(), of.clock(), table.name(), from, -1);
+    // A job follows the table under any name, so it misses nothing when a restore is undone.
+    ChangePosition valid = UndoMark.marked(from, UndoMark.millis(table.spec()));
+    return new ChangeReader(client, of.loop(), of.clock(), table.name(), valid, -1);
   }
 
   Table table() {

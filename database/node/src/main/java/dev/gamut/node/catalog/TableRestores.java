@@ -16,6 +16,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TableSwap;
+import dev.gamut.model.UndoMark;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.wire.CatalogChange;
@@ -188,6 +189,11 @@ final class TableRestores {
     if (published.refused() != null) {
       return published;
     }
+    String fault =
+        overlapFault(tables.stream().map(id -> requireNonNull(before.table(id))).toList());
+    if (fault != null) {
+      return Alteration.refused(Reason.ALREADY_EXISTS, fault);
+    }
     Catalog next = requireNonNull(published.catalog());
     for (TableId id : tables) {
       if (TableRestore.isStaged(requireNonNull(before.table(id)).spec())) {
@@ -195,6 +201,29 @@ final class TableRestores {
       }
     }
     return Alteration.made(next);
+  }
+
+  /// Returns why tables cannot be part of one swap, or null. Restores from the same backup share
+  /// their staged tables, and an undo would reverse only those that were swapped together.
+  private static @Nullable String overlapFault(List<Table> tables) {
+    if (tables.stream().map(TableRestores::swapNumber).distinct().count() <= 1) {
+      return null;
+    }
+    List<String> taken =
+        tables.stream()
+            .filter(each -> !TableRestore.isStaged(each.spec()))
+            .map(Table::name)
+            .toList();
+    return Text.format(
+        "another restore has already published %s, so this one replaced nothing. To replace all"
+            + " tables together, finish or abandon that restore, and add --again",
+        String.join(", ", taken));
+  }
+
+  /// Returns -1 for a staged table, and 0 for one that was published without a swap.
+  private static long swapNumber(Table table) {
+    TableSwap swap = TableSwap.thatPublished(table);
+    return TableRestore.isStaged(table.spec()) ? -1 : swap == null ? 0 : swap.number();
   }
 
   private static Catalog withSwap(Catalog before, Catalog after, LogEntry entry, Table restored) {
@@ -241,7 +270,8 @@ final class TableRestores {
       }
       Table previous = next.table(swap.kept());
       if (previous != null) {
-        next = TableRenames.renamed(next, entry, previous, swap.name());
+        Table marked = previous.with(UndoMark.recordIn(previous.spec(), entry.time().millis()));
+        next = TableRenames.renamed(next, entry, marked, swap.name());
       }
     }
     return Alteration.made(next);

@@ -2,6 +2,7 @@ package dev.gamut.node.catalog;
 
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,8 +11,10 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Degradation;
 import dev.gamut.model.IndexSpec;
@@ -24,10 +27,13 @@ import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSettings;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.TableSwap;
+import dev.gamut.model.UndoMark;
 import dev.gamut.model.Value;
 import dev.gamut.node.peer.PeerReleases;
 import dev.gamut.node.request.RestoreCheck;
@@ -133,6 +139,37 @@ final class TableRestoresTest {
     assertNull(apply(undo));
     assertNull(apply(undo));
     assertEquals(List.of("a-before-undo", "b", "b-before-undo"), visible());
+  }
+
+  @Test
+  void theOptionsOfSwapsAndRevertsMatchTheirSamples() {
+    apply(new CatalogChange.CreateTable(spec("a")));
+    apply(new RestoreStep.Stage(spec("a"), null, "id/a"));
+    apply(new RestoreStep.Swap(List.of(TableRestore.unfinished(catalog).getFirst().id())));
+    assertNull(apply(new RestoreStep.Undo(3, List.of("a"))));
+    Table restored = requireNonNull(catalog.table("a-before-undo"));
+    var previous = requireNonNull(catalog.table("a")).spec().settings().more();
+    String sample = "3,1003,a,a-before-restore,id/a";
+    assertEquals(sample, restored.spec().settings().more().get("swappedIn"));
+    assertEquals(sample, previous.get("swappedOut"));
+    assertEquals("1004", previous.get("undoneAt"));
+    assertEquals(
+        new TableSwap(3, 1003, "a", "a-before-restore", "id/a"), TableSwap.thatPublished(restored));
+    TableSpec reverting = TableCopy.reverting(spec("a"), new TableId(300));
+    assertEquals("300", reverting.settings().more().get("reverts"));
+    assertTrue(TableCopy.reverts(reverting, new TableId(300)));
+  }
+
+  @Test
+  void aPositionFromAfterAnUndoMatchesItsSample() {
+    PartitionId partition = new PartitionId(7);
+    ChangePosition plain = ChangePosition.of(new TableId(3)).with(partition, Bytes.utf8("p"));
+    String sample = "1OZ4RAEDAgAIAewHAAAAAAAHAXA";
+    assertEquals(sample, UndoMark.marked(plain, 1004).toString());
+    ChangePosition parsed = ChangePosition.parse(sample).of(partition);
+    assertFalse(UndoMark.invalidates(parsed, 1004));
+    assertTrue(UndoMark.invalidates(parsed, 1005));
+    assertTrue(UndoMark.invalidates(plain, 1004));
   }
 
   @Test

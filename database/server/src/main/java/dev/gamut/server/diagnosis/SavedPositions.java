@@ -6,6 +6,7 @@ import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableLineage;
+import dev.gamut.model.UndoMark;
 import dev.gamut.wire.Operation.ReadChanges;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -82,7 +83,9 @@ final class SavedPositions {
   /// Returns whether the consumer was reading a generation whose changes are no longer retained.
   boolean isExpired(TableLineage lineage) {
     ChangePosition position = resumeAt(lineage);
-    return position != null && lineage.at(position) == null;
+    return (position != null && lineage.at(position) == null)
+        || partitions.values().stream()
+            .anyMatch(each -> UndoMark.invalidates(each.position(), lineage));
   }
 
   /// Returns the generation that the consumer reads, or the oldest one if it has expired.

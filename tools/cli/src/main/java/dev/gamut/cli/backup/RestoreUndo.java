@@ -4,6 +4,7 @@ import dev.gamut.backup.BackupException;
 import dev.gamut.backup.restore.RestoreCalls;
 import dev.gamut.backup.restore.RestoredFences;
 import dev.gamut.base.JsonFields;
+import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.NodeReleases;
@@ -88,9 +89,12 @@ final class RestoreUndo {
     List<String> absent =
         pending.stream().filter(swap -> swap.kept().isEmpty()).map(TableSwap::name).toList();
     fields.put("absent", absent);
+    List<String> earlier = all.stream().filter(this::followsAnother).map(TableSwap::name).toList();
+    fields.put("replacedEarlier", earlier);
+    String notes = describeAbsent(absent) + describeEarlier(earlier);
     if (pending.isEmpty() || isDryRun) {
       String state = pending.isEmpty() ? " is already undone" : " would be undone";
-      output.say(what + state + "; nothing was changed" + describeAbsent(absent), fields);
+      output.say(what + state + "; nothing was changed" + notes, fields);
       return ExitCode.DONE;
     }
     if (!skipsFences) {
@@ -105,8 +109,25 @@ final class RestoreUndo {
         (name, as) ->
             text.append("\nthe restored table " + name + ", with its later writes, is now " + as));
     fields.put("kept", kept);
-    output.sayDone(text + describeAbsent(absent), fields);
+    output.sayDone(text + notes, fields);
     return ExitCode.DONE;
+  }
+
+  /// Returns whether the table that an undo brings back is itself the result of a replacement.
+  private boolean followsAnother(TableSwap swap) {
+    Table previous = catalog.table(swap.isUndone(catalog) ? swap.name() : swap.kept());
+    TableSwap earlier = previous == null ? null : TableSwap.thatPublished(previous);
+    return earlier != null && earlier.name().equals(swap.name());
+  }
+
+  private static String describeEarlier(List<String> names) {
+    return names.stream()
+        .map(
+            name ->
+                Text.format(
+                    "\nan earlier replacement of %s stays in effect; to undo it next: gamut restore --undo %s --again",
+                    name, name))
+        .collect(Collectors.joining());
   }
 
   private static String describeAbsent(List<String> names) {

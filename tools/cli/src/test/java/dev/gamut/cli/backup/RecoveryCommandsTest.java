@@ -170,7 +170,7 @@ final class RecoveryCommandsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"dropped", "renamed", "undone", "recreated"})
+  @ValueSource(strings = {"dropped", "renamed", "undone", "returned", "recreated"})
   void readersAndConsumersAreToldThatChangesAreGone(String name) {
     backUp(name);
     Table table = on.client().table(name);
@@ -183,6 +183,10 @@ final class RecoveryCommandsTest {
     consumer.restart(table, position);
     switch (name) {
       case "undone" -> on.run("restore", "--undo", name);
+      case "returned" -> {
+        on.run("restore", backups, name, "--replace");
+        on.run("restore", "--undo", name);
+      }
       case "dropped" -> {
         on.client().dropTable(name);
         on.run("restore", backups, name);
@@ -214,6 +218,57 @@ final class RecoveryCommandsTest {
     consumer.restart(table, current);
     var _ = table.put("resumed", "x");
     assertEquals("resumed", assertThrows(AssertionError.class, consume::run).getMessage());
+  }
+
+  @Test
+  void anUndoEndsEarlierPositionsDespiteACachedCatalogOrAMigration() {
+    backUp("idle");
+    Table table = on.client().table("idle");
+    ChangePosition before = positionAfterAWrite(table);
+    on.run("restore", backups, "idle", "--replace");
+    on.run("restore", "--undo", "idle");
+    assertThrows(GamutException.ChangesGoneException.class, () -> firstKey(table, before));
+    ChangePosition after;
+    try (Changes changes = table.changes(ChangePosition.START)) {
+      assertTrue(changes.poll(WAIT).isPresent());
+      after = ChangePosition.parse(changes.position().toString());
+    }
+    assertFalse(firstKey(table, after).isEmpty());
+    on.run("table", "alter", "idle", "--partitions", "1");
+    assertThrows(GamutException.ChangesGoneException.class, () -> firstKey(table, before));
+    assertFalse(firstKey(table, after).isEmpty());
+  }
+
+  @Test
+  void thePositionOfASnapshotAfterAnUndoIsValid() {
+    backUp("reread");
+    on.run("restore", backups, "reread", "--replace");
+    on.run("restore", "--undo", "reread");
+    try (var snapshot = on.client().snapshot("reread")) {
+      ChangePosition position = snapshot.position("reread");
+      on.run("put", "reread", "later", "x");
+      assertEquals("later", firstKey(on.client().table("reread"), position));
+    }
+  }
+
+  private static String firstKey(Table table, ChangePosition from) {
+    try (Changes changes = table.changes(from)) {
+      return changes.poll(Duration.ofSeconds(10)).orElseThrow().keyText();
+    }
+  }
+
+  @Test
+  void aRestoreIsRejectedIfAnotherHasSwappedSomeOfItsTables() {
+    String id = backUp("shared", "own");
+    take(new RestoreStep.Stage(on.client().table("shared").spec(), null, id + "/shared"));
+    take(new RestoreStep.Swap(List.of(on.unfinished().getFirst().id())));
+    assertRejected("another restore", "restore", backups, "shared", "own", "--replace");
+    assertEquals(Map.of("k", "changed"), on.items("own"));
+    on.run("restore", "--abandon", "shared");
+    on.run("restore", backups, "shared", "own", "--replace", "--again");
+    String json = on.run("restore", "--undo", "own", "-o", "json").out();
+    assertTrue(json.contains("\"tables\":[\"own\",\"shared\"]"), json);
+    assertTrue(json.contains("\"replacedEarlier\":[\"shared\"]"), json);
   }
 
   @Test

@@ -216,6 +216,7 @@ public final class ChangeReader {
     } else if (only >= 0) {
       position = position.of(partitions.get(only).id());
     }
+    position = search.marked(position);
     proceed();
   }
 
@@ -316,7 +317,8 @@ public final class ChangeReader {
 
   private void ask(FollowedPartition source) {
     source.isAsking = true;
-    read(source, source.after(), sources.pageSizeMax(), reply -> answered(source, reply));
+    var done = search.detectingUndo((reply, isUndone) -> answered(source, reply, isUndone));
+    read(source, source.after(), sources.pageSizeMax(), done);
   }
 
   private void read(FollowedPartition source, Bytes after, int sizeMax, Consumer<Reply> done) {
@@ -340,8 +342,12 @@ public final class ChangeReader {
     return isPatient ? Math.clamp(left - ANSWER_MILLIS, 0, WAIT_MILLIS) : 0;
   }
 
-  private void answered(FollowedPartition source, Reply reply) {
+  private void answered(FollowedPartition source, Reply reply, boolean isUndone) {
     if (isClosed || !sources.contains(source)) {
+      return;
+    }
+    if (isUndone) {
+      openAt(isBegun() ? position : begin);
       return;
     }
     if (!(reply instanceof Reply.PartitionChanges page)) {

@@ -9,6 +9,7 @@ import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableLineage;
+import dev.gamut.model.UndoMark;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -24,6 +25,9 @@ final class TableSearch {
   /// Whether the table is to be as the catalog's leader has it. First it is as this client knows
   /// it, so that readers begin also while nobody leads the catalog.
   private boolean isNewest;
+
+  /// The [UndoMark#millis] of the table that had the name in the last search.
+  private long undoneMillis;
 
   /// @param only the number of the one partition to follow, from 0; -1 for all
   TableSearch(BiConsumer<Call, Consumer<Reply>> client, String name, int only) {
@@ -60,7 +64,10 @@ final class TableSearch {
     boolean isOther =
         position.kind() == ChangePosition.Kind.OF_TABLE && !position.table().equals(found.id());
     boolean isFromStart = position.kind() == ChangePosition.Kind.START;
-    if ((isOther && isNewest)
+    undoneMillis = UndoMark.millis(found.spec());
+    if (!isOther && UndoMark.invalidates(position, undoneMillis)) {
+      done.accept(gone());
+    } else if ((isOther && isNewest)
         || (isFromStart && TableCopy.replaced(found.spec()) != null && found.isCut())) {
       findEarlier(found, position, done);
     } else if (!isNewest && (isOther || !found.isCut() || only >= found.partitions().size())) {
@@ -90,7 +97,7 @@ final class TableSearch {
     TableLineage lineage = TableLineage.of(catalog, found);
     Table earlier = lineage.at(position);
     if (earlier != null) {
-      return new Reply.TableIs(earlier);
+      return UndoMark.invalidates(position, lineage) ? gone() : new Reply.TableIs(earlier);
     }
     return lineage.isGone(position, catalog)
         ? gone()
@@ -98,6 +105,29 @@ final class TableSearch {
             Failure.Reason.BAD_REQUEST,
             Text.format(
                 "the position does not belong to table %s; it is from another table", name));
+  }
+
+  /// Returns a position that stays valid until the next undo of a restore.
+  ChangePosition marked(ChangePosition position) {
+    return UndoMark.marked(position, undoneMillis);
+  }
+
+  /// Passes on the reply to a read, and whether a restore was undone since the last search. A read
+  /// succeeds after an undo, but only once it has refreshed the client's cached catalog.
+  Consumer<Reply> detectingUndo(BiConsumer<Reply, Boolean> done) {
+    return read -> {
+      if (!(read instanceof Reply.PartitionChanges)) {
+        done.accept(read, false);
+        return;
+      }
+      client.accept(
+          new Call.RecallTable(name, TIMEOUT_NANOS),
+          reply ->
+              done.accept(
+                  read,
+                  reply instanceof Reply.TableIs(Table found)
+                      && UndoMark.millis(found.spec()) > undoneMillis));
+    };
   }
 
   /// For a reader of a table that was replaced, and is not there any more.
