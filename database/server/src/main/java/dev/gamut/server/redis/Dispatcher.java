@@ -32,12 +32,14 @@ final class Dispatcher {
 
   private final RedisNode node;
   private final RedisSession session;
+  private final RedisConnection connection;
   private final ServerCommands server;
   private MultiBlock multi = new MultiBlock();
 
   Dispatcher(RedisNode node, RedisSession session, RedisConnection connection) {
     this.node = node;
     this.session = session;
+    this.connection = connection;
     this.server = new ServerCommands(node, session);
     this.router = new JobRouter(node, session);
     this.pubSub = new PubSubCommands(node.shared, session, connection);
@@ -110,6 +112,7 @@ final class Dispatcher {
 
   private void runCommand(Job.Command given, RespReader.Received received, Consumer<Resp> done) {
     Job.Command job = node.shared.commands.scripts().prepare(given);
+    multi.failedWatches.recordUse(session.table(), job);
     if (multi.isOpen()) {
       multi.queue(job, received);
       if (job.command().name().equals("script")
@@ -208,7 +211,7 @@ final class Dispatcher {
         if (current.isOpen()) {
           done.accept(new Resp.Fault("ERR WATCH inside MULTI is not allowed"));
         } else {
-          current.watch(router, session.table(), received, done);
+          current.watch(router, session.table(), received, connection::ignoresReply, done);
         }
       }
       case "multi" -> {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// The transaction of a connection: the keys that it watches, and its commands since `MULTI`.
@@ -27,16 +28,13 @@ final class MultiBlock {
 
   private final List<Job.Command> queued = new ArrayList<>();
   final DeferredCommands deferred = new DeferredCommands();
+  final FailedWatches failedWatches = new FailedWatches();
 
   /// The scripts that the queued commands keep in memory.
   private final Set<LuaScript> scripts = Collections.newSetFromMap(new IdentityHashMap<>(1));
 
   private boolean isOpen;
   private boolean isSpoiled;
-
-  /// Whether a key is to be watched whose version could not be read.
-  private boolean isBlind;
-
   private long size;
 
   boolean isOpen() {
@@ -74,28 +72,38 @@ final class MultiBlock {
     deferred.add(queued.size() - 1, command);
   }
 
-  void watch(JobRouter router, String table, RespReader.Received received, Consumer<Resp> done) {
-    boolean wasBlind = isBlind;
-    isBlind = true;
-    List<Bytes> keys = new Arguments(received.words()).rest();
-    keys.forEach(RedisCommand::requireValid);
+  /// @param isUnnoticed whether the client has continued without the reply
+  void watch(
+      JobRouter router,
+      String table,
+      RespReader.Received received,
+      BooleanSupplier isUnnoticed,
+      Consumer<Resp> done) {
+    // Keys beyond the limit cannot be retained, not even as failed.
+    isSpoiled |= size + received.size() > SIZE_MAX;
     grow(received.size());
-    router.submit(
-        table,
-        new Job.Watch(keys),
-        received.size(),
+    List<Bytes> keys = new Arguments(received.words()).rest();
+    Consumer<Resp> replied =
         reply -> {
           if (reply instanceof Resp.Bulk(Bytes versions)) {
-            isBlind = wasBlind;
-            Job.Watch.result(versions.copy())
-                .forEach(
-                    each ->
-                        watched
-                            .computeIfAbsent(table, _ -> new LinkedHashMap<>())
-                            .putIfAbsent(each.key(), each));
+            Job.Watch.result(versions.copy()).forEach(each -> addWatched(table, each));
+            done.accept(Resp.OK);
+          } else {
+            failedWatches.add(table, keys, isUnnoticed.getAsBoolean());
+            done.accept(reply);
           }
-          done.accept(reply instanceof Resp.Bulk ? Resp.OK : reply);
-        });
+        };
+    try {
+      keys.forEach(RedisCommand::requireValid);
+      router.submit(table, new Job.Watch(keys), received.size(), replied);
+    } catch (RedisError rejected) {
+      replied.accept(rejected.answer());
+    }
+  }
+
+  private void addWatched(String table, Job.Watched state) {
+    failedWatches.remove(table, state.key());
+    watched.computeIfAbsent(table, _ -> new LinkedHashMap<>()).putIfAbsent(state.key(), state);
   }
 
   /// Returns whether keys of another table are watched, which takes a job of its own to check.
@@ -107,7 +115,7 @@ final class MultiBlock {
     if (isSpoiled) {
       throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
     }
-    if (isBlind) {
+    if (failedWatches.isReliedOn()) {
       throw new RedisError(
           "EXECABORT Transaction discarded because WATCH failed: repeat it from WATCH");
     }

@@ -70,6 +70,9 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
 
   private boolean isLingering;
 
+  /// Whether `CLIENT REPLY` suppresses the reply of the command that started last.
+  private boolean isLastSilent;
+
   /// An encrypted channel stays open for a while after that.
   private boolean isClosed;
 
@@ -378,6 +381,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
     boolean wasOff = session.isReplyOff;
     boolean isSkipped = session.skipsNextReply;
     session.skipsNextReply = false;
+    isLastSilent = wasOff || isSkipped;
     running++;
     runningBytes += size;
     isAlone = runsAlone;
@@ -413,7 +417,16 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
 
   /// The rest of a pipeline must not run without a command that has failed.
   private void endPipeline() {
-    isEnding |= running > 0 || next != null || input.isReadable() || reader.size() > 0;
+    isEnding |= running > 0 || hasMoreInput();
+  }
+
+  private boolean hasMoreInput() {
+    return next != null || input.isReadable() || reader.size() > 0;
+  }
+
+  /// Returns whether the client continues without the reply of the command that is running alone.
+  boolean ignoresReply() {
+    return isLastSilent || hasMoreInput();
   }
 
   private void finish(ReplyQueue.Slot slot, Resp reply, boolean isResp3, boolean mayHaveBlocked) {

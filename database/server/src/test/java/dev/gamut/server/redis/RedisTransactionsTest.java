@@ -39,6 +39,45 @@ final class RedisTransactionsTest {
   }
 
   @Test
+  void aFailedWatchDoesNotAbortAnUnrelatedTransaction() throws IOException {
+    assertEquals("[+OK]", execAfterFailedWatch("multi", "set other 1"));
+    assertEquals("[+OK]", execAfterFailedWatch("watch other", "multi", "set other 1"));
+  }
+
+  @Test
+  void aFailedWatchCanBeRepeated() throws IOException {
+    assertEquals("[+OK]", execAfterFailedWatch("get guard", "watch guard", "multi", "set guard 1"));
+  }
+
+  @Test
+  void aTransactionThatReliesOnAFailedWatchIsAborted() throws IOException {
+    for (String reply :
+        List.of(
+            execAfterFailedWatch("multi", "set guard 1"),
+            execAfterFailedWatch("get guard", "watch other", "multi", "set other 1"))) {
+      assertTrue(reply.startsWith("-EXECABORT"), reply);
+    }
+  }
+
+  @Test
+  void aFailedWatchWithoutAReplyAbortsTheTransaction() throws IOException {
+    try (RespClient client = node.connect()) {
+      client.sendRaw("client reply skip\r\nwatch " + "k".repeat(5_000) + "\r\n");
+      assertEquals("+PONG", lastReply("ping"));
+      String reply = client.pipeline(List.of("multi", "set other 1", "exec")).getLast();
+      assertTrue(reply.startsWith("-EXECABORT"), reply);
+    }
+  }
+
+  private String execAfterFailedWatch(String... commands) throws IOException {
+    try (RespClient client = node.connect()) {
+      assertTrue(client.ask("watch guard " + "k".repeat(5_000)).startsWith("-"));
+      client.pipeline(List.of(commands));
+      return client.ask("exec");
+    }
+  }
+
+  @Test
   void aTransactionCanRequestServerInformation() throws IOException {
     String reply = lastReply("multi", "incr n", "info cluster", "incr n", "exec");
     assertTrue(reply.matches("\\[:1 \"# Cluster.*\" :2]"), reply);
