@@ -52,6 +52,7 @@ public final class LockReplica extends WrappedReplica {
   private final LockTable locks;
   private final LeaseCountdown leases = new LeaseCountdown();
   private final ParkedCalls parked = new ParkedCalls();
+  private final WithdrawnClaims withdrawn = new WithdrawnClaims();
   private final LockViews views;
 
   /// The term in which this node leads; 0 while it does not.
@@ -89,16 +90,29 @@ public final class LockReplica extends WrappedReplica {
       case LockRequest.NoteLease _ ->
           call.refuse(
               Result.Reason.FORBIDDEN, "only the leader of the lock table can expire a lease");
+      case LockRequest.Acquire(var claim, _) when isWithdrawn(claim.id()) ->
+          call.answer(new Result.LockResult(LockAnswer.of(LockAnswer.State.GONE)), null);
       case LockRequest.Acquire(var claim, _) ->
           log.handle(
               OwnCall.of(
                   call, (result, _) -> call.answer(views.explain(result, claim, now()), null)));
-      case LockRequest.Release _ -> log.handle(call);
+      case LockRequest.Release(ClaimId claim) -> release(call, claim);
       case LockRequest.Renew renew when Defect.RENEW_UNCONFIRMED.isPlanted() -> renew(call, renew);
       case LockRequest.Renew renew -> confirmed(call, () -> renew(call, renew));
       case LockRequest.List list ->
           confirmed(call, () -> call.answer(new Result.LocksResult(views.page(list, now())), null));
     }
+  }
+
+  private boolean isWithdrawn(ClaimId claim) {
+    return term != 0 && locks.find(claim) == null && withdrawn.contains(claim, now());
+  }
+
+  private void release(NodeCall call, ClaimId claim) {
+    if (term != 0 && locks.find(claim) == null) {
+      withdrawn.add(claim, now());
+    }
+    log.handle(call);
   }
 
   private long now() {

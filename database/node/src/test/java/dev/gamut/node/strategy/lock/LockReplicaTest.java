@@ -204,6 +204,30 @@ final class LockReplicaTest {
   }
 
   @Test
+  void aRequestThatArrivesAfterItsWithdrawalCreatesNoClaim() {
+    ask(new LockRequest.Release(new ClaimId(0, 3)));
+    for (int delayMillis : List.of(0, 60_000)) {
+      loop.pass(delayMillis * MILLI);
+      List<Result> late = ask(acquire(3));
+      log.applyAll();
+      assertEquals(LockAnswer.State.GONE, answer(late).state());
+    }
+    loop.pass(300_000 * MILLI);
+    List<Result> reused = ask(acquire(3));
+    log.applyAll();
+    assertEquals(LockAnswer.State.HELD, answer(reused).state());
+  }
+
+  @Test
+  void theIdOfAClaimThatWasHeldAndReleasedCanBeReused() {
+    ask(new LockRequest.Release(HOLDER));
+    log.applyAll();
+    List<Result> reused = ask(acquire(1));
+    log.applyAll();
+    assertEquals(LockAnswer.State.WAITING, answer(reused).state());
+  }
+
+  @Test
   void aRepeatedRequestDoesNotOutliveItsClaim() {
     List<Result> again = ask(acquire(1));
     ask(new LockRequest.Release(HOLDER));
