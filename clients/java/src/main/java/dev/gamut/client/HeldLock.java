@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// after [Locks#release], only [#fencingToken] protects its writes.
 ///
 /// Closing the client also counts as a loss. The lock is then released, once a task that was passed
-/// to [#run] has ended.
+/// to [#run] has ended. If that task closes the client itself, the lock is closed instead of lost.
 public final class HeldLock implements AutoCloseable {
   /// For how long closing waits for the cluster; after that the lease ends by itself.
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
@@ -91,9 +91,15 @@ public final class HeldLock implements AutoCloseable {
 
   /// Releases the lock, but not while its task is still running on another thread.
   private void endWithClient(OpenResources.Ending ending) {
-    lose(String.valueOf(Results.failure(ending.reply()).getMessage()));
+    boolean isClosedByTask;
     synchronized (turn) {
-      if (worker != null && !worker.equals(ending.closer())) {
+      isClosedByTask = ending.closer().equals(worker);
+    }
+    if (!isClosedByTask) {
+      lose(String.valueOf(Results.failure(ending.reply()).getMessage()));
+    }
+    synchronized (turn) {
+      if (worker != null && !isClosedByTask) {
         releasesAfterTask = true;
         return;
       }

@@ -29,7 +29,6 @@ final class OpenResources {
 
   /// Registers a resource until `released` completes. Ends it now if the client has ended.
   void add(CompletableFuture<?> released, Resource resource) {
-
     Object registration = new Object();
     Ending already;
     synchronized (this) {

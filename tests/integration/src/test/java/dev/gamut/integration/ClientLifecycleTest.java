@@ -269,6 +269,18 @@ final class ClientLifecycleTest {
   }
 
   @Test
+  void aTaskThatClosesItsOwnClientIsNotInterruptedAndKeepsItsException() {
+    Consumer<HeldLock> task =
+        _ -> {
+          gamut.close();
+          assertFalse(Thread.currentThread().isInterrupted());
+          throw new ArithmeticException();
+        };
+    assertThrows(ArithmeticException.class, () -> gamut.election("e").withLease(HOUR).run(task));
+    assertEquals(List.of(), other.locks());
+  }
+
+  @Test
   void aReleasedLockRunsNoTask() {
     HeldLock lock = gamut.lock("lock").acquire();
     lock.close();
