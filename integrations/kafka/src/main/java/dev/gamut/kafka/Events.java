@@ -77,6 +77,11 @@ final class Events {
         .field("expires_ms", Schema.OPTIONAL_INT64_SCHEMA);
   }
 
+  /// Returns false for tombstones and progress records.
+  static boolean isEvent(SourceRecord record) {
+    return EVENT.equals(record.valueSchema());
+  }
+
   SourceRecord row(Row row, Offset offset) {
     Version latest =
         row.siblings().stream()

@@ -1,6 +1,7 @@
 package dev.gamut.kafka;
 
 import dev.gamut.base.Release;
+import dev.gamut.base.Text;
 import dev.gamut.client.Gamut;
 import java.time.Duration;
 import java.util.List;
@@ -8,6 +9,8 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.LongSupplier;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +24,7 @@ public final class GamutSourceTask extends SourceTask {
   private final RecordQueue queue;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private @Nullable Gamut gamut;
+  private volatile boolean detectsDiscards;
 
   public GamutSourceTask() {
     this(System::nanoTime);
@@ -40,6 +44,7 @@ public final class GamutSourceTask extends SourceTask {
     SourceConfig config = new SourceConfig(properties);
     if (config.toleratesErrors()) {
       LOG.warn(SourceConfig.TOLERANCE_PROBLEM);
+      detectsDiscards = !config.mayFilter();
     }
     Gamut client = config.connect();
     gamut = client;
@@ -53,6 +58,24 @@ public final class GamutSourceTask extends SourceTask {
   @Override
   public List<SourceRecord> poll() throws InterruptedException {
     return queue.take(Duration.ofMillis(200));
+  }
+
+  /// Fails the task if Kafka Connect has discarded an event. A task can neither withhold the offset
+  /// of that event nor distinguish it from a filtered one, and exceptions from here are only
+  /// logged.
+  @Override
+  public void commitRecord(SourceRecord record, @Nullable RecordMetadata metadata) {
+    if (metadata == null && detectsDiscards && Events.isEvent(record)) {
+      String message =
+          Text.format(
+              "Kafka Connect discarded the event for %s in topic %s, because errors.tolerance is"
+                  + " all. The worker's log lists all such items. Set errors.tolerance=none, check"
+                  + " the size limits, converters and transformations, and restart the task. Then"
+                  + " write those items again, or reset the offsets to take a new snapshot.",
+              record.key(), record.topic());
+      LOG.error(message);
+      queue.fail(new ConnectException(message));
+    }
   }
 
   @Override

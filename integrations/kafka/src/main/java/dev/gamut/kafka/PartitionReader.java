@@ -39,6 +39,7 @@ final class PartitionReader {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionReader.class);
   private static final Duration POLL = Duration.ofSeconds(1);
   private static final int WARNING_POLLS = 30;
+  private static final int WARNING_OFFSET_CHECKS = 90;
 
   private final Gamut gamut;
   private final SharedSnapshot snapshots;
@@ -114,10 +115,7 @@ final class PartitionReader {
       if (offset.position() == null) {
         offset = offset.at(position);
         advanceTo(Offset.Phase.SNAPSHOT);
-        // A restart without this position would miss the deletes of rows that are published now.
-        while (!partition.hasCommittedOffset()) {
-          Thread.sleep(TableFollower.PAUSE);
-        }
+        awaitCommittedPosition();
       } else if (partition.table().spec().strategy().ordersWrites()) {
         publishChanges(index(position));
         offset = offset.at(position);
@@ -128,6 +126,21 @@ final class PartitionReader {
       snapshots.discard(snapshot);
       TableFollower.awaitRecovery(partition.name(), e, partition.reloadsToken());
       return false;
+    }
+  }
+
+  /// A restart without a position would miss the deletes of the rows that are published next.
+  private void awaitCommittedPosition() throws InterruptedException {
+    for (long checks = 1; !partition.hasCommittedOffset(); checks++) {
+      if (checks % WARNING_OFFSET_CHECKS == 0 && !queue.isStalled()) {
+        LOG.warn(
+            "the snapshot of partition {} of table {} is waiting for an offset commit; check"
+                + " offset.flush.interval.ms, and that no transformation drops the records of"
+                + " progress.topic",
+            partition.number(),
+            partition.name());
+      }
+      Thread.sleep(TableFollower.PAUSE);
     }
   }
 

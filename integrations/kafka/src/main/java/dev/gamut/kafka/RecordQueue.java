@@ -88,12 +88,17 @@ final class RecordQueue {
     } catch (InterruptedException | GamutException.InterruptedCallException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException | Error e) {
-      lock.lock();
-      try {
-        failure = failure == null ? e : failure;
-      } finally {
-        lock.unlock();
-      }
+      fail(e);
+    }
+  }
+
+  /// Makes the task fail at its next poll.
+  void fail(Throwable cause) {
+    lock.lock();
+    try {
+      failure = failure == null ? cause : failure;
+    } finally {
+      lock.unlock();
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.gamut.kafka;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigException;
@@ -16,6 +17,7 @@ final class SourceConfig extends ConnectionConfig {
       "with errors.tolerance=all, Kafka Connect discards changes that it cannot publish, and a"
           + " source has no dead letter queue; set errors.tolerance=none";
 
+  private static final String KAFKA_TRANSFORMS = "org.apache.kafka.connect.transforms.";
   private static final String TABLES = "tables";
   private static final String TOPIC_PREFIX = "topic.prefix";
   private static final String START = "start.from";
@@ -88,6 +90,16 @@ final class SourceConfig extends ConnectionConfig {
   /// This does not prove that the worker uses transactions: a standalone worker ignores it.
   boolean requiresExactlyOnce() {
     return "required".equalsIgnoreCase(originalsStrings().get("exactly.once.support"));
+  }
+
+  /// Returns whether a transformation may drop records on purpose. Among those that Kafka includes,
+  /// only `Filter` does.
+  boolean mayFilter() {
+    return Stream.of(String.valueOf(originals().getOrDefault("transforms", "")).split(","))
+        .filter(alias -> !alias.isBlank())
+        .map(alias -> String.valueOf(originals().get("transforms." + alias.strip() + ".type")))
+        .map(String::strip)
+        .anyMatch(type -> !type.startsWith(KAFKA_TRANSFORMS) || type.endsWith(".Filter"));
   }
 
   boolean hasTombstones() {

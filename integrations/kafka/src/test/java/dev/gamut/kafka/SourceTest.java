@@ -1,5 +1,6 @@
 package dev.gamut.kafka;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -40,6 +41,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -383,6 +385,32 @@ final class SourceTest {
     settings.put("errors.tolerance", "all");
     String errors = errors(new GamutSourceConnector(), settings);
     assertEquals("", errors);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "RegexRouter", "Filter"})
+  void aDiscardedEventFailsTheTaskUnlessItMayBeFiltered(String transform) throws Exception {
+    Table table = filled(TableSpec.consensus("discards" + transform.length()), 1);
+    Map<String, String> settings = new HashMap<>(settings(table.name()));
+    settings.put("errors.tolerance", "all");
+    settings.put("transforms", transform.isEmpty() ? "" : "only");
+    settings.put("transforms.only.type", "org.apache.kafka.connect.transforms." + transform);
+    try (SourceWorker worker = new SourceWorker(settings)) {
+      worker.discards = record -> !"later".equals(((Struct) record.key()).get("key"));
+      worker.restart(1);
+      Executable publish =
+          () -> {
+            worker.pollUntil(() -> worker.inPhase(Offset.Phase.CHANGES) == 3);
+            assertTrue(table.put("later", "1").isApplied());
+            worker.pollUntil(() -> !worker.published.isEmpty());
+          };
+      if (transform.equals("Filter")) {
+        assertDoesNotThrow(publish);
+      } else {
+        String error = assertThrows(ConnectException.class, publish).toString();
+        assertTrue(error.contains("discarded the event for Struct{key=k0,"), error);
+      }
+    }
   }
 
   @Test

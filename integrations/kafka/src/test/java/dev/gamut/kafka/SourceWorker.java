@@ -27,6 +27,9 @@ final class SourceWorker implements AutoCloseable, OffsetStorageReader {
   /// The records whose offsets are committed.
   Predicate<SourceRecord> commits = record -> true;
 
+  /// The records that are filtered, or skipped because of `errors.tolerance=all`.
+  Predicate<SourceRecord> discards = record -> false;
+
   LongSupplier clockNanos = () -> 0;
 
   private final Map<Map<String, ?>, Map<String, Object>> offsets = new ConcurrentHashMap<>();
@@ -70,11 +73,14 @@ final class SourceWorker implements AutoCloseable, OffsetStorageReader {
       assertTrue(
           System.nanoTime() - start < 60e9,
           () -> published.size() + " records, offsets " + offsets);
-      for (SourceRecord record : tasks.get(turn % tasks.size()).poll()) {
+      GamutSourceTask task = tasks.get(turn % tasks.size());
+      for (SourceRecord record : task.poll()) {
         if (commits.test(record)) {
           offsets.put(record.sourcePartition(), new HashMap<>(record.sourceOffset()));
         }
-        if (record.topic().startsWith("gamut.")) {
+        if (discards.test(record)) {
+          task.commitRecord(record, null);
+        } else if (record.topic().startsWith("gamut.")) {
           published.add(record);
         }
       }
