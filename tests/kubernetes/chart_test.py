@@ -5,6 +5,7 @@ import itertools
 import json
 import os
 import re
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -120,6 +121,27 @@ class ChartTest(unittest.TestCase):
     def test_generated_secrets_outlive_a_change_of_the_source(self) -> None:
         metadata = render(TLS)["Secret/db-gamut-tls"]["metadata"]
         self.assertEqual({"helm.sh/resource-policy": "keep"}, metadata["annotations"])
+
+    def test_an_upgrade_from_release_05_recognizes_an_existing_secret(self) -> None:
+        issued = {"annotations": {"cert-manager.io/certificate-name": "db-gamut-node"}}
+
+        def upgrade(old: str, new: str) -> str:
+            installed = render(old) | {"Secret/db-gamut-tls": {"metadata": issued}}
+            del installed["ConfigMap/db-gamut-installed"]["data"]["tlsSource"]
+            with tempfile.TemporaryDirectory() as directory:
+                # Without a cluster, lookup finds nothing, so the copy reads a file instead.
+                shutil.copytree(CHART, directory, dirs_exist_ok=True)
+                Path(directory, "installed.json").write_text(json.dumps(installed))
+                checks = Path(directory, "templates/validate.yaml")
+                lookup = r'lookup "\S+" "(\w+)" \S+ (\(.*?\)|\$name)'
+                read = r'get ($.Files.Get "installed.json" | fromJson) (print "\1/" \2)'
+                checks.write_text(re.sub(lookup, read, checks.read_text()))
+                return run("helm", "template", "db", directory, "--set", new)
+
+        for values in (EXISTING, f"{EXISTING},tls.existingSecret=db-gamut-tls", CERT_MANAGER):
+            self.assertIn("kind: StatefulSet", upgrade(values, values))
+        with self.assertRaisesRegex(ValueError, "from certManager to existingSecret"):
+            upgrade(CERT_MANAGER, EXISTING)
 
     def test_values_that_cannot_work_are_rejected(self) -> None:
         cases = {

@@ -55,7 +55,13 @@
 {{- $secret := lookup "v1" "Secret" $.Release.Namespace (printf "%s-tls" $name) }}
 {{- $source = "existingSecret" }}
 {{- if dig "metadata" "labels" "helm.sh/chart" "" $secret | hasPrefix (printf "%s-" $.Chart.Name) }}{{ $source = "chart" }}{{ end }}
-{{- if dig "metadata" "annotations" "cert-manager.io/certificate-name" "" $secret | eq (printf "%s-node" $name) }}{{ $source = "certManager" }}{{ end }}
+{{- if dig "metadata" "annotations" "cert-manager.io/certificate-name" "" $secret | eq (printf "%s-node" $name) }}
+{{- $source = "certManager" }}
+{{- /* That Secret can also be unused, or come from a Certificate outside the chart. */}}
+{{- range lookup "apps/v1" "StatefulSet" $.Release.Namespace $name | dig "spec" "template" "spec" "volumes" list }}
+{{- if and $tls.existingSecret (eq $tls.existingSecret (dig "secret" "secretName" "" .)) }}{{ $source = "existingSecret" }}{{ end }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- if not (has $source (list (include "gamut.tlsSource" $) $tls.previousSource)) }}
 {{- fail (printf "the source of the certificates would change from %s to %s, and the nodes might not trust each other. Specify the installed tls values, or see \"Change the source\" in docs/how-to/operate/kubernetes.md." $source (include "gamut.tlsSource" $)) }}
