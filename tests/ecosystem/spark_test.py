@@ -179,6 +179,10 @@ class Checks:
             expect([item.value for item in table.scan()], [{"id": row}], "the item")
         self.write(frame.selectExpr("string(id) as _key", "_sort"), "unsorted")
         expect(sorted(item.key for item in table.scan()), ["0", "1", "a"], "distinct keys")
+        for tasks in (1, 2):
+            apart = self.spark.range(0, 1001, 1, tasks)
+            apart = apart.selectExpr("string(id % 1000) as _key", columns[1])
+            expect_failure("both null and empty", partial(self.write, apart, "unsorted"))
 
     def times(self) -> None:
         table = self.db.create_table("times", partitions=1)

@@ -170,6 +170,10 @@ final class RowEncoder {
     return new Upserts.Write(key, Value.document(document.encode(row).toJson()));
   }
 
+  boolean hasSortColumn() {
+    return keyColumns.getOrDefault("_sort", -1) >= 0;
+  }
+
   boolean hasNullSortKey(InternalRow row) {
     return column(row, "_sort") == null;
   }
