@@ -98,6 +98,8 @@ find_jdk() { # java, or javac where something is compiled
   refused=
   if [ -n "${JAVA_HOME:-}" ] && is_jdk_25 "$JAVA_HOME"; then
     jdk=$JAVA_HOME
+    # The scripts in .ci read the JDK of a checkout from this file.
+    if [ "$tool" = javac ] && [ ! -r "$out/jdk" ]; then remember_jdk; fi
     return
   fi
   if [ -r "$out/jdk" ]; then
@@ -111,6 +113,10 @@ find_jdk() { # java, or javac where something is compiled
     get_jdk
     search_jdk || fail "the downloaded JDK is not usable" "Set JAVA_HOME to a JDK 25."
   fi
+  remember_jdk
+}
+
+remember_jdk() {
   if mkdir -p "$out" 2>/dev/null && [ -w "$out" ]; then
     printf '%s\n' "$jdk" >"$out/jdk.$$" && mv "$out/jdk.$$" "$out/jdk"
   fi
