@@ -39,6 +39,7 @@
     <module>integrations/testkit</module>
     <module>tools/cli</module>
     <module>lab/checker</module>
+    <module>lab/contract</module>
     <module>lab/simulation</module>
     <module>lab/bench</module>
     <module>lab/ycsb</module>

@@ -87,6 +87,11 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
+      <artifactId>gamut-contract</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.gamut</groupId>
       <artifactId>gamut-world</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

@@ -74,7 +74,8 @@ final class ImportRules {
         floor("opentelemetry", "base model client"),
         floor("testkit", "base model world wire real client storage node server"),
         floor("checker", "base"),
-        floor("simulation", rpc + " client storage node jobs backup redis checker"),
+        floor("contract", "base checker"),
+        floor("simulation", rpc + " client storage node jobs backup redis checker contract"),
         floor("bench", "base checker real"),
         floor("ycsb", "base model client"));
   }

@@ -1,0 +1,35 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.gamut</groupId>
+    <artifactId>gamut</artifactId>
+    <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>gamut-contract</artifactId>
+  <description>Generator and checker that test the guarantees from what clients observe.</description>
+
+  <properties>
+    <module.name>dev.gamut.contract</module.name>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.gamut</groupId>
+      <artifactId>gamut-base</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.gamut</groupId>
+      <artifactId>gamut-checker</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.gamut</groupId>
+      <artifactId>gamut-testing</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,24 @@
+package dev.gamut.contract;
+
+import dev.gamut.contract.driver.Request;
+import java.util.Map;
+import java.util.Set;
+
+/// The parameters of a run.
+///
+/// @param prefix the start of the name of every table and lock
+/// @param tables the number of tables; strategies take turns, and 11 cover every policy
+/// @param workers the number of concurrent callers for each table
+/// @param durationNanos the duration of the load; convergence takes another 30 seconds
+/// @param pauseNanos the mean pause of a worker between chains of calls
+/// @param options table options, such as `strategy` and `conflict`, that are not drawn at random
+/// @param commands the commands to run during the load
+public record Plan(
+    long seed,
+    String prefix,
+    int tables,
+    int workers,
+    long durationNanos,
+    long pauseNanos,
+    Map<String, String> options,
+    Set<Request.Verb> commands) {}

@@ -1,0 +1,47 @@
+package dev.gamut.contract.check;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The result of checking a run.
+///
+/// @param exercised for each guarantee, the number of checks that permitted exactly one result
+/// @param counts further counts by name: checks by policy and path, and requests during faults
+public record Report(
+    long calls,
+    List<Violation> violations,
+    Map<Guarantee, Long> exercised,
+    SortedMap<String, Long> counts) {
+  /// What a run shows about a guarantee.
+  public enum Verdict {
+    HELD,
+    VIOLATED,
+    NOT_EXERCISED
+  }
+
+  /// Returns the verdict on a guarantee.
+  public Verdict verdict(Guarantee guarantee) {
+    if (violations.stream().anyMatch(violation -> violation.guarantees().contains(guarantee))) {
+      return Verdict.VIOLATED;
+    }
+    return exercised.containsKey(guarantee) ? Verdict.HELD : Verdict.NOT_EXERCISED;
+  }
+
+  /// Returns the combined result of several runs.
+  public static Report sum(List<Report> reports) {
+    List<Violation> violations = new ArrayList<>();
+    Map<Guarantee, Long> exercised = new EnumMap<>(Guarantee.class);
+    SortedMap<String, Long> counts = new TreeMap<>();
+    for (Report report : reports) {
+      violations.addAll(report.violations);
+      report.exercised.forEach((guarantee, count) -> exercised.merge(guarantee, count, Long::sum));
+      report.counts.forEach((name, count) -> counts.merge(name, count, Long::sum));
+    }
+    return new Report(
+        reports.stream().mapToLong(Report::calls).sum(), violations, exercised, counts);
+  }
+}

@@ -1,0 +1,125 @@
+package dev.gamut.contract.driver;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A call in terms that all interfaces share. Tokens have the text form of the HTTP API.
+///
+/// A `session` is null outside a session, empty for a new session, and otherwise a token. A
+/// `quorum` of 0 and an empty `level` select the default.
+public sealed interface Request {
+
+  /// The indexed field. It is 1 in every document.
+  String INDEXED_FIELD = "g";
+
+  /// A way to read. Paths other than `GET` and `BATCH` cover the table and follow all pages.
+  enum Path {
+    GET,
+    BATCH,
+    SCAN,
+    /// Returns the number of items as [Result#token].
+    COUNT,
+    /// Queries the index that `argument` names for the value 1.
+    QUERY,
+    EXPORT,
+    /// Reads a snapshot, a backup or the result of an SQL query.
+    SNAPSHOT,
+    /// Polls from the position in `argument`, or from the start if that is empty, until the feed
+    /// reports that it has caught up. Returns one item per change, in order, and the next position
+    /// as [Result#token].
+    FEED,
+    /// Returns one item per value in the conflict log or the list of losses. Fails as unavailable
+    /// if the list is incomplete.
+    LOST_VALUES
+  }
+
+  /// A read that requests receipts. `level` has the syntax of `--level`.
+  record Read(
+      String table,
+      Path path,
+      List<String> keys,
+      String argument,
+      String level,
+      int quorum,
+      @Nullable String session)
+      implements Request {}
+
+  /// How the mutations of a write are sent. A batch contains only puts.
+  enum Form {
+    SINGLE,
+    BATCH,
+    TRANSACTION
+  }
+
+  /// A write that requests receipts. Without an `attempt`, the driver chooses the operation ID.
+  record Write(
+      String table,
+      Form form,
+      List<Mutation> mutations,
+      int quorum,
+      @Nullable String session,
+      @Nullable Attempt attempt)
+      implements Request {}
+
+  /// What a mutation does with its `value`.
+  enum Action {
+    /// Writes a JSON document.
+    PUT,
+    /// Deletes an item or resets a counter.
+    DELETE,
+    /// Adds an integer, and returns the sum as the item's value.
+    INCREMENT,
+    /// Restores, without `--overwrite`, the lost value whose version is the `token`.
+    RESTORE
+  }
+
+  /// What a mutation depends on. `CONTEXT`, `VERSION` and `FENCE` (`lock:17`) use its `token`.
+  enum Guard {
+    NONE,
+    CONTEXT,
+    ABSENT,
+    PRESENT,
+    VERSION,
+    FENCE
+  }
+
+  /// A write of one key. A `ttlMillis` of 0 selects the table's TTL.
+  record Mutation(
+      String key, Action action, String value, Guard guard, String token, long ttlMillis) {}
+
+  /// An attempt with the operation ID `client.sequence`. `ageMillis` is 0 for the first attempt,
+  /// and -1 if the age is omitted.
+  record Attempt(String client, long sequence, long ageMillis) {}
+
+  /// Obtains a client ID, as [Result#token]. It is used only with drivers of the same class.
+  record NewClient() implements Request {}
+
+  /// An administrative action. Table options have the names of the HTTP API.
+  enum Verb {
+    CREATE,
+    ALTER,
+    /// Changes options that require a copy, and waits for the cutover.
+    MIGRATE,
+    DROP,
+    /// Has the option `to`.
+    RENAME,
+    /// Has the options `name` and `scope` (`local` or `global`).
+    CREATE_INDEX,
+    /// Starts to move a replica. Has the options `partition` (an index), `from` and `to`.
+    MOVE,
+    /// Starts to rebuild a replica, without force. Has the options `partition` and `node`.
+    REBUILD,
+    /// Returns one item per partition, whose values are the nodes of its replicas.
+    DESCRIBE
+  }
+
+  /// A command on a table.
+  record Command(String table, Verb verb, Map<String, String> options) implements Request {}
+
+  /// Acquires a lock within `waitMillis`, and returns the fencing token as [Result#token].
+  record Acquire(String lock, long leaseMillis, long waitMillis) implements Request {}
+
+  /// Releases a lock that the same driver acquired. Succeeds only if it was still held.
+  record Release(String lock, String token) implements Request {}
+}

@@ -1,0 +1,48 @@
+package dev.gamut.contract.driver;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What a client observed.
+///
+/// @param items one for each key or mutation of the request, or for each row that was found. Keys
+///   without an item share the result's status, and are absent if that is `OK`
+/// @param session the session token after the call, or null if the response has none
+/// @param token the result that [Request] describes for this call, or empty
+public record Result(
+    Status status, String message, List<Item> items, @Nullable String session, String token) {
+  /// The result of a request that an interface cannot express.
+  public static final Result UNSUPPORTED = of(Status.UNSUPPORTED, "");
+
+  /// A document or sum, and its version if that is known.
+  public record Value(String text, String version) {}
+
+  /// The delivered level, such as `bounded`, the node that served the request, and the number of
+  /// replicas that responded.
+  public record Receipt(String level, String node, int replicas) {}
+
+  /// The outcome for one key. `context` is empty if the response has none. A successful put or
+  /// delete has one value, with an empty text and the new version.
+  public record Item(
+      String key, Status status, List<Value> values, String context, @Nullable Receipt receipt) {}
+
+  /// Returns a result without items.
+  public static Result of(Status status, String message) {
+    return new Result(status, message, List.of(), null, "");
+  }
+
+  /// Returns a success.
+  public static Result ok(List<Item> items, String token) {
+    return new Result(Status.OK, "", items, null, token);
+  }
+
+  /// Returns a copy with a session token.
+  public Result inSession(@Nullable String next) {
+    return new Result(status, message, items, next, token);
+  }
+
+  /// Returns whether the request as a whole succeeded.
+  public boolean isOk() {
+    return status == Status.OK;
+  }
+}

@@ -1,0 +1,21 @@
+package dev.gamut.contract.driver;
+
+/// The outcome of a request, or of one of its items.
+public enum Status {
+  /// Success, including a read that found nothing.
+  OK,
+  /// A condition was not satisfied, or a lock is held by others.
+  CONDITION_FAILED,
+  /// The fencing token is outdated.
+  FENCED,
+  /// No table has that name.
+  NO_TABLE,
+  /// Not applied, for a reason other than a fault: an invalid request, overload or contention.
+  REJECTED,
+  /// Not applied, because too few nodes responded. Also a read that timed out.
+  UNAVAILABLE,
+  /// A write or command that may take effect, now or later.
+  UNKNOWN,
+  /// Not sent, because the interface cannot express the request.
+  UNSUPPORTED
+}

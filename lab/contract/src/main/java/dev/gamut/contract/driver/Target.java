@@ -1,0 +1,40 @@
+package dev.gamut.contract.driver;
+
+import java.util.List;
+import java.util.SortedMap;
+
+/// The cluster under test, with the clock and threads of its clients.
+public interface Target {
+  /// Returns the drivers. Their deadlines must be at least five seconds plus 20 round trips.
+  List<Driver> drivers();
+
+  /// Returns the site of every node. It is empty in a cluster without sites.
+  SortedMap<String, String> sites();
+
+  /// Returns the time on a monotonic clock.
+  long nanoTime();
+
+  /// Suspends the calling task.
+  void sleep(long nanos);
+
+  /// Runs tasks concurrently, and returns when all have ended.
+  void runAll(List<Runnable> tasks);
+
+  /// Returns the largest difference between the clocks of two nodes.
+  default long skewNanos() {
+    return 1_000_000_000L;
+  }
+
+  /// Returns whether the load should end before its planned duration.
+  default boolean isStopping() {
+    return false;
+  }
+
+  /// Starts to inject faults, after the tables have been created. Does not block.
+  default void startFaults() {}
+
+  /// Ends all faults, after the load, and returns those that were injected.
+  default List<Fault> endFaults() {
+    return List.of();
+  }
+}
