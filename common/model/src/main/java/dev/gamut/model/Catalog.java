@@ -1,6 +1,7 @@
 package dev.gamut.model;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -55,14 +56,16 @@ public final class Catalog {
   /// The format that adds [BackupState].
   static final int FORMAT_BACKUPS = 11;
 
-  /// The latest format that this release can read. A change that requires a newer format is
-  /// rejected until all nodes report that they can read it.
-  public static final int LAST_FORMAT = FORMAT_BACKUPS;
+  /// The format of every catalog from [ClusterVersion#V0_6] on.
+  static final int FORMAT_CLUSTER_VERSION = 12;
+
+  /// The latest format that this release can read.
+  public static final int LAST_FORMAT = FORMAT_CLUSTER_VERSION;
 
   /// The latest format of the first releases, which do not report their supported format.
   public static final int LAST_FORMAT_OF_FIRST_RELEASES = FORMAT_SINGLE_LEADER;
 
-  private final UUID cluster;
+  private final ClusterIdentity cluster;
   private final long version;
   private final List<Member> members;
   private final SortedMap<String, Table> tables;
@@ -109,7 +112,7 @@ public final class Catalog {
   }
 
   Catalog(
-      UUID cluster,
+      ClusterIdentity cluster,
       long version,
       List<Member> members,
       SortedMap<String, Table> tables,
@@ -133,7 +136,7 @@ public final class Catalog {
 
   public static Catalog first(UUID cluster, List<Member> members) {
     return new Catalog(
-        cluster,
+        new ClusterIdentity(cluster, ClusterVersion.V0_5, 0),
         0,
         members,
         new TreeMap<>(),
@@ -146,7 +149,38 @@ public final class Catalog {
   }
 
   public UUID cluster() {
-    return cluster;
+    return cluster.id();
+  }
+
+  /// Returns the version that determines which formats the cluster uses.
+  public ClusterVersion clusterVersion() {
+    return cluster.version();
+  }
+
+  /// Returns a random number that distinguishes this cluster from others with the same
+  /// configuration, or 0 before [ClusterVersion#V0_6].
+  public long instance() {
+    return cluster.instance();
+  }
+
+  public Catalog withClusterVersion(long version, ClusterVersion next) {
+    return with(version, new ClusterIdentity(cluster(), next, instance()));
+  }
+
+  public Catalog withInstance(long instance) {
+    return with(version, new ClusterIdentity(cluster(), clusterVersion(), instance));
+  }
+
+  private Catalog with(long version, ClusterIdentity cluster) {
+    return new Catalog(
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
+  }
+
+  /// Returns this catalog for a client that reads formats up to the given one.
+  public Catalog readableIn(long format) {
+    return format >= FORMAT_CLUSTER_VERSION
+        ? this
+        : withClusterVersion(version, ClusterVersion.V0_5);
   }
 
   /// Returns the index of the log entry that produced this catalog. It increases with every change.
@@ -493,11 +527,6 @@ public final class Catalog {
       table.partitions().forEach(partition -> all.put(partition.id(), partition));
     }
     return all;
-  }
-
-  /// Returns whether reading this catalog requires support for at least the given format.
-  public boolean isOfFormat(int least) {
-    return CatalogCodec.format(this) >= least;
   }
 
   public Bytes encode() {

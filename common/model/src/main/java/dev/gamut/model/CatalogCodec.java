@@ -3,6 +3,7 @@ package dev.gamut.model;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
 import java.util.List;
 import java.util.TreeMap;
@@ -14,6 +15,9 @@ final class CatalogCodec {
 
   /// The first that has a place for all of it.
   static int format(Catalog catalog) {
+    if (catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      return Catalog.FORMAT_CLUSTER_VERSION;
+    }
     if (!catalog.backups().equals(BackupState.NONE)) {
       return Catalog.FORMAT_BACKUPS;
     }
@@ -45,6 +49,10 @@ final class CatalogCodec {
     int format = format(catalog);
     out.u8(format);
     out.i64(cluster.getMostSignificantBits()).i64(cluster.getLeastSignificantBits());
+    if (format >= Catalog.FORMAT_CLUSTER_VERSION) {
+      catalog.clusterVersion().write(out);
+      out.i64(catalog.instance());
+    }
     out.varint(catalog.version()).list(catalog.members(), member -> member.write(out, format));
     out.list(catalog.tables().values(), table -> table.write(out, format));
     if (format >= Catalog.FORMAT_FLAGS) {
@@ -73,7 +81,11 @@ final class CatalogCodec {
     if (format < Catalog.FORMAT || format > Catalog.LAST_FORMAT) {
       throw new MalformedException("unsupported catalog format " + format);
     }
-    UUID cluster = new UUID(in.i64(), in.i64());
+    UUID id = new UUID(in.i64(), in.i64());
+    ClusterIdentity cluster =
+        format >= Catalog.FORMAT_CLUSTER_VERSION
+            ? new ClusterIdentity(id, ClusterVersion.read(in), in.i64())
+            : new ClusterIdentity(id, ClusterVersion.V0_5, 0);
     long version = in.varint();
     List<Member> members = in.list(3, each -> Member.read(each, format));
     TreeMap<String, Table> tables = new TreeMap<>();

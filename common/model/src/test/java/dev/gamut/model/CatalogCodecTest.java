@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -236,5 +237,19 @@ final class CatalogCodecTest {
     assertEquals(golden, catalog.encode().toHex());
     assertEquals(state, Catalog.decode(Bytes.wrap(HexFormat.of().parseHex(golden))).backups());
     assertEquals(1, catalog.with(BackupState.NONE).encode().get(0));
+  }
+
+  @Test
+  void catalogFormatTwelve() throws MalformedException {
+    Catalog before = Catalog.first(new UUID(1, 2), List.of());
+    Catalog catalog = before.withClusterVersion(0, ClusterVersion.V0_6).withInstance(7);
+    String golden =
+        "0c01000000000000000200000000000000010700000000000000"
+            + "0000000000000000000000000000000000000101020100";
+    assertEquals(golden, catalog.encode().toHex());
+    Catalog decoded = Catalog.decode(Bytes.wrap(HexFormat.of().parseHex(golden)));
+    assertEquals(ClusterVersion.V0_6, decoded.readableIn(12).withoutUsers().clusterVersion());
+    assertEquals(7, decoded.instance());
+    assertEquals(before.encode(), decoded.readableIn(0).encode());
   }
 }

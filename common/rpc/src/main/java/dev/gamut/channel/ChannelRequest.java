@@ -30,9 +30,6 @@ public abstract class ChannelRequest {
   /// take its time.
   protected abstract boolean isQuick();
 
-  /// Whether nodes of the first releases know what it asks for.
-  protected abstract boolean isOfFirstReleases();
-
   /// Writes the request with this id, and with the time that is left of it now.
   protected abstract void write(MessageBatch out, long requestId, long nowNanos);
 

@@ -250,33 +250,10 @@ public final class RequestChannel {
       return;
     }
     Connection connection = current.connection;
-    waiting.send(
-        request ->
-            link == current
-                && (isRefused(request, current, now)
-                    || trySend(request, current, connection, now)));
+    waiting.send(request -> link == current && trySend(request, current, connection, now));
     if (link == current && !batch.isEmpty()) {
       connection.send(batch.take());
     }
-  }
-
-  /// A node of the first releases ends the connection over an operation that it does not know, and
-  /// with that whatever else is under way there. So the request is answered for it.
-  private boolean isRefused(ChannelRequest request, Link current, long nowNanos) {
-    if (current.clock != null || request.isOfFirstReleases()) {
-      return false;
-    }
-    request.becomeSent(nowNanos);
-    request.write(new MessageBatch(), 0, nowNanos);
-    request.becomeEnded();
-    Result.Refused refused =
-        Result.Refused.of(
-            Result.Reason.BAD_REQUEST,
-            address
-                + " runs an earlier release that does not support this operation: upgrade"
-                + " all nodes first");
-    channels.soon(() -> request.answered(new Response(0, refused, null)));
-    return true;
   }
 
   /// One request may always be under way, however large it is.

@@ -119,16 +119,10 @@ final class RequestChannelTest {
 
   private final class Ask extends ChannelRequest {
     private final TableId table;
-    private final boolean isOfFirstReleases;
     private String end = "";
 
     Ask(TableId table) {
-      this(table, true);
-    }
-
-    Ask(TableId table, boolean isOfFirstReleases) {
       this.table = table;
-      this.isOfFirstReleases = isOfFirstReleases;
       channel.enqueue(this);
     }
 
@@ -145,11 +139,6 @@ final class RequestChannelTest {
     @Override
     protected boolean isQuick() {
       return true;
-    }
-
-    @Override
-    protected boolean isOfFirstReleases() {
-      return isOfFirstReleases;
     }
 
     @Override
@@ -191,27 +180,6 @@ final class RequestChannelTest {
     new Ask(CARTS);
     loop.settle();
     assertEquals(SendTime.UNKNOWN, node.sentNanos);
-  }
-
-  /// Such a node would end the connection, and with it the other request.
-  @Test
-  void aNodeOfTheFirstReleasesIsNotAskedWhatItDoesNotKnow() {
-    Ask other = new Ask(CARTS);
-    Ask asked = new Ask(CARTS, false);
-    loop.settle();
-    assertTrue(asked.end.contains("n1:1 runs an earlier release"), asked.end);
-    assertEquals(1, node.unanswered.size());
-    node.answer();
-    assertEquals("answered", other.end);
-  }
-
-  @Test
-  void aNodeOfThisReleaseIsAskedAnything() {
-    node.aheadNanos = 7_000 * MILLI;
-    Ask asked = new Ask(CARTS, false);
-    loop.settle();
-    node.answer();
-    assertEquals("answered", asked.end);
   }
 
   @Test

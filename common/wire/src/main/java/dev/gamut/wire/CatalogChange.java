@@ -1,6 +1,7 @@
 package dev.gamut.wire;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -132,6 +133,11 @@ public sealed interface CatalogChange extends Operation
   /// A node accepts its [dev.gamut.model.PendingReplicas] with origins below the given one, and may
   /// start them once this is applied.
   record AcceptReplicas(NodeId node, long belowOrigin) implements OfNodes {}
+
+  /// Raises the cluster version. Only the catalog leader proposes this.
+  ///
+  /// @param instance becomes [Catalog#instance], unless the cluster has one
+  record RaiseClusterVersion(long instance, ClusterVersion version) implements OfNodes {}
 
   /// Changes which nodes there are, or what is wanted of one.
   sealed interface MemberChange extends CatalogChange {}

@@ -16,7 +16,8 @@ import dev.gamut.model.Quorums;
 /// @param requestId unique on its connection; the answer repeats it
 /// @param principal who asks, as identified elsewhere; empty for nobody in particular
 /// @param remainingNanos time left when it was sent, never an absolute clock; see also [SendTime]
-/// @param use the client's description of the call, see [TableUse#code]; 0 for none
+/// @param use the client's description of the call, see [TableUse#code]; 0 for none. In a read of
+///   the catalog, the latest catalog format that the client reads; 0 up to release 0.5.0
 /// @param session what the caller has seen so far; empty for no session
 /// @param epoch of the partition's descriptor that the caller knows
 /// @param quorum replicas of a leaderless table that must answer a read, or have a write durably; 0

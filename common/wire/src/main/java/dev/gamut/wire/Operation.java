@@ -28,7 +28,10 @@ public sealed interface Operation
         Operation.OfCopy,
         Operation.KeepChanges {
   /// The number of the last operation that this release knows.
-  int LAST_NUMBER = 65;
+  int LAST_NUMBER = 66;
+
+  /// The number of the last operation of release 0.5.0. Later ones need a higher cluster version.
+  int LAST_NUMBER_OF_0_5 = 65;
 
   /// The same of the first releases, which do not say it.
   int LAST_NUMBER_OF_FIRST_RELEASES = 26;
@@ -77,6 +80,7 @@ public sealed interface Operation
       case CatalogChange.Rebuilt unused -> OperationKind.REBUILT;
       case CatalogChange.AnnounceMember unused -> OperationKind.ANNOUNCE_MEMBER;
       case CatalogChange.AcceptReplicas unused -> OperationKind.ANNOUNCE_MEMBER;
+      case CatalogChange.RaiseClusterVersion unused -> OperationKind.ANNOUNCE_MEMBER;
       case CatalogChange.AddMember unused -> OperationKind.ADD_MEMBER;
       case CatalogChange.SetMemberState unused -> OperationKind.SET_MEMBER_STATE;
       case CatalogChange.RemoveMember unused -> OperationKind.REMOVE_MEMBER;
@@ -466,11 +470,6 @@ public sealed interface Operation
   /// Answered with [Result.Missing] by the replica that is to lead once it does, and by others at
   /// once.
   record ChooseLeader(PartitionId partition, NodeId leader) implements NodeRead {}
-
-  /// Whether nodes of the first releases know it. They end the connection over any other.
-  default boolean isOfFirstReleases() {
-    return OperationCodec.isOfFirstReleases(this);
-  }
 
   /// Its number in the wire format.
   default int number() {

@@ -3,6 +3,7 @@ package dev.gamut.wire;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -89,6 +90,8 @@ final class OperationCodec {
               Member(var id, var address, var http, var site, var unused)) ->
           out.u8(31).varint(id.value()).text(address).text(http).text(site);
       case CatalogChange.AcceptReplicas of -> writeAcceptance(of, out.u8(59));
+      case CatalogChange.RaiseClusterVersion of ->
+          of.version().write(out.u8(66).i64(of.instance()));
       case CatalogChange.MemberChange change -> writeMembers(change, out);
       case Operation.NewestCatalog(long knownVersion, boolean withUsers) ->
           out.u8(withUsers ? 34 : 16).varint(knownVersion);
@@ -354,6 +357,7 @@ final class OperationCodec {
       case 56 -> new CatalogChange.RenameTable(in.text(), in.text());
       case 57, 65 -> new CatalogChange.OfRestore(RestoreStep.read(kind, in));
       case 59 -> new CatalogChange.AcceptReplicas(readNode(in), in.varint());
+      case 66 -> new CatalogChange.RaiseClusterVersion(in.i64(), ClusterVersion.read(in));
       default -> ViewCodec.read(kind, in);
     };
   }
@@ -476,25 +480,5 @@ final class OperationCodec {
       throw new MalformedException(
           "invalid page limits: " + countMax + " items, " + sizeMax + " bytes");
     }
-  }
-
-  static boolean isOfFirstReleases(Operation operation) {
-    return switch (operation) {
-      case CatalogChange change -> change.number() <= Operation.LAST_NUMBER_OF_FIRST_RELEASES;
-      case Operation.Update unused -> false;
-      case Operation.ReadChanges unused -> false;
-      case Operation.KeepChanges unused -> false;
-      case Operation.OfCut unused -> false;
-      case Operation.ReadView unused -> false;
-      case Operation.CloseView unused -> false;
-      case Operation.OfTransaction unused -> false;
-      case Operation.OfCopy unused -> false;
-      case Operation.ScanStored unused -> false;
-      case Operation.ScanReplica unused -> false;
-      case ReadViewChanges unused -> false;
-      case ReadChangedKeys unused -> false;
-      case Operation.NewestCatalog(var unused, boolean withUsers) -> !withUsers;
-      default -> true;
-    };
   }
 }

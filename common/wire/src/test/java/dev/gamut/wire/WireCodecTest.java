@@ -86,16 +86,6 @@ final class WireCodecTest {
   }
 
   @Test
-  void theFirstReleasesKnowOperationsByTheirNumbers() {
-    RandomSource entropy = RandomSource.seeded(1);
-    for (int i = 0; i < 2_000; i++) {
-      Operation operation = WireSamples.operation(entropy);
-      boolean isKnown = operation.number() <= Operation.LAST_NUMBER_OF_FIRST_RELEASES;
-      assertEquals(isKnown, operation.isOfFirstReleases(), operation.toString());
-    }
-  }
-
-  @Test
   void envelopes() {
     new CodecCheck<>(WireSamples::envelope, Envelope::write, Envelope::read).run(2);
   }

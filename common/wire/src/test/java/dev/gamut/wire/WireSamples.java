@@ -9,6 +9,7 @@ import static dev.gamut.model.ModelSamples.text;
 import static dev.gamut.model.ModelSamples.upTo;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
@@ -121,7 +122,10 @@ final class WireSamples {
           new CatalogChange.ResizePartition(
               ModelSamples.partition(entropy), ModelSamples.node(entropy));
       case 4 -> new CatalogChange.AcceptReplicas(ModelSamples.node(entropy), number(entropy));
-      default -> new CatalogChange.MemberJoined(ModelSamples.node(entropy));
+      default ->
+          entropy.below(2) == 0
+              ? new CatalogChange.RaiseClusterVersion(number(entropy), ClusterVersion.LATEST)
+              : new CatalogChange.MemberJoined(ModelSamples.node(entropy));
     };
   }
 

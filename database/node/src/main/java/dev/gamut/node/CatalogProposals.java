@@ -7,7 +7,6 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.Member;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Priority;
 import dev.gamut.node.shard.Shard;
@@ -18,7 +17,6 @@ import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -48,6 +46,12 @@ final class CatalogProposals {
     return replica != null && self.equals(replica.status().leader());
   }
 
+  /// Returns whether this node leads the catalog and has applied its whole log.
+  boolean isIdleLeader() {
+    Replica replica = first.replicas().get(PartitionId.CATALOG);
+    return replica != null && isLeader() && replica.status().applied() == replica.status().last();
+  }
+
   /// Whether this node hears of anybody who decides that.
   boolean hasLeader() {
     Replica replica = first.replicas().get(PartitionId.CATALOG);
@@ -61,7 +65,7 @@ final class CatalogProposals {
       return;
     }
     if (leader.equals(self)) {
-      if (isKnownEverywhere(change)) {
+      if (first.releases().check(change) == null) {
         propose(change);
       }
     } else {
@@ -127,23 +131,6 @@ final class CatalogProposals {
     } catch (MalformedException _) {
       return OptionalLong.empty();
     }
-  }
-
-  /// A node of an earlier release would end at what it does not know, also one that is down now.
-  /// What nodes propose by themselves has time. Once nodes have joined or left, or replicas moved,
-  /// no such release is there any more.
-  private boolean isKnownEverywhere(CatalogChange.OfNodes change) {
-    return change.isOfFirstReleases()
-        || ((catalog.get().isOfFormat(Catalog.FORMAT_MEMBERS)
-                || first.releases().areKnown(others()))
-            && first.releases().check(change) == null);
-  }
-
-  private List<NodeId> others() {
-    return catalog.get().members().stream()
-        .filter(member -> member.state() != Member.State.LOST && !member.id().equals(self))
-        .map(Member::id)
-        .toList();
   }
 
   void receive(NodeId from, Bytes body) {

@@ -1,5 +1,6 @@
 package dev.gamut.node;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.channel.ChannelStatus;
@@ -55,6 +56,7 @@ import java.util.function.Consumer;
 /// See `docs/internals/architecture.md`.
 public final class Node {
   private final NodeId self;
+  private final ClusterVersion supported;
   private final NodeWorld world;
   private final Journal journal;
   private final NodeMode mode;
@@ -77,6 +79,7 @@ public final class Node {
 
   public Node(NodeSettings settings, NodeWorld world) {
     this.self = settings.self();
+    this.supported = settings.supported();
     this.world = world;
     this.journal = world.recovered().journal();
     this.startedNanos = world.clock().monotonicNanos();
@@ -175,7 +178,13 @@ public final class Node {
               | (mode.current().isReadOnly() ? StorePressure.READ_ONLY : 0);
       for (Member member : catalog.get().members()) {
         if (!member.id().equals(self)) {
-          shards.first().send(member.id(), FailureDetector.CHANNEL, 0, PeerReleases::write);
+          shards
+              .first()
+              .send(
+                  member.id(),
+                  FailureDetector.CHANNEL,
+                  0,
+                  out -> PeerReleases.announce(supported, out));
           if (flags != 0) {
             shards
                 .first()
@@ -186,6 +195,7 @@ public final class Node {
         }
       }
       reportedPressure = pressure;
+      registry.upgrade().raiseIfSupported();
     }
 
     @Override

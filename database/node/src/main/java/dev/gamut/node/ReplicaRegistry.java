@@ -81,6 +81,7 @@ final class ReplicaRegistry {
   private final MemberAnnouncement announcement;
   private final ReplicaAcceptance acceptance;
   private final MemberCheck memberCheck;
+  private final ClusterUpgrade upgrade;
   private final CatalogProposals proposals;
   private final MemberLiveness liveness;
   private final RecentDecisions decisions = new RecentDecisions();
@@ -115,6 +116,7 @@ final class ReplicaRegistry {
     this.copies = new OlderCopyMonitor(self, node.catalog(), node.world(), shards.first(), found);
     this.proposals = proposals;
     this.liveness = liveness;
+    this.upgrade = new ClusterUpgrade(node, proposals, liveness);
     this.dropped = new DroppedTables(shards.first(), proposals, liveness);
     this.switches = new TableSwitches(shards.first(), proposals, node.catalog().get());
     this.acceptance = new ReplicaAcceptance(self, node.catalog(), proposals, shards.first());
@@ -448,6 +450,10 @@ final class ReplicaRegistry {
 
   MemberLiveness liveness() {
     return liveness;
+  }
+
+  ClusterUpgrade upgrade() {
+    return upgrade;
   }
 
   MemberCheck memberCheck() {

@@ -347,7 +347,10 @@ final class Router {
     if (!catalog.status().role().equals("leader")) {
       return null;
     }
-    Result.Refused refused = shards.first().releases().check(change, this.catalog.get());
+    Result.Refused refused = registry.upgrade().check();
+    if (refused == null) {
+      refused = shards.first().releases().check(change);
+    }
     if (refused == null) {
       refused = registry.liveness().check(change, this.catalog.get());
     }
@@ -381,13 +384,12 @@ final class Router {
   private Result.@Nullable Refused checkWrite(
       Operation.Write write, PartitionDescriptor descriptor, Shard shard) {
     TableSpec table = shard.specOf(descriptor.table());
-    boolean isUpdate = write instanceof Operation.Update;
+
     String fault = table == null ? null : WriteCheck.fault(write, table);
     if (fault != null) {
       return Result.Refused.of(Result.Reason.BAD_REQUEST, fault);
     }
-    Result.Refused refused = isUpdate ? shard.releases().check(write) : null;
-    return refused == null ? checkKey(write.encodedKey(), descriptor, shard) : refused;
+    return checkKey(write.encodedKey(), descriptor, shard);
   }
 
   /// What concerns other tables is checked where their partitions are looked for.
@@ -419,7 +421,7 @@ final class Router {
         }
       }
     }
-    return shard.releases().check(operation);
+    return null;
   }
 
   private static Result.Refused notHere() {

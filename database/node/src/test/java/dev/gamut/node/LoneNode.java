@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -105,7 +106,10 @@ public final class LoneNode implements Connection, Network {
     lone.connect();
     lone.node.start();
     lone.loop.runUntil(
-        () -> lone.node.mode().equals("serving") && lone.node.leading() > 0, PATIENCE_NANOS);
+        () ->
+            lone.node.mode().equals("serving")
+                && lone.node.catalog().clusterVersion() == ClusterVersion.LATEST,
+        PATIENCE_NANOS);
     return lone;
   }
 

@@ -152,7 +152,7 @@ final class NodeTest {
         lone.ask(to(left).named(lone.nextName()), new CatalogChange.DropTable("t")));
     assertRefused(Result.Reason.BAD_REQUEST, lone.ask(to(left), new Operation.NewestCatalog(0)));
     assertEquals(
-        new Result.CatalogResult(lone.node.catalog().encode()),
+        new Result.CatalogResult(lone.node.catalog().readableIn(0).encode()),
         lone.ask(catalog, new Operation.NewestCatalog(0)));
   }
 

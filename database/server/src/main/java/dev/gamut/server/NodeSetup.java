@@ -62,6 +62,7 @@ public record NodeSetup(
         defaults.collecting(),
         defaults.admission(),
         tls == null || tls.acceptPlain(),
-        directory == null ? Bootstrap.NEW_CLUSTER : BootstrapFile.read(directory));
+        directory == null ? Bootstrap.NEW_CLUSTER : BootstrapFile.read(directory),
+        defaults.supported());
   }
 }

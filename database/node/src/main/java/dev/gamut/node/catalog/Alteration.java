@@ -83,6 +83,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
       case CatalogChange.Rebuilt rebuilt -> made(ReplicaMoves.rebuilt(catalog, version, rebuilt));
       case CatalogChange.AnnounceMember(Member member) -> announce(catalog, version, member);
       case CatalogChange.AcceptReplicas accept -> made(ReplicaAssignments.accept(catalog, accept));
+      case CatalogChange.RaiseClusterVersion raise -> made(raise(catalog, version, raise));
       case CatalogChange.MemberChange members -> ofMembers(catalog, version, members);
       case CatalogChange.CountFrom(int table, long origin, long client) -> {
         Catalog.Counters last = catalog.counters();
@@ -99,6 +100,15 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
         yield made(catalog.withCounters(last.withClient(last.client() + 1)));
       }
     };
+  }
+
+  private static Catalog raise(
+      Catalog catalog, long version, CatalogChange.RaiseClusterVersion to) {
+    if (catalog.clusterVersion().isAtLeast(to.version())) {
+      return catalog;
+    }
+    long instance = catalog.instance() == 0 ? to.instance() : catalog.instance();
+    return catalog.withClusterVersion(version, to.version()).withInstance(instance);
   }
 
   private static Alteration move(Catalog catalog, long version, CatalogChange.MoveReplica move) {

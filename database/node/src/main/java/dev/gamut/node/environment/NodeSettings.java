@@ -1,5 +1,6 @@
 package dev.gamut.node.environment;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Catalog;
@@ -37,6 +38,7 @@ import java.util.UUID;
 /// @param admission when requests are refused because the node is busy
 /// @param isOpen whether callers who prove nothing may do everything
 /// @param bootstrap whether an empty disk may mean that the cluster is new
+/// @param supported the cluster version that the node announces; the latest in every server
 public record NodeSettings(
     NodeId self,
     UUID cluster,
@@ -57,7 +59,8 @@ public record NodeSettings(
     GarbageCollectionConfig collecting,
     AdmissionConfig admission,
     boolean isOpen,
-    Bootstrap bootstrap) {
+    Bootstrap bootstrap,
+    ClusterVersion supported) {
   /// The catalog's log is kept by this many nodes; the others follow it without a vote.
   public static final int CATALOG_VOTERS_MAX = 5;
 
@@ -108,6 +111,15 @@ public record NodeSettings(
 
   /// The same with another admission control, or with none.
   public NodeSettings withAdmission(AdmissionConfig other) {
+    return with(other, supported);
+  }
+
+  /// Returns the settings of a node that keeps its cluster from exceeding the given version.
+  public NodeSettings supporting(ClusterVersion version) {
+    return with(admission, version);
+  }
+
+  private NodeSettings with(AdmissionConfig other, ClusterVersion version) {
     return new NodeSettings(
         self,
         cluster,
@@ -128,7 +140,8 @@ public record NodeSettings(
         collecting,
         other,
         isOpen,
-        bootstrap);
+        bootstrap,
+        version);
   }
 
   /// For a node of its own process.
@@ -153,6 +166,7 @@ public record NodeSettings(
         GarbageCollectionConfig.defaults(),
         AdmissionConfig.defaults(),
         true,
-        Bootstrap.NEW_CLUSTER);
+        Bootstrap.NEW_CLUSTER,
+        ClusterVersion.LATEST);
   }
 }

@@ -142,11 +142,6 @@ public final class ForwardedCall implements NodeCall {
     }
 
     @Override
-    protected boolean isOfFirstReleases() {
-      return request().operation().isOfFirstReleases();
-    }
-
-    @Override
     protected void write(MessageBatch out, long requestId, long nowNanos) {
       hops++;
       Envelope asked = request().envelope();

@@ -2,11 +2,10 @@ package dev.gamut.node.peer;
 
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
-import dev.gamut.base.Text;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
-import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableOptions;
 import dev.gamut.node.statemachine.Command;
@@ -33,7 +32,8 @@ public final class PeerReleases {
           Operation.LAST_NUMBER_OF_FIRST_RELEASES,
           0,
           Catalog.LAST_FORMAT_OF_FIRST_RELEASES,
-          Command.LAST_FORMAT_OF_EARLIER_RELEASES);
+          Command.LAST_FORMAT_OF_EARLIER_RELEASES,
+          0);
 
   private final NodeId self;
   private final Map<NodeId, Release> releases = new TreeMap<>();
@@ -53,14 +53,7 @@ public final class PeerReleases {
   /// @param options how many
   /// @param format the last of the catalog
   /// @param command the last format of commands
-  private record Release(int operation, int options, int format, int command) {
-    boolean knows(Release needed) {
-      return operation >= needed.operation
-          && options >= needed.options
-          && format >= needed.format
-          && command >= needed.command;
-    }
-  }
+  private record Release(int operation, int options, int format, int command, int version) {}
 
   public PeerReleases(NodeId self) {
     this.self = self;
@@ -71,6 +64,23 @@ public final class PeerReleases {
     out.u8(Command.LAST_FORMAT);
   }
 
+  /// Writes the announcement of a node that supports the given version.
+  public static void announce(ClusterVersion supported, ByteWriter out) {
+    write(out);
+    supported.write(out);
+  }
+
+  /// Returns the version of the last catalog that this node has applied.
+  public ClusterVersion clusterVersion() {
+    return catalog == null ? ClusterVersion.V0_5 : catalog.clusterVersion();
+  }
+
+  /// Returns whether a node has announced that it supports a version.
+  public boolean supports(NodeId node, ClusterVersion version) {
+    Release release = releases.get(node);
+    return release != null && release.version >= version.ordinal();
+  }
+
   private static Release release(Bytes body) {
     return body.length() < 3
         ? FIRST
@@ -78,7 +88,8 @@ public final class PeerReleases {
             body.get(0),
             body.get(1),
             body.get(2),
-            body.length() == 3 ? Command.LAST_FORMAT_OF_EARLIER_RELEASES : body.get(3));
+            body.length() == 3 ? Command.LAST_FORMAT_OF_EARLIER_RELEASES : body.get(3),
+            body.length() > 4 ? body.get(4) : 0);
   }
 
   /// Whether a node says something else than before.
@@ -105,6 +116,9 @@ public final class PeerReleases {
   /// Returns whether every other member has reported that it supports a [Command] format. A member
   /// that has not reported since this node started may return with an earlier release.
   public boolean allKnowCommandFormat(int format) {
+    if (clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      return true;
+    }
     // A restart forgets the releases of the other nodes, but the catalog records their support.
     if (format <= Command.FORMAT_PENDING_REPLICAS
         && catalog != null
@@ -145,78 +159,19 @@ public final class PeerReleases {
     away.add(node);
   }
 
-  /// Whether a node will apply no change any more: it was given up for lost, or has left. One that
-  /// joins may not be in the catalog here yet.
-  private static boolean isGone(@Nullable Catalog catalog, NodeId node) {
-    if (catalog == null) {
-      return false;
-    }
-    Member member = catalog.member(node);
-    return member == null
-        ? node.compareTo(catalog.nextNode()) < 0
-        : member.state() == Member.State.LOST;
-  }
-
-  /// Whether a change gives a node up or removes it, so that it need not know the change.
-  private static boolean endsPartOf(Operation change, NodeId node) {
-    return switch (change) {
-      case CatalogChange.SetMemberState(NodeId of, Member.State state) ->
-          of.equals(node) && state == Member.State.LOST;
-      case CatalogChange.RemoveMember(NodeId of) -> of.equals(node);
-      default -> false;
-    };
-  }
-
   /// Whether these have all said what they know since this node was started.
   public boolean areKnown(Collection<NodeId> nodes) {
     return releases.keySet().containsAll(nodes);
   }
 
-  /// Why the leader of the catalog does not take a change yet; null when it does.
-  ///
-  /// Earlier releases know moves of replicas and changes of tables, but refuse to move those of a
-  /// table with one order of writes, or to change how many it has. Such a node would not end at
-  /// one: it would go by another catalog from then on. So all have to have said that they know such
-  /// changes before the first one. Later none can be there that does not.
-  public Result.@Nullable Refused check(CatalogChange change, Catalog catalog) {
-    boolean isFirstOfOrdered =
-        !catalog.isOfFormat(Catalog.FORMAT_MEMBERS) && changesOrdered(change, catalog);
-    if (isFirstOfOrdered) {
-      for (Member member : catalog.members()) {
-        Release release = releases.get(member.id());
-        if (release == null && !member.id().equals(self) && member.state() != Member.State.LOST) {
-          return Result.Refused.forNow(
-              Result.Reason.RECOVERING,
-              Text.format(
-                  "%s has not reported its release yet, and earlier releases do not support"
-                      + " this change: start the node or, if it is permanently lost, add another"
-                      + " node and run: gamut node drain %s --lost",
-                  member.id(), member.id()));
-        }
-      }
+  /// Returns why the catalog leader rejects a change that not all nodes could apply, or null.
+  public Result.@Nullable Refused check(CatalogChange change) {
+    if (change.number() > Operation.LAST_NUMBER_OF_0_5
+        && !clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      return Result.Refused.of(
+          Result.Reason.BAD_REQUEST,
+          "this operation requires release 0.6.0 on every node: upgrade all nodes first");
     }
-    return check(change, isFirstOfOrdered ? Catalog.FORMAT_MEMBERS : 0, catalog);
-  }
-
-  private static boolean changesOrdered(CatalogChange change, Catalog catalog) {
-    return switch (change) {
-      case CatalogChange.MoveReplica move -> {
-        PartitionDescriptor partition = catalog.partitions().get(move.partition());
-        yield partition != null && !partition.isLeaderless();
-      }
-      case CatalogChange.AlterTable(_, var altered) -> altered.options().containsKey("replicas");
-      default -> false;
-    };
-  }
-
-  /// Why a leader does not take a change yet; null when it does.
-  public Result.@Nullable Refused check(Operation change) {
-    return check(change, 0, catalog);
-  }
-
-  /// @param formatMin of the catalog after it
-  private Result.@Nullable Refused check(
-      Operation change, int formatMin, @Nullable Catalog members) {
     Set<String> options = options(change);
     for (String option : options) {
       if (!TableOptions.isKnown(option)) {
@@ -227,54 +182,13 @@ public final class PeerReleases {
                 + "': upgrade all nodes first");
       }
     }
-    int format =
-        switch (change) {
-          case CatalogChange.CreateTable(var spec) -> spec.catalogFormat();
-          case CatalogChange.CopyTable(var wanted) -> wanted.catalogFormat();
-          default -> formatMin;
-        };
-    Release needed =
-        new Release(
-            change.number(),
-            options.isEmpty() ? 0 : TableOptions.ALL.size(),
-            format,
-            command(change));
-    for (Map.Entry<NodeId, Release> node : releases.entrySet()) {
-      if (!node.getValue().knows(needed)
-          && !away.contains(node.getKey())
-          && !isGone(members, node.getKey())
-          && !endsPartOf(change, node.getKey())) {
-        return Result.Refused.of(
-            Result.Reason.BAD_REQUEST,
-            node.getKey()
-                + " runs an earlier release, which this change would crash: upgrade all"
-                + " nodes first; if the node is permanently lost, retry after it has been"
-                + " unreachable for 30 seconds");
-      }
-    }
     return null;
-  }
-
-  /// The format of commands that a node must know for a change. The later steps of a copy came with
-  /// the same release as that format, and earlier releases do not strip the options that it added.
-  private static int command(Operation change) {
-    boolean isNew =
-        switch (change) {
-          case CatalogChange.CopyTable _ -> true;
-          case CatalogChange.ProceedCopy proceed -> !proceed.step().isOfFirstCopies();
-          case CatalogChange.CreateTable(var spec) ->
-              TableCopy.OPTIONS_SINCE_IDENTITY.stream()
-                  .anyMatch(name -> spec.settings().more().containsKey(name));
-          default -> false;
-        };
-    return isNew ? Command.FORMAT_IDENTITY : 0;
   }
 
   /// Those that the log would have by their names.
   private static Set<String> options(Operation change) {
     return switch (change) {
-      case CatalogChange.AlterTable(_, var altered) when !change.isOfFirstReleases() ->
-          altered.options().keySet();
+      case CatalogChange.AlterTable(_, var altered) -> altered.options().keySet();
       case CatalogChange.CreateTable(var spec) -> {
         Set<String> names = new TreeSet<>(spec.settings().more().keySet());
         TableCopy.OPTIONS_SINCE_IDENTITY.forEach(names::remove);

@@ -247,7 +247,7 @@ public final class Access {
     if (knownVersion > 0 && catalog.version() == knownVersion) {
       return Result.CatalogResult.of(catalog, knownVersion);
     }
-    Catalog marked = NameGeneration.forClients(catalog);
+    Catalog marked = NameGeneration.forClients(catalog.readableIn(request.envelope().use()));
     return Result.CatalogResult.of(
         isAllShown ? marked : marked.shownTo(catalog.users().get(principal)), knownVersion);
   }
@@ -313,6 +313,7 @@ public final class Access {
           CatalogChange.ResizePartition _,
           CatalogChange.AnnounceMember _,
           CatalogChange.AcceptReplicas _,
+          CatalogChange.RaiseClusterVersion _,
           CatalogChange.MemberJoined _ ->
           NODES_ONLY;
       case Operation.NewestCatalog(_, boolean withUsers) ->

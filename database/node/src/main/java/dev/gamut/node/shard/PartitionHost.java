@@ -2,6 +2,7 @@ package dev.gamut.node.shard;
 
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
 import dev.gamut.base.PartitionId;
@@ -309,6 +310,11 @@ public final class PartitionHost implements ReplicaHost {
   @Override
   public boolean allKnowCommandFormat(int format) {
     return shard.releases().allKnowCommandFormat(format);
+  }
+
+  @Override
+  public ClusterVersion clusterVersion() {
+    return shard.clusterVersion();
   }
 
   @Override

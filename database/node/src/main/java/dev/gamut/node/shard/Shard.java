@@ -3,6 +3,7 @@ package dev.gamut.node.shard;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
@@ -205,6 +206,10 @@ public final class Shard implements ConnectionHost {
 
   public Appender appender() {
     return journal.appender();
+  }
+
+  public ClusterVersion clusterVersion() {
+    return releases.clusterVersion();
   }
 
   public PeerReleases releases() {

@@ -1,6 +1,7 @@
 package dev.gamut.node.request;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.BackupSchedule;
@@ -198,6 +199,7 @@ final class AccessSamples {
     all.add(
         new Sample(new CatalogChange.SetMemberState(NODE, Member.State.DRAINING), Need.CLUSTER));
     all.add(new Sample(new CatalogChange.RemoveMember(NODE), Need.CLUSTER));
+    all.add(new Sample(new CatalogChange.RaiseClusterVersion(1, ClusterVersion.LATEST), Need.NODE));
     all.add(new Sample(new CatalogChange.AcceptReplicas(NODE, 2), Need.NODE));
     all.add(new Sample(new CatalogChange.MemberJoined(NODE), Need.NODE));
     all.add(new Sample(new CatalogChange.ResizePartition(PARTITION, NODE), Need.NODE));

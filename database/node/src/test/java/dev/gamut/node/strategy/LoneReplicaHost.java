@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -52,6 +53,7 @@ public final class LoneReplicaHost implements ReplicaHost {
   private long firstIndex = 1;
   private Bytes state = Bytes.EMPTY;
   private @Nullable List<Runnable> awaitingDisk;
+  public ClusterVersion clusterVersion = ClusterVersion.LATEST;
   public boolean room = true;
   public boolean dotLogFull;
   public long entriesKeptMax = Long.MAX_VALUE;
@@ -128,6 +130,11 @@ public final class LoneReplicaHost implements ReplicaHost {
     firstIndex = before.firstIndex;
     state = before.state;
     return this;
+  }
+
+  @Override
+  public ClusterVersion clusterVersion() {
+    return clusterVersion;
   }
 
   @Override

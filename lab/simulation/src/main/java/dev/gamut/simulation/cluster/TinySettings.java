@@ -1,5 +1,6 @@
 package dev.gamut.simulation.cluster;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Member;
 import dev.gamut.node.admission.AdmissionConfig;
@@ -67,7 +68,8 @@ record TinySettings(RunParameters shape, RandomLimits limits, boolean isOpen, Fa
         shape.serverTimes() ? GarbageCollectionConfig.defaults() : OFTEN_COLLECTED,
         admission(),
         isOpen,
-        bootstrap);
+        bootstrap,
+        ClusterVersion.LATEST);
   }
 
   /// Simulated clients have too few requests in flight for a server's threshold of overload.

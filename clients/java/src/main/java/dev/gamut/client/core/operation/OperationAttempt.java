@@ -7,6 +7,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.channel.ChannelRequest;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.client.core.SessionView;
+import dev.gamut.model.Catalog;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Receipt;
@@ -16,6 +17,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.wire.Attempts;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.MessageBatch;
+import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
 import java.util.function.Consumer;
@@ -63,11 +65,6 @@ final class OperationAttempt extends ChannelRequest {
   }
 
   @Override
-  protected boolean isOfFirstReleases() {
-    return pending.operation.isOfFirstReleases();
-  }
-
-  @Override
   protected void write(MessageBatch out, long requestId, long nowNanos) {
     step(
         unused -> {
@@ -91,13 +88,14 @@ final class OperationAttempt extends ChannelRequest {
   private Envelope envelope(long requestId, long nowNanos) {
     SessionView session = pending.terms.session();
     PartitionId partition = route == null ? PartitionId.CATALOG : route.partition();
+    boolean readsCatalog = pending.operation.kind() == OperationKind.GET_CATALOG;
     return new Envelope(
         requestId,
         pending.dispatcher.config().principal(),
         pending.operation.isUrgent() ? Priority.CONTROL : pending.dispatcher.config().priority(),
         Math.max(0, pending.deadlineNanos - nowNanos),
         pending.operationId(this),
-        pending.use().code(),
+        readsCatalog ? Catalog.LAST_FORMAT : pending.use().code(),
         pending.terms.level(),
         session == null ? Bytes.EMPTY : need(session, partition),
         partition,

@@ -154,7 +154,8 @@ final class LinearizableReads {
         case Operation.NewestCatalog(long known, boolean withUsers) ->
             call.answer(
                 withUsers
-                    ? Result.CatalogResult.withUsers(host.catalog(), known)
+                    ? Result.CatalogResult.withUsers(
+                        host.catalog().readableIn(call.request().envelope().use()), known)
                     : Access.answer(host.catalog(), call.request(), known),
                 null);
         default -> throw Invariant.unreachable("no read of a group: " + call.request());

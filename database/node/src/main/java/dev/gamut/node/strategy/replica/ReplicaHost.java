@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.replica;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
 import dev.gamut.model.Catalog;
@@ -152,6 +153,9 @@ public interface ReplicaHost {
   default boolean allKnowCommandFormat(int format) {
     return true;
   }
+
+  /// Returns the cluster version as this node knows it. It can rise at any time.
+  ClusterVersion clusterVersion();
 
   /// Returns how long backups need the changes of a table to be tracked; 0 for not at all.
   default long trackingMillis(TableId table) {

@@ -1,0 +1,82 @@
+package dev.gamut.node;
+
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.NodeId;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Member;
+import dev.gamut.node.peer.PeerReleases;
+import dev.gamut.node.shard.NodeContext;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.Result;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Raises the [ClusterVersion] on the catalog leader, once every member that is not lost has
+/// announced its support. Runs on the first loop.
+///
+/// A cluster that no client has written to waits only for the members that are running, so that its
+/// first table has the current formats even if a founder has not started.
+final class ClusterUpgrade {
+  private final NodeContext node;
+  private final CatalogProposals proposals;
+  private final MemberLiveness liveness;
+  private final PeerReleases releases;
+  private final ClusterVersion target;
+
+  ClusterUpgrade(NodeContext node, CatalogProposals proposals, MemberLiveness liveness) {
+    this.node = node;
+    this.proposals = proposals;
+    this.liveness = liveness;
+    this.releases = node.shards().first().releases();
+    this.target = node.settings().supported();
+  }
+
+  void raiseIfSupported() {
+    // An entry that is not applied yet could add a member, or be an earlier proposal.
+    if (isRaised() || !proposals.isIdleLeader() || !isSupported()) {
+      return;
+    }
+    long instance = node.world().entropy().nextLong() | 1;
+
+    proposals.propose(new CatalogChange.RaiseClusterVersion(instance, target));
+  }
+
+  /// Returns a transient rejection while a new cluster determines its version, or else null.
+  Result.@Nullable Refused check() {
+    if (isRaised() || !isUnused() || others().stream().anyMatch(this::isOlder)) {
+      return null;
+    }
+    raiseIfSupported();
+    return Result.Refused.forNow(
+        Result.Reason.RECOVERING, "the new cluster is determining its version");
+  }
+
+  private boolean isRaised() {
+    return node.catalog().get().clusterVersion().isAtLeast(target);
+  }
+
+  private boolean isSupported() {
+    return others().stream()
+        .allMatch(
+            other ->
+                releases.supports(other, target)
+                    || (isUnused() && !isOlder(other) && !liveness.isAlive(other)));
+  }
+
+  private boolean isOlder(NodeId other) {
+    return releases.areKnown(List.of(other)) && !releases.supports(other, target);
+  }
+
+  private boolean isUnused() {
+    Catalog catalog = node.catalog().get();
+    return catalog.counters().equals(Catalog.Counters.FIRST);
+  }
+
+  private List<NodeId> others() {
+    return node.catalog().get().members().stream()
+        .filter(member -> member.state() != Member.State.LOST)
+        .map(Member::id)
+        .filter(id -> !id.equals(node.settings().self()))
+        .toList();
+  }
+}
