@@ -31,7 +31,7 @@ public sealed interface Operation
   int LAST_NUMBER = 66;
 
   /// The number of the last operation of release 0.5.0. Later ones need a higher cluster version.
-  int LAST_NUMBER_OF_0_5 = 65;
+  int LAST_NUMBER_OF_0_5 = 64;
 
   /// The same of the first releases, which do not say it.
   int LAST_NUMBER_OF_FIRST_RELEASES = 26;

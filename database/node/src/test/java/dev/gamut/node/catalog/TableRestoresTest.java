@@ -3,6 +3,7 @@ package dev.gamut.node.catalog;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,9 +16,11 @@ import dev.gamut.base.Version;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
+import dev.gamut.model.Degradation;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.Member;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.PartitionBy;
@@ -27,10 +30,12 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
+import dev.gamut.model.TableSettings;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TableSwap;
 import dev.gamut.model.UndoMark;
 import dev.gamut.model.Value;
+import dev.gamut.node.peer.PeerReleases;
 import dev.gamut.node.request.RestoreCheck;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.wire.CatalogChange;
@@ -43,6 +48,7 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.Result.Reason;
 import java.time.Duration;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -167,6 +173,14 @@ final class TableRestoresTest {
   }
 
   @Test
+  void aSwapIsNotRecordedWhileANodeRunsRelease050() {
+    PeerReleases releases = new PeerReleases(new NodeId(1));
+    assertNotNull(releases.check(new CatalogChange.OfRestore(new RestoreStep.Swap(List.of()))));
+    assertNull(
+        releases.check(new CatalogChange.OfRestore(new RestoreStep.Publish(List.of(), true))));
+  }
+
+  @Test
   void aGlobalIndexOfAStagedTableCannotBeDropped() {
     TableId staged = stage(spec("a"));
     assertNull(apply(new RestoreStep.AddIndex(staged, IndexSpec.global("x", "x"))));
@@ -237,5 +251,32 @@ final class TableRestoresTest {
     return new Operation.OfCopy(
         new CopyRequest.Adopt(
             new CopyRequest.Copier(0, 0, 0), List.of(new CopyRequest.Adopted(KEY, item))));
+  }
+
+  @Test
+  void aBackupOfRelease040CanRecreateARestoredOrRenamedTable() {
+    apply(new RestoreStep.Publish(List.of(stage(spec("a"))), false));
+    apply(new CatalogChange.RenameTable("a", "b"));
+    // That release removes only the internal options that it knows.
+    TableSpec found = requireNonNull(catalog.table("b")).spec();
+    var options = new TreeMap<>(found.settings().more());
+    options.keySet().removeAll(List.of("origins", "switched"));
+    TableSpec plain = spec("c");
+    var create =
+        new CatalogChange.CreateTable(
+            new TableSpec(
+                plain.name(),
+                plain.strategy(),
+                plain.partitionBy(),
+                plain.partitionCount(),
+                plain.replicaCount(),
+                plain.splitAt(),
+                plain.quorums(),
+                plain.ttlMillis(),
+                plain.acknowledgement(),
+                new TableSettings(Level.OF_TABLE, Degradation.NONE, options)));
+    assertNull(new PeerReleases(new NodeId(1)).check(create));
+    assertNull(apply(create));
+    assertEquals(plain, requireNonNull(catalog.table("c")).spec());
   }
 }
