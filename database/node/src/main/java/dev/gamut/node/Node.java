@@ -204,6 +204,11 @@ public final class Node {
           shard ->
               List.copyOf(shard.replicas().values()).forEach(replica -> replica.peerSilent(peer)));
     }
+
+    @Override
+    public void aliveChanged(NodeId peer, boolean isAlive) {
+      shards.forEach(shard -> shard.reachability().set(peer, isAlive));
+    }
   }
 
   private void runMaintenance() {

@@ -54,12 +54,16 @@ public final class FailureDetector {
 
     /// A node is silent; said once of each silence.
     void fellSilent(NodeId peer);
+
+    /// Reports each change of [FailureDetector#isAlive], starting with the first contact.
+    default void aliveChanged(NodeId peer, boolean isAlive) {}
   }
 
   /// How silent a node is, and was.
   private static final class Peer {
     long silentNanos;
     boolean isReported;
+    boolean wasAlive;
 
     /// Whether its process has ended; replicas are told that by others.
     boolean hasEnded;
@@ -108,6 +112,14 @@ public final class FailureDetector {
       peer.isReported = true;
       others.fellSilent(node);
     }
+    reportAlive(node, peer);
+  }
+
+  private void reportAlive(NodeId node, Peer peer) {
+    if (peer.wasAlive != isAlive(node)) {
+      peer.wasAlive = !peer.wasAlive;
+      others.aliveChanged(node, peer.wasAlive);
+    }
   }
 
   /// A node speaks, whatever it says.
@@ -122,6 +134,7 @@ public final class FailureDetector {
     }
     peer.silentNanos = 0;
     peer.isReported = false;
+    reportAlive(from, peer);
   }
 
   /// A node's process has ended.
@@ -129,6 +142,7 @@ public final class FailureDetector {
     Peer known = peers.get(peer);
     if (known != null) {
       known.hasEnded = true;
+      reportAlive(peer, known);
     }
   }
 

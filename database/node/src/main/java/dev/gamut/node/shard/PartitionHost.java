@@ -344,6 +344,11 @@ public final class PartitionHost implements ReplicaHost {
   }
 
   @Override
+  public boolean isUnreachable(NodeId peer) {
+    return shard.reachability().isUnreachable(peer, monotonicNanos() - startedNanos());
+  }
+
+  @Override
   public boolean isWritable(NodeId to) {
     return node.world().network().isWritable(to);
   }

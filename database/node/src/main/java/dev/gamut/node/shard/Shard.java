@@ -23,6 +23,7 @@ import dev.gamut.node.connection.ClientConnections.ConnectionHost;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.environment.NodeWorld;
 import dev.gamut.node.peer.OutgoingMessages;
+import dev.gamut.node.peer.PeerReachability;
 import dev.gamut.node.peer.PeerReleases;
 import dev.gamut.node.request.Access;
 import dev.gamut.node.request.RequestChain;
@@ -61,6 +62,7 @@ public final class Shard implements ConnectionHost {
   private final BufferingStore gathering;
   private final ShardCounters counters = new ShardCounters();
   private final PeerReleases releases;
+  private final PeerReachability reachability = new PeerReachability();
   private final Store store;
   private final DiskSpaceMonitor room;
   private final CachedClock time;
@@ -210,6 +212,10 @@ public final class Shard implements ConnectionHost {
 
   public ClusterVersion clusterVersion() {
     return releases.clusterVersion();
+  }
+
+  public PeerReachability reachability() {
+    return reachability;
   }
 
   public PeerReleases releases() {

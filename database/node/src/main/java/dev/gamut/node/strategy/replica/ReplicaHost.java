@@ -168,6 +168,11 @@ public interface ReplicaHost {
   /// The leaders of other partitions.
   OtherPartitions others();
 
+  /// Returns whether another node has stopped, or has been silent for an election timeout.
+  default boolean isUnreachable(NodeId peer) {
+    return false;
+  }
+
   /// Whether bulk to that node would be queued now.
   boolean isWritable(NodeId to);
 
