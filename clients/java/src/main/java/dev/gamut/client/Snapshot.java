@@ -23,7 +23,6 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.TrackedPosition;
 import dev.gamut.model.UndoMark;
 import dev.gamut.model.lock.LocksTable;
-import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.TrackedChanges;
 import java.time.Instant;
@@ -93,10 +92,6 @@ public final class Snapshot implements AutoCloseable {
     for (String name : tables) {
       ClientSnapshotCalls.requireComplete(name, reader.missing(name));
       TableSpec spec = spec(name);
-      if (spec.strategy().hasQuorums() && reader.replicas() == null) {
-        throw new GamutException.BadRequestException(
-            "a snapshot of table " + name + " requires release 0.5.0; upgrade all nodes first");
-      }
       // Without a view, the position must be fixed before any row is read.
       if (spec.strategy().hasQuorums() && spec.changesMillis() > 0) {
         positions.put(name, currentPosition(table(name)));
@@ -185,10 +180,6 @@ public final class Snapshot implements AutoCloseable {
   }
 
   private ChangePosition positionOfViews(dev.gamut.model.Table table) {
-    if (!reader.allSupport(BackupChange.NUMBER)) {
-      throw new GamutException.BadRequestException(
-          "the position of a snapshot requires release 0.5.0; upgrade all nodes first");
-    }
     SortedMap<PartitionId, Bytes> partitions = new TreeMap<>();
     SortedMap<PartitionId, ChangeWitness> witnesses = new TreeMap<>();
     for (Reply.PartitionView view : reader.viewsOf(table)) {

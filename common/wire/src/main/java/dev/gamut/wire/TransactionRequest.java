@@ -25,9 +25,6 @@ public sealed interface TransactionRequest {
   /// The maximum number of keys in a [Batch].
   int BATCH_STEP_COUNT_MAX = 32_768;
 
-  /// Nodes whose last operation has at least this number support a [Batch].
-  int BATCH_OPERATION_NUMBER = 64;
-
   /// A node with a full disk accepts a [Batch] of deletes whose other writes are stored replies
   /// ([RedisItems#holdsReplies]) of at most this many bytes. They make the deletes exactly-once.
   int FULL_DISK_BATCH_BYTES_MAX = 32 << 10;

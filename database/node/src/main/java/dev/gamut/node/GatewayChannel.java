@@ -3,13 +3,11 @@ package dev.gamut.node;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
-import dev.gamut.node.peer.PeerReleases;
 import dev.gamut.node.request.Mode;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.shard.Shards;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.MessageBatch;
-import dev.gamut.wire.TransactionRequest;
 import dev.gamut.world.Network;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,10 +24,6 @@ public final class GatewayChannel {
 
   /// Confined to the first loop.
   private Network.Receiver receiver = (_, _) -> {};
-
-  /// @param allSupport whether every member has reported that it supports batch transactions
-  /// @param anyLacks whether a member is known to run a release without them
-  public record Status(Mode mode, boolean allSupport, boolean anyLacks) {}
 
   /// @param leader null if this node has no replica or knows no leader
   /// @param needsFullDisk see [Replica#needsFullDisk]
@@ -70,17 +64,8 @@ public final class GatewayChannel {
         });
   }
 
-  /// Reports the node's mode and what it knows of the releases of the others.
-  public void status(Consumer<Status> answer) {
-    int operation = TransactionRequest.BATCH_OPERATION_NUMBER;
-    shards
-        .first()
-        .run(
-            () -> {
-              PeerReleases releases = shards.first().releases();
-              answer.accept(
-                  new Status(
-                      mode.current(), releases.allKnow(operation), releases.anyLacks(operation)));
-            });
+  /// Reports the node's mode.
+  public void mode(Consumer<Mode> answer) {
+    shards.first().run(() -> answer.accept(mode.current()));
   }
 }

@@ -22,15 +22,6 @@ public interface RedisHost {
   /// The principal with all privileges.
   String NODE = "";
 
-  /// Whether the cluster's nodes support ordered executors.
-  enum Support {
-    /// Some have not reported their release yet.
-    UNKNOWN,
-    /// Some may run release 0.4.0 or earlier.
-    PARTIAL,
-    COMPLETE
-  }
-
   NodeId self();
 
   Loop loop();
@@ -45,8 +36,8 @@ public interface RedisHost {
   /// Returns the catalog as this node knows it; from any thread.
   Catalog catalog();
 
-  /// May be called from any thread.
-  Support support();
+  /// Returns whether the node has not started to serve yet.
+  boolean isRecovering();
 
   /// Returns whether this node, or a partition that it leads, accepts only reads and deletes; from
   /// any thread. The partition's state is that of the last [#findLeader].

@@ -15,7 +15,7 @@ import java.util.List;
 /// cluster or node is refused before anything of it is read: its votes and entries are not ours.
 /// Only [#upgrade] and [LoopIncrease] rewrite the file.
 ///
-///     gamut data 2
+///     gamut data 3
 ///     cluster 0123456789abcdef
 ///     node n1
 ///     loops 1
@@ -23,10 +23,10 @@ final class NodeIdentityFile {
   private static final String NAME = StoredLoops.FILE;
   private static final String FORMAT_NAME = "gamut data ";
 
-  /// The format of releases up to 0.4.0. Format 2 only adds records, so no data is converted.
+  /// The format of releases up to 0.4.0. Later formats only add records, so nothing is converted.
   private static final int FORMAT_OLDEST = 1;
 
-  private static final int FORMAT = 2;
+  private static final int FORMAT = 3;
   private static final String RESTORE =
       "restore the entire directory, or empty it and rebuild the node under a new id";
 

@@ -24,8 +24,8 @@ final class NodeIdentityFileTest {
   private static final String FORMAT_1 =
       "gamut data 1\ncluster 000000000000000a\nnode n1\nloops 1\n";
 
-  private static final String FORMAT_2 =
-      "gamut data 2\ncluster 000000000000000a\nnode n1\nloops 1\n";
+  private static final String FORMAT_3 =
+      "gamut data 3\ncluster 000000000000000a\nnode n1\nloops 1\n";
 
   @TempDir private Path data = Path.of("replaced");
 
@@ -53,7 +53,7 @@ final class NodeIdentityFileTest {
   void aDirectoryIsClaimedOnceAndKnownAgain() throws IOException {
     NodeIdentityFile.claim(config(10, 1));
     NodeIdentityFile.claim(config(10, 1));
-    assertEquals(FORMAT_2, Files.readString(data.resolve("identity")));
+    assertEquals(FORMAT_3, Files.readString(data.resolve("identity")));
   }
 
   /// A claim precedes the lock, so an older release may still be running in the directory.
@@ -63,7 +63,7 @@ final class NodeIdentityFileTest {
     NodeIdentityFile.claim(config(10, 1));
     assertEquals(FORMAT_1, Files.readString(file));
     NodeIdentityFile.upgrade(config(10, 1));
-    assertEquals(FORMAT_2, Files.readString(file));
+    assertEquals(FORMAT_3, Files.readString(file));
   }
 
   @Test
@@ -95,14 +95,14 @@ final class NodeIdentityFileTest {
   void anotherFormatIsRefused() throws IOException {
     NodeIdentityFile.claim(config(10, 1));
     Path file = data.resolve("identity");
-    for (String format : List.of("0", "3")) {
+    for (String format : List.of("0", "4")) {
       Files.writeString(
           file, Files.readString(file).replaceFirst("gamut data .", "gamut data " + format));
       assertEquals(
           data
               + " has data format "
               + format
-              + ", but this version of Gamut supports only formats 1 to 2: nothing was changed; "
+              + ", but this version of Gamut supports only formats 1 to 3: nothing was changed; "
               + NEW_DIRECTORY,
           refused(10, 1));
     }

@@ -106,7 +106,7 @@ final class StoredDataTest {
       assertEquals(Map.of("carts", Right.WRITE, "stock", Right.READ), ann.rights());
       assertEquals(Bytes.EMPTY, ann.digest());
     }
-    assertEquals("gamut data 2", Files.readAllLines(folder.resolve("n1/identity")).getFirst());
+    assertEquals("gamut data 3", Files.readAllLines(folder.resolve("n1/identity")).getFirst());
   }
 
   /// Two sites that have written without each other: counters, sets, and values of which one lost.

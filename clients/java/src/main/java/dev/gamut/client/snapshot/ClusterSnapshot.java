@@ -3,7 +3,6 @@ package dev.gamut.client.snapshot;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Release;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Failure;
@@ -35,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 /// multi-leader tables are merged from their replicas, page by page. After [#open], parts may be
 /// read concurrently.
 public final class ClusterSnapshot implements AutoCloseable {
-  private static final Release FIRST_RELEASE = Release.of(0, 4, 0);
 
   /// Nodes that have just started need several attempts.
   public static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -59,9 +57,7 @@ public final class ClusterSnapshot implements AutoCloseable {
           Thread.ofVirtual().name("gamut-snapshot-lease").factory());
   private List<Reply.PartitionView> views = List.of();
   private @Nullable Catalog catalog;
-  private List<Reply.MemberStatus> members = List.of();
 
-  /// Null if some node is too old to be read replica by replica.
   private @Nullable ReplicaScans replicas;
 
   /// A part cannot be read to its end, because its node restarted, its replica moved, or its table
@@ -82,11 +78,6 @@ public final class ClusterSnapshot implements AutoCloseable {
     default @Nullable Contents contents() {
       return null;
     }
-  }
-
-  /// A client that can read leaderless and multi-leader tables from nodes of release 0.4.0.
-  public interface EarlierRelease {
-    Part scan(Table table, Omissions omissions);
   }
 
   /// The items of a partition in a snapshot.
@@ -130,11 +121,8 @@ public final class ClusterSnapshot implements AutoCloseable {
   /// table has lost in a failover.
   public void openCurrent(@Nullable List<String> names, long openNanos)
       throws InterruptedException {
-    members = client.members();
-    if (selected(client.catalog(), names).stream()
-        .anyMatch(table -> table.spec().strategy().ordersWrites())) {
-      requireSnapshots();
-    }
+    List<Reply.MemberStatus> members = client.members();
+    requireSupported(members);
     long cut = new SecureRandom().nextLong() | 1;
     Reply reply = client.ask(new BackupCall.OpenViews(names, cut, isBackup, openNanos));
     if (!(reply instanceof Reply.Views opened)) {
@@ -148,33 +136,20 @@ public final class ClusterSnapshot implements AutoCloseable {
         omissions.add(name, null, DROPPED);
       }
     }
-    if (allSupport(Operation.ScanReplica.NUMBER)) {
-      replicas = new ReplicaScans(client, members, omissions);
-    }
+    replicas = new ReplicaScans(client, members, omissions);
     var unused =
         touching.scheduleWithFixedDelay(
             this::touch, TOUCH_SECONDS, TOUCH_SECONDS, TimeUnit.SECONDS);
   }
 
-  private void requireSnapshots() {
+  private void requireSupported(List<Reply.MemberStatus> members) {
     for (Reply.MemberStatus each : members) {
       NodeStatus status = each.status();
-      Release release = status == null ? Release.CURRENT : status.release();
-      if (release == null || release.compareTo(FIRST_RELEASE) < 0) {
+      if (status != null && !status.supports(Operation.LAST_NUMBER_OF_0_5)) {
         throw client.unsupported(
-            each.member().id()
-                + " runs an earlier release, which has no snapshots of consensus,"
-                + " single-leader and local tables",
-            "Upgrade all nodes to " + FIRST_RELEASE + " first.");
+            each.member().id() + " runs a release before 0.5.0", "Upgrade all nodes first.");
       }
     }
-  }
-
-  /// Returns whether all nodes that responded when the snapshot was taken support an operation.
-  public boolean allSupport(int operation) {
-    return members.stream()
-        .map(Reply.MemberStatus::status)
-        .allMatch(status -> status == null || status.supports(operation));
   }
 
   /// Returns the named user tables that exist, or with null all of them.
@@ -209,9 +184,9 @@ public final class ClusterSnapshot implements AutoCloseable {
         : List.of();
   }
 
-  /// Returns the reader of leaderless and multi-leader tables, or null if a node is too old for it.
-  public @Nullable ReplicaScans replicas() {
-    return replicas;
+  /// Returns the reader of leaderless and multi-leader tables.
+  public ReplicaScans replicas() {
+    return requireNonNull(replicas, "not opened");
   }
 
   /// Returns the catalog as of the snapshot.
@@ -260,13 +235,7 @@ public final class ClusterSnapshot implements AutoCloseable {
     if (table.spec().strategy().ordersWrites()) {
       return viewsOf(table).stream().<Part>map(ViewPart::new).toList();
     }
-    ReplicaScans scans = replicas;
-    if (scans == null) {
-      if (client instanceof EarlierRelease earlier) {
-        return List.of(earlier.scan(table, omissions));
-      }
-      throw client.unsupported("a node runs an earlier release", "Upgrade all nodes first.");
-    }
+    ReplicaScans scans = replicas();
     return table.partitions().stream()
         .<Part>map(
             partition -> each -> scans.pages(table, partition, partition.from()).forEach(each))

@@ -12,10 +12,10 @@ import dev.gamut.base.Bytes;
 import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.client.snapshot.ReplicaScans;
 import dev.gamut.model.Table;
-import dev.gamut.wire.BackupChange;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Saves a table as its previous backup plus the items that have changed since, where that is
@@ -65,13 +65,11 @@ public final class IncrementalReads {
     Captured now = changes(reader, table, Map.of(), (_, _, _) -> {});
     return new Outcome(
         null,
-        now == null
-            ? Tracking.NONE
-            : new Tracking(
-                table.id().value(),
-                now.isTracked() ? now.positions() : Map.of(),
-                reader.cutMillis(),
-                List.of()));
+        new Tracking(
+            table.id().value(),
+            now.isTracked() ? now.positions() : Map.of(),
+            reader.cutMillis(),
+            List.of()));
   }
 
   private @Nullable TableBackup base(ClusterSnapshot reader, Table table) throws IOException {
@@ -120,7 +118,7 @@ public final class IncrementalReads {
                   throw new TooManyChangesException();
                 }
               });
-      if (captured == null || captured.isBroken() || !captured.reasons().isEmpty()) {
+      if (captured.isBroken() || !captured.reasons().isEmpty()) {
         return null;
       }
       writer.flush();
@@ -130,20 +128,17 @@ public final class IncrementalReads {
     }
   }
 
-  /// Returns the tracked changes of a table since earlier positions, or null if a node is too old
-  /// to track changes.
-  private static @Nullable Captured changes(
+  /// Returns the tracked changes of a table since earlier positions.
+  private static Captured changes(
       ClusterSnapshot reader, Table table, Map<String, Bytes> positions, ChangeCapture.Sink sink)
       throws IOException, InterruptedException {
     ReplicaScans scans = reader.replicas();
-    if (scans == null || !reader.allSupport(BackupChange.NUMBER)) {
-      return null;
-    }
     // The reader was opened with a ClusterClient, and so are the connections that it opens.
     Calls calls = (ClusterClient) scans.clientFor(table);
-    return new ChangeCapture(
-            calls, reader.viewsOf(table), scans.down(), ChangeCapture.PAGE_COUNT, sink)
-        .read(List.of(table), _ -> positions)
-        .get(table.id());
+    return Objects.requireNonNull(
+        new ChangeCapture(
+                calls, reader.viewsOf(table), scans.down(), ChangeCapture.PAGE_COUNT, sink)
+            .read(List.of(table), _ -> positions)
+            .get(table.id()));
   }
 }

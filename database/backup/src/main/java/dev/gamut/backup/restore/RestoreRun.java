@@ -6,6 +6,7 @@ import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.SavedIndex;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.Pieces;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
@@ -409,10 +410,7 @@ public final class RestoreRun {
   public void publish(boolean replaces) throws InterruptedException {
     List<TableId> tables = List.copyOf(ids.values());
     boolean isRecorded =
-        replaces
-            && calls.client().members().stream()
-                .map(Reply.MemberStatus::status)
-                .allMatch(status -> status == null || status.supports(RestoreStep.SWAP_NUMBER));
+        replaces && calls.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6);
     calls.take(
         isRecorded ? new RestoreStep.Swap(tables) : new RestoreStep.Publish(tables, replaces));
     if (replaces && !isRecorded) {

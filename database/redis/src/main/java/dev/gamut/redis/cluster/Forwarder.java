@@ -115,7 +115,7 @@ final class Forwarder implements Route.Listener {
       if (!unsent.isEmpty()) {
         missing.resolve();
       }
-    } else if (host.support() == RedisHost.Support.COMPLETE) {
+    } else if (!host.isRecovering()) {
       route.look();
     } else {
       route.idle();

@@ -119,9 +119,6 @@ public final class RedisService {
 
   /// Returns why a database has no ordered executor, with the remedy, or null; from any thread.
   public @Nullable String restriction(String table) {
-    if (host.support() == RedisHost.Support.PARTIAL) {
-      return "some nodes may run an earlier release: upgrade and start all nodes first";
-    }
     Table found = host.catalog().table(table);
     RequestRules.Rejection rejection =
         found == null ? null : RequestRules.onePartition(found.spec());

@@ -11,7 +11,6 @@ public final class KeyClock {
   private final long nowMillis;
   private final long stampLeadMillis;
   private final long tableTtlMillis;
-  private final boolean hasExpirationTimes;
 
   /// The deadlines that commands gave as a TTL.
   private final Set<Long> relativeDeadlines = new HashSet<>();
@@ -19,13 +18,10 @@ public final class KeyClock {
   /// @param nowMillis since 1970, by the clock of this machine
   /// @param stampLeadMillis how far version stamps, and so expiration times, are ahead of that
   /// @param tableTtlMillis the TTL of new keys in the table; 0 for none
-  /// @param hasExpirationTimes whether all nodes accept puts with an expiration time
-  public KeyClock(
-      long nowMillis, long stampLeadMillis, long tableTtlMillis, boolean hasExpirationTimes) {
+  public KeyClock(long nowMillis, long stampLeadMillis, long tableTtlMillis) {
     this.nowMillis = nowMillis;
     this.stampLeadMillis = stampLeadMillis;
     this.tableTtlMillis = tableTtlMillis;
-    this.hasExpirationTimes = hasExpirationTimes;
   }
 
   public long nowMillis() {
@@ -49,7 +45,7 @@ public final class KeyClock {
   /// Returns the expiration time to send with a put, or 0 to send only a TTL. A new TTL counts from
   /// the leader's stamp, so that clock skew between nodes cannot shorten a lock's lease.
   long expirationTime(long deadline) {
-    return deadline == 0 || !hasExpirationTimes || relativeDeadlines.contains(deadline)
+    return deadline == 0 || relativeDeadlines.contains(deadline)
         ? 0
         : nowMillis + ttlUntil(deadline) + stampLeadMillis;
   }

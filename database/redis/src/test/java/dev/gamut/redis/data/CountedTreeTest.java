@@ -30,7 +30,7 @@ final class CountedTreeTest implements ItemSource, Meter {
             new Database.Layout(0, 0, pageCount),
             Database.COMMAND_BYTES_MAX);
     return new Elements(
-        new Keyspace(database, new KeyClock(0, 0, 0, true), this, () -> 0, this),
+        new Keyspace(database, new KeyClock(0, 0, 0), this, () -> 0, this),
         1,
         Bytes.utf8("key"),
         nextNumber);

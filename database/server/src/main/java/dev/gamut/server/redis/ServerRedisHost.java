@@ -12,7 +12,6 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Right;
 import dev.gamut.model.TableSpec;
-import dev.gamut.node.GatewayChannel;
 import dev.gamut.node.request.Mode;
 import dev.gamut.real.RealClock;
 import dev.gamut.real.loop.NettyLoop;
@@ -48,9 +47,6 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerRedisHost.class);
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-  /// How long jobs wait after startup for the members to report their releases.
-  private static final long UNREPORTED_NANOS_MAX = 2_000_000_000L;
-
   private static final long STARTING_POLL_MILLIS = 20;
   private static final long POLL_MILLIS = 500;
 
@@ -66,14 +62,11 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
   private final ThreadSteps steps;
   private final RandomSource entropy = RandomSource.seeded(new SecureRandom().nextLong());
   private final RepeatFilter reports = new RepeatFilter();
-  private final UpgradeMark upgraded;
 
   /// Opened for the first call: most nodes never make one.
   private @Nullable GatewayClient client;
 
-  private volatile GatewayChannel.Status status =
-      new GatewayChannel.Status(Mode.RECOVERING, false, false);
-  private volatile long recoveringNanos = System.nanoTime();
+  private volatile Mode mode = Mode.RECOVERING;
 
   /// See [ServerNode#stampLeadMillis].
   private volatile long stampLeadMillis;
@@ -83,7 +76,6 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
   ServerRedisHost(ServerNode node, EventLoop eventLoop) {
     this.node = node;
     this.eventLoop = eventLoop;
-    this.upgraded = new UpgradeMark(node.directory());
     this.loop = NettyLoop.sharing(eventLoop, "redis", new RealClock(0), node.fatalHandler());
     this.steps = new ThreadSteps(loop, work -> threads.execute(() -> runUntilClosed(work)));
   }
@@ -128,23 +120,14 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
   private void poll() {
     var _ = node.stampLeadMillis().thenAccept(lead -> stampLeadMillis = lead);
     node.gateways()
-        .status(
+        .mode(
             next -> {
-              recoveringNanos =
-                  next.mode() == Mode.RECOVERING ? System.nanoTime() : recoveringNanos;
-              status = next;
-              long millis =
-                  support() == Support.COMPLETE || next.anyLacks()
-                      ? POLL_MILLIS
-                      : STARTING_POLL_MILLIS;
+              mode = next;
+              long millis = isRecovering() ? STARTING_POLL_MILLIS : POLL_MILLIS;
               post(
-                  () -> {
-                    if (next.allSupport() && !isClosed) {
-                      upgraded.set(threads);
-                    }
-                    loop.schedule(
-                        System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), this::poll);
-                  });
+                  () ->
+                      loop.schedule(
+                          System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), this::poll));
             });
   }
 
@@ -189,23 +172,13 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
   }
 
   @Override
-  public Support support() {
-    GatewayChannel.Status now = status;
-    if (now.anyLacks()) {
-      return Support.PARTIAL;
-    }
-    if (now.allSupport() || (upgraded.isSet() && now.mode() != Mode.RECOVERING)) {
-      return Support.COMPLETE;
-    }
-    return now.mode() != Mode.RECOVERING
-            && System.nanoTime() - recoveringNanos > UNREPORTED_NANOS_MAX
-        ? Support.PARTIAL
-        : Support.UNKNOWN;
+  public boolean isRecovering() {
+    return mode == Mode.RECOVERING;
   }
 
   @Override
   public boolean isDiskFull(PartitionId partition) {
-    return status.mode().isReadOnly() || needingFullDisk.contains(partition);
+    return mode.isReadOnly() || needingFullDisk.contains(partition);
   }
 
   @Override
@@ -215,10 +188,7 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
 
   @Override
   public KeyClock clock(TableSpec table) {
-    boolean hasExpirationTimes =
-        status.allSupport() || (table.partitionCount() == 1 && support() == Support.COMPLETE);
-    return new KeyClock(
-        System.currentTimeMillis(), stampLeadMillis, table.ttlMillis(), hasExpirationTimes);
+    return new KeyClock(System.currentTimeMillis(), stampLeadMillis, table.ttlMillis());
   }
 
   @Override
@@ -282,7 +252,6 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
     node.gateways().listen((_, _) -> {});
     steps.end();
     threads.shutdown();
-    upgraded.awaitStored();
     if (client != null) {
       client.close();
     }

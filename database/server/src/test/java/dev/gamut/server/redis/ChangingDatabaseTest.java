@@ -56,7 +56,7 @@ final class ChangingDatabaseTest implements Meter {
                 new KeyName("redis", Bytes.utf8("large")),
                 new Item.Sibling(
                     new Version(HybridTime.ZERO, new Dot(1, 1)), Value.document(HEADER))));
-    Keyspace keys = new Keyspace(database, new KeyClock(0, 0, 0, true), items, () -> 0, this);
+    Keyspace keys = new Keyspace(database, new KeyClock(0, 0, 0), items, () -> 0, this);
     CommandTable commands = new CommandTable();
     Job job = commands.job(Stream.of(line.split(" ", -1)).map(Bytes::utf8).toList());
     Execution execution = new Execution(keys, commands, Execution.Environment.NONE, null);

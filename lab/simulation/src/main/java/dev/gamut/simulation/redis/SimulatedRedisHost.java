@@ -79,7 +79,7 @@ final class SimulatedRedisHost implements RedisHost, Meter {
   }
 
   private void poll() {
-    node.gateways().status(status -> mode = status.mode());
+    node.gateways().mode(next -> mode = next);
     loop().schedule(nanos() + 500_000_000, this::poll);
   }
 
@@ -128,8 +128,8 @@ final class SimulatedRedisHost implements RedisHost, Meter {
   }
 
   @Override
-  public Support support() {
-    return mode == Mode.RECOVERING ? Support.UNKNOWN : Support.COMPLETE;
+  public boolean isRecovering() {
+    return mode == Mode.RECOVERING;
   }
 
   @Override
@@ -144,7 +144,7 @@ final class SimulatedRedisHost implements RedisHost, Meter {
 
   @Override
   public KeyClock clock(TableSpec table) {
-    return new KeyClock(process.clock().wall().latestMillis(), 0, table.ttlMillis(), true);
+    return new KeyClock(process.clock().wall().latestMillis(), 0, table.ttlMillis());
   }
 
   @Override

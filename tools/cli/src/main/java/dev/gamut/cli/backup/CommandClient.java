@@ -5,15 +5,12 @@ import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.snapshot.ClusterSnapshot;
-import dev.gamut.client.snapshot.Omissions;
-import dev.gamut.model.Table;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /// Gives the backup engine the connection of a command.
 public record CommandClient(TcpClient client, ConnectionOptions connection)
-    implements ClusterClient, ClusterSnapshot.EarlierRelease {
+    implements ClusterClient {
   @Override
   public CompletableFuture<Reply> submit(Call call) {
     return client.submit(call);
@@ -32,11 +29,6 @@ public record CommandClient(TcpClient client, ConnectionOptions connection)
   @Override
   public ClusterClient openForAllSites() throws IOException {
     return new CommandClient(connection.openIn(""), connection);
-  }
-
-  @Override
-  public ClusterSnapshot.Part scan(Table table, Omissions omissions) {
-    return new QuorumScan(client, connection, table, omissions)::read;
   }
 
   @Override

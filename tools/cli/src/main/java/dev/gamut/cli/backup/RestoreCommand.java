@@ -30,7 +30,6 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
-import dev.gamut.wire.RestoreStep;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -268,8 +267,7 @@ public final class RestoreCommand extends DataCommand {
         conflicts.requireNoRepeat(catalog);
       }
     }
-    NodeReleases.requireOperation(
-        calls.client().members(), RestoreStep.NUMBER, "cannot restore atomically");
+    NodeReleases.requireSupported(calls.client().members());
     RestoreReport report = new RestoreReport(backup, targets, at, output);
     return isDryRun
         ? report.preview(calls.client(), pieces, run)

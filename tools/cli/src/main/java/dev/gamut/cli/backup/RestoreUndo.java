@@ -3,11 +3,11 @@ package dev.gamut.cli.backup;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.restore.RestoreCalls;
 import dev.gamut.backup.restore.RestoredFences;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
-import dev.gamut.cli.NodeReleases;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
@@ -32,9 +32,11 @@ final class RestoreUndo {
   /// @param again whether to continue with the replacement before one that is already undone
   RestoreUndo(RestoreCalls calls, List<String> names, boolean again, OutputOptions output)
       throws InterruptedException {
-    NodeReleases.requireOperation(
-        calls.client().members(), RestoreStep.SWAP_NUMBER, "cannot undo a restore");
     Catalog current = calls.catalog();
+    if (!current.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      throw CommandException.refused(
+          "undoing a restore requires release 0.6.0 on every node", "Upgrade all nodes first.");
+    }
     this.calls = calls;
     this.output = output;
     this.catalog = current;

@@ -54,20 +54,15 @@ public final class ScheduleCommand implements Runnable {
 
   static void change(TcpClient client, ConnectionOptions connection, BackupChange change)
       throws InterruptedException {
-    NodeReleases.requireOperation(
-        client.members(connection.timeoutNanos()),
-        BackupChange.NUMBER,
-        "cannot schedule backups or track changes");
+    NodeReleases.requireSupported(client.members(connection.timeoutNanos()));
     client.change(new Call.Change(change, connection.timeoutNanos()));
   }
 
   /// Returns the schedule for `gamut status`, or null if there is none or it cannot be read.
-  public static @Nullable BackupScheduleView view(
-      TcpClient client, List<Reply.MemberStatus> members, long timeoutNanos)
+  public static @Nullable BackupScheduleView view(TcpClient client, long timeoutNanos)
       throws InterruptedException {
-    return NodeReleases.allKnow(members, BackupChange.NUMBER)
-            && client.ask(new BackupCall.GetSchedule(timeoutNanos))
-                instanceof Reply.CatalogIs(Catalog catalog)
+    return client.ask(new BackupCall.GetSchedule(timeoutNanos))
+            instanceof Reply.CatalogIs(Catalog catalog)
         ? BackupScheduleView.of(catalog.backups(), Instant.now())
         : null;
   }
@@ -77,10 +72,7 @@ public final class ScheduleCommand implements Runnable {
   /// @param table a description, such as `a restored table`
   public static void warnOfGap(TcpClient client, OutputOptions output, String table)
       throws InterruptedException {
-    BackupScheduleView view =
-        client.ask(new Call.GetStatus(WARNING_NANOS)) instanceof Reply.Statuses statuses
-            ? view(client, statuses.members(), WARNING_NANOS)
-            : null;
+    BackupScheduleView view = view(client, WARNING_NANOS);
     if (view != null && view.schedule().isContinuous()) {
       output.progress(
           "warning: "

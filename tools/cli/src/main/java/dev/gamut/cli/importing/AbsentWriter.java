@@ -68,8 +68,7 @@ final class AbsentWriter implements ImportRun.Target {
     Reply failure =
         Reply.Failed.of(
             Failure.Reason.BAD_REQUEST,
-            "cannot determine which keys exist: the table was migrated during the import, or a node"
-                + " runs release 0.4.0");
+            "cannot determine which keys exist: the table was migrated during the import");
     return CompletableFuture.completedFuture(ImportWriter.each(failure, keys.size()));
   }
 

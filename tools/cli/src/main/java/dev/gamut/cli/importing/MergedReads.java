@@ -11,7 +11,6 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Key;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
-import dev.gamut.wire.Operation;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,18 +39,16 @@ final class MergedReads implements AutoCloseable {
     return table.strategy().isOfSites() || table.quorums().sloppy();
   }
 
-  /// Returns null if the table does not need such reads, or a node is too old to support them.
+  /// Returns null if the table does not need such reads.
   static @Nullable MergedReads open(TcpClient client, ConnectionOptions connection, TableSpec spec)
       throws IOException, InterruptedException {
     if (!areNeededFor(spec)) {
       return null;
     }
     long timeoutNanos = connection.timeoutNanos();
+    NodeReleases.requireSupported(client.members(timeoutNanos));
     Table table = client.catalog(timeoutNanos).table(spec.name());
-    return table != null
-            && NodeReleases.allKnow(client.members(timeoutNanos), Operation.ScanReplica.NUMBER)
-        ? new MergedReads(connection.openIn(""), table, timeoutNanos)
-        : null;
+    return table != null ? new MergedReads(connection.openIn(""), table, timeoutNanos) : null;
   }
 
   /// Returns whether the table was converted or dropped, so that it must be read by name.

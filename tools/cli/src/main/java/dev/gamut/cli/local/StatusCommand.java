@@ -213,8 +213,7 @@ public final class StatusCommand implements Callable<Integer> {
           "Run `gamut status` to see the tables and nodes.");
     }
     boolean isOverview = table == null && !balance && !slow && view.facts().catalog() != null;
-    BackupScheduleView backups =
-        isOverview ? ScheduleCommand.view(client, view.facts().members(), SCHEDULE_NANOS) : null;
+    BackupScheduleView backups = isOverview ? ScheduleCommand.view(client, SCHEDULE_NANOS) : null;
     if (backups != null) {
       lines.addAll(backups.toLines(ZoneId.systemDefault()));
     }

@@ -1,9 +1,9 @@
 package dev.gamut.cli.table;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
-import dev.gamut.cli.NodeReleases;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.backup.ScheduleCommand;
 import dev.gamut.cli.data.CatalogWait;
@@ -22,7 +22,6 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.server.diagnosis.TableText;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.RestoreStep;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -338,8 +337,12 @@ final class AlterCommand extends DataCommand.OfTable {
     if (conflict != null) {
       throw CommandException.refused(conflict, "");
     }
-    // Nodes of release 0.5.0, which lack this operation, do not know the mark either.
-    boolean isMarked = back && NodeReleases.allKnow(run.members(), RestoreStep.SWAP_NUMBER);
+    boolean isMarked =
+        back
+            && client
+                .catalog(connection.timeoutNanos())
+                .clusterVersion()
+                .isAtLeast(ClusterVersion.V0_6);
     run.begin(isMarked ? TableCopy.reverting(plan.wanted(), table.id()) : plan.wanted());
     adjust(run, table);
     return run.finish(table, waitSeconds, fields);

@@ -50,7 +50,7 @@ public final class RenameCommand extends DataCommand.OfTable {
     long timeout = connection.timeoutNanos();
     Table table = Tables.find(client, tableName, timeout);
     CatalogChange rename = new CatalogChange.RenameTable(tableName, newName);
-    NodeReleases.requireOperation(client.members(timeout), rename.number(), "cannot rename tables");
+    NodeReleases.requireSupported(client.members(timeout));
     long version = client.change(new Call.Change(rename, timeout));
     output.sayDone(
         "renamed " + tableName + " to " + newName,

@@ -2,7 +2,6 @@ package dev.gamut.cli.table;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
-import dev.gamut.base.Release;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.NodeReleases;
@@ -39,7 +38,6 @@ record ReplacementPlan(
     List<NodeId> unreported,
     long leftOver,
     @Nullable Key firstLeftOver) {
-  private static final Release FIRST_RELEASE = Release.of(0, 4, 0);
 
   /// Requests a second from which on a table is divided by its load.
   private static final long LOAD_MIN = 100;
@@ -49,7 +47,7 @@ record ReplacementPlan(
   static ReplacementPlan of(ReplacementRun run, Catalog catalog, Table table, TableSpec asked)
       throws InterruptedException {
     List<Reply.MemberStatus> members = run.members();
-    NodeReleases.require(members, FIRST_RELEASE, "does not support online migration");
+    NodeReleases.requireSupported(members);
     List<NodeStatus> nodes =
         members.stream().map(Reply.MemberStatus::status).filter(Objects::nonNull).toList();
     ItemConversion conversion = new ItemConversion(table.spec(), asked);
