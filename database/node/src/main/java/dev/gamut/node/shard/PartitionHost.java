@@ -308,11 +308,6 @@ public final class PartitionHost implements ReplicaHost {
   }
 
   @Override
-  public boolean allKnowCommandFormat(int format) {
-    return shard.releases().allKnowCommandFormat(format);
-  }
-
-  @Override
   public ClusterVersion clusterVersion() {
     return shard.clusterVersion();
   }

@@ -89,11 +89,6 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
     return new Command(epoch, id, operation, FORMAT_REPEATED);
   }
 
-  /// Returns this command in format 6 if it has format 8, which release 0.4.0 cannot apply.
-  public Command withTimedPrepare() {
-    return isUntimedPrepare() ? new Command(epoch, id, operation, FORMAT_PRESENT) : this;
-  }
-
   /// Returns whether this is a prepare whose outcome is stored without a timestamp.
   public boolean isUntimedPrepare() {
     return format == FORMAT_UNTIMED_PREPARE;
@@ -107,17 +102,6 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
   /// Returns whether this is a catalog change that was proposed when all nodes supported format 9.
   public boolean tracksPending() {
     return format == FORMAT_PENDING_REPLICAS;
-  }
-
-  /// The same in a form that earlier releases know.
-  ///
-  /// [TransactionRequest.Close] has no such form: it is as new as format 6. In format 1, a replica
-  /// of release 0.4.0 could also lose its effect in a restart.
-  public Command forEarlierReleases() {
-    boolean isClose = operation instanceof Operation.OfTransaction(TransactionRequest.Close _);
-    return isPresent() && !isClose
-        ? new Command(epoch, id, operation, earlierFormat(operation))
-        : this;
   }
 
   /// Whether an expected document is compared as JSON, and not by its bytes.

@@ -38,8 +38,6 @@ final class CommandFormatTest {
             2, new OperationId(300, 5, 4, HybridTime.ZERO), new Operation.OfTransaction(prepare));
     assertEquals(FORMAT_8, command.encode().toHex());
     assertEquals(command, Command.decode(Bytes.wrap(HexFormat.of().parseHex(FORMAT_8))));
-    assertEquals("06" + FORMAT_8.substring(2), command.withTimedPrepare().encode().toHex());
-    assertEquals("01" + FORMAT_8.substring(2), command.forEarlierReleases().encode().toHex());
   }
 
   @Test
@@ -52,12 +50,5 @@ final class CommandFormatTest {
     assertEquals(Command.FORMAT_IDENTITY, command.format());
     assertEquals(FORMAT_7, command.encode().toHex());
     assertEquals(command, Command.decode(Bytes.wrap(HexFormat.of().parseHex(FORMAT_7))));
-  }
-
-  @Test
-  void aPartitionIsNeverClosedInAnEarlierFormat() {
-    Operation close = new Operation.OfTransaction(new TransactionRequest.Close());
-    Command command = new Command(2, OperationId.NONE, close);
-    assertEquals(Command.FORMAT_PRESENT, command.forEarlierReleases().format());
   }
 }

@@ -67,7 +67,7 @@ final class RetryMatcherTest {
     OperationId id = new OperationId(1, 1, 1, HybridTime.ofMillis(1_000_000));
     Operation local = new Operation.OfTransaction(new TransactionRequest.Decide(transfer(10)));
     Command present = new Command(1, id, local);
-    for (Command first : List.of(present, present.forEarlierReleases())) {
+    for (Command first : List.of(present, EarlierCommands.inFormat1(present))) {
       DeduplicationTable outcomes = new DeduplicationTable(Bytes.EMPTY);
       RetryMatcher retries = matcherOfCopy(outcomes);
       LogEntry entry = new LogEntry(5, 1, HybridTime.ofMillis(5), first.encode());

@@ -187,7 +187,7 @@ final class ReusedOperationIdTest {
   void aChangeOfAnEarlierReleaseIsKnownToo() {
     Operation change = new Operation.Update(place("n"), ALWAYS, Change.add(1), 1 << 20);
     Command command = new Command(1, new OperationId(9, 1, 1, NEVER), change);
-    Result first = apply(command.forEarlierReleases());
+    Result first = apply(EarlierCommands.inFormat1(command));
     assertEquals(first, apply(command));
   }
 
@@ -201,8 +201,8 @@ final class ReusedOperationIdTest {
       OperationId id = new OperationId(9, ++sequence, 1, NEVER);
       Command command = new Command(1, id, operation);
       Result first = apply(command);
-      assertEquals(first, apply(command.forEarlierReleases()));
-      assertReused(apply(new Command(1, id, alone(others().getFirst())).forEarlierReleases()));
+      assertEquals(first, apply(EarlierCommands.inFormat1(command)));
+      assertReused(apply(new Command(1, id, alone(others().getFirst()), 1)));
     }
   }
 

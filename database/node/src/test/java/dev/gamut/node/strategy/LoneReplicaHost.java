@@ -12,7 +12,6 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.OperationId;
 import dev.gamut.node.admission.Backpressure;
-import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.strategy.replica.OtherPartitions;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -62,7 +61,6 @@ public final class LoneReplicaHost implements ReplicaHost {
   public final List<String> lost = new ArrayList<>();
   public final List<String> events = new ArrayList<>();
   public OtherPartitions others = new NoOthers();
-  public int commandFormat = Command.LAST_FORMAT;
 
   /// A message that left.
   public record Sent(NodeId to, Bytes body) {
@@ -301,11 +299,6 @@ public final class LoneReplicaHost implements ReplicaHost {
   @Override
   public OtherPartitions others() {
     return others;
-  }
-
-  @Override
-  public boolean allKnowCommandFormat(int format) {
-    return format <= commandFormat;
   }
 
   @Override

@@ -6,7 +6,6 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.StateMachine;
 import dev.gamut.node.statemachine.TransactionLocks;
-import dev.gamut.node.statemachine.Transactions;
 import dev.gamut.node.strategy.consensus.LinearizableReads.AnsweredBy;
 import dev.gamut.node.strategy.replica.AppliedStateReader;
 import dev.gamut.node.strategy.replica.Applier;
@@ -155,7 +154,7 @@ final class PendingWrites {
               call.request().envelope().operation(),
               call.request().operation());
       boolean isRepeated = call instanceof LoggedCall logged && logged.isRepeated();
-      Command logged = isRepeated ? command.repeated() : known(command);
+      Command logged = isRepeated ? command.repeated() : inCurrentFormat(command);
       call.waitsFor(Wait.LOG, nowNanos);
       proposals.add(new Proposal(++lastId, logged.encode()));
       proposed.add(new Proposed(lastId, call));
@@ -167,21 +166,8 @@ final class PendingWrites {
     refusals.forEach(Runnable::run);
   }
 
-  /// A command that every replica of the log can apply.
-  private Command known(Command command) {
-    if (command.operation() instanceof CatalogChange
-        && host.allKnowCommandFormat(Command.FORMAT_PENDING_REPLICAS)) {
-      return command.trackingPending();
-    }
-    Transactions transactions = machine.transactions();
-    boolean isKnown =
-        (transactions != null && transactions.isFormatKnown()) || host.areCommandsKnown();
-    if (!isKnown) {
-      return command.forEarlierReleases();
-    }
-    return command.isUntimedPrepare() && !host.allKnowCommandFormat(command.format())
-        ? command.withTimedPrepare()
-        : command;
+  private static Command inCurrentFormat(Command command) {
+    return command.operation() instanceof CatalogChange ? command.trackingPending() : command;
   }
 
   private Stream<NodeCall> unapplied() {

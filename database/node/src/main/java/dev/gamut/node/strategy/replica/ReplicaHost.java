@@ -9,7 +9,6 @@ import dev.gamut.base.Now;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.TableId;
 import dev.gamut.node.admission.Backpressure;
-import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.CatalogChange;
@@ -142,16 +141,6 @@ public interface ReplicaHost {
   /// Runs a task soon if the catalog that this node has is the newest; otherwise not at all.
   default void ifCatalogIsNewest(Runnable task) {
     task.run();
-  }
-
-  /// Returns whether all nodes support the commands and transaction steps of release 0.4.0.
-  default boolean areCommandsKnown() {
-    return allKnowCommandFormat(Command.FORMAT_PRESENT);
-  }
-
-  /// Returns whether all nodes have reported that they support a [Command] format.
-  default boolean allKnowCommandFormat(int format) {
-    return true;
   }
 
   /// Returns the cluster version as this node knows it. It can rise at any time.

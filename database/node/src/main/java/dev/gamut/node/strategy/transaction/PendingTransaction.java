@@ -116,7 +116,7 @@ final class PendingTransaction {
     }
     List<KeyUse> own = LockQueue.keys(parts.getOrDefault(home.partition(), List.of()));
     boolean isContended = home.contended.containsAny(parts.values(), home.host.monotonicNanos());
-    if (home.host.areCommandsKnown() && (isContended || home.queue.isBusy(id, own))) {
+    if (isContended || home.queue.isBusy(id, own)) {
       untilNanos = halfOfTheTimeLeft();
       isAwaitingTurns = true;
       awaitTurns(List.copyOf(parts.keySet()));

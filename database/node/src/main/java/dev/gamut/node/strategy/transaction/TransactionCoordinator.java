@@ -256,8 +256,8 @@ public final class TransactionCoordinator {
     others.locate(steps, next::located);
   }
 
-  /// The checksum in the id depends on whether all nodes are known to support the present command
-  /// format. That can change between two attempts, so a retry adopts the id of the earlier one.
+  /// A leader of release 0.5.0 may have logged the transaction in command format 1, which has
+  /// another checksum. A retry adopts the id of that attempt.
   private TransactionId identify(OperationId operation, TransactionRequest.Commit request) {
     TransactionRequest.Commit asked = request.asAsked();
     if (asked.equals(request)) {
@@ -270,7 +270,7 @@ public final class TransactionCoordinator {
         return id;
       }
     }
-    return state.isFormatKnown() || host.areCommandsKnown() ? present : earlier;
+    return present;
   }
 
   private boolean isHere(Step step) {

@@ -25,6 +25,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.Value;
 import dev.gamut.node.Requests;
 import dev.gamut.node.statemachine.Command;
+import dev.gamut.node.statemachine.EarlierCommands;
 import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.statemachine.RetryMatcher;
@@ -72,6 +73,7 @@ final class TransactionCoordinatorTest {
   private List<Integer> fingerprints = List.of();
   private final TableStateMachine machine =
       new TableStateMachine(store, HOME, new LocalIndexes(HOME, List.of(), 0));
+  private int earlierChecksum;
   private TransactionCoordinator coordinator = coordinator();
 
   private TransactionCoordinator coordinator() {
@@ -152,6 +154,8 @@ final class TransactionCoordinatorTest {
     Operation commit =
         new Operation.OfTransaction(
             new TransactionRequest.Commit(List.of(step(0, HOME.table()), remote)));
+    earlierChecksum =
+        ((TransactionRequest.Commit) ((Operation.OfTransaction) commit).request()).checksum();
     Request request = Requests.to(HOME.id()).named(Requests.name(9, 2, 2)).asks(commit);
     Caller caller = new Caller(request, deadlineNanos, new ArrayList<>(), new ArrayList<>());
     coordinator.handle(caller, ((Operation.OfTransaction) commit).request());
@@ -175,13 +179,23 @@ final class TransactionCoordinatorTest {
     return commit(Long.MAX_VALUE, new Step(1, new TableId(4), key, always, update));
   }
 
+  /// Returns a decision as a leader that used command format 1 would have logged it.
+  private Operation earlierDecision(NodeCall call) {
+    var of = (TransactionRequest.Decide) requestOf(call);
+    return new Operation.OfTransaction(
+        new TransactionRequest.Decide(of.steps(), of.others(), earlierChecksum, of.fingerprints()));
+  }
+
   /// Applies the log entry at an index, counted from 1, and responds to whoever proposed it.
   private void apply(int index, boolean isEarlierFormat) {
     NodeCall call = log.get(index - 1);
     Request request = call.request();
     Command command =
-        new Command(HOME.epoch(), request.envelope().operation(), request.operation());
-    Bytes payload = (isEarlierFormat ? command.forEarlierReleases() : command).encode();
+        new Command(
+            HOME.epoch(),
+            request.envelope().operation(),
+            isEarlierFormat ? earlierDecision(call) : request.operation());
+    Bytes payload = (isEarlierFormat ? EarlierCommands.inFormat1(command) : command).encode();
     LogEntry entry = new LogEntry(index, 1, HybridTime.ofMillis(index), payload);
     machine.apply(entry, new Store.Batch(), result -> call.answer(result, null));
   }
@@ -189,10 +203,8 @@ final class TransactionCoordinatorTest {
   @Test
   void aRetryThatOvertakesTheDecisionOfAFormerLeaderIsNotRejected() {
     whenPrepared = APPLIED;
-    host.commandFormat = Command.LAST_FORMAT_OF_EARLIER_RELEASES;
     Caller original = commitUpdate();
     coordinator = coordinator();
-    host.commandFormat = Command.LAST_FORMAT;
     Caller retry = commitUpdate();
 
     apply(1, true);
@@ -208,27 +220,14 @@ final class TransactionCoordinatorTest {
   @Test
   void aRetryIsRecognizedAfterTheCommandFormatHasBecomeKnown() {
     whenPrepared = APPLIED;
-    host.commandFormat = Command.LAST_FORMAT_OF_EARLIER_RELEASES;
     commitUpdate();
-    Request decision = log.getLast().request();
+    Operation decision = earlierDecision(log.getLast());
     apply(1, true);
 
-    host.commandFormat = Command.LAST_FORMAT;
     commitUpdate();
 
     assertEquals(2, log.size());
-    assertEquals(decision.operation(), log.getLast().request().operation());
-  }
-
-  @Test
-  void aRetryJoinsAnAttemptThatBeganBeforeTheCommandFormatWasKnown() {
-    host.commandFormat = Command.LAST_FORMAT_OF_EARLIER_RELEASES;
-    commitUpdate();
-
-    host.commandFormat = Command.LAST_FORMAT;
-    commitUpdate();
-
-    assertEquals(1, asked.size());
+    assertEquals(decision, log.getLast().request().operation());
   }
 
   @Test
