@@ -55,6 +55,16 @@ public final class Session {
   SessionView view() {
     return new SessionView() {
       @Override
+      public void enter(long instance) {
+        lock.lock();
+        try {
+          marks.enter(instance);
+        } finally {
+          lock.unlock();
+        }
+      }
+
+      @Override
       public Bytes needOf(PartitionId partition) {
         return locked(() -> marks.needOf(partition));
       }

@@ -17,6 +17,7 @@ import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.ChangeWitness;
 import dev.gamut.model.FollowedTables;
+import dev.gamut.model.InstanceMark;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
@@ -192,9 +193,11 @@ public final class Snapshot implements AutoCloseable {
             new ChangeWitness(0, tracked.witnessIndex(), tracked.witnessMillis(), index));
       }
     }
-    return UndoMark.marked(
-        new ChangePosition(ChangePosition.Kind.OF_TABLE, table.id(), partitions, witnesses),
-        UndoMark.millis(table.spec()));
+    ChangePosition position =
+        UndoMark.marked(
+            new ChangePosition(ChangePosition.Kind.OF_TABLE, table.id(), partitions, witnesses),
+            UndoMark.millis(table.spec()));
+    return InstanceMark.marked(position, reader.catalog().instance());
   }
 
   private TrackedPosition positionOf(Reply.PartitionView view) {

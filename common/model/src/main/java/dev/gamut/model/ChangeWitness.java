@@ -46,7 +46,13 @@ public record ChangeWitness(long origin, long index, long millis, long readTo) {
   }
 
   static Bytes encode(SortedMap<PartitionId, ChangeWitness> all) {
-    long earliest = all.values().stream().mapToLong(ChangeWitness::millis).min().orElse(0);
+    // An InstanceMark has no time, and must not lengthen the times of the others.
+    long earliest =
+        all.entrySet().stream()
+            .filter(each -> each.getKey().value() != 0 || each.getValue().millis() != 0)
+            .mapToLong(each -> each.getValue().millis())
+            .min()
+            .orElse(0);
     ByteWriter out = new ByteWriter(16 + 12 * all.size()).u8(FORMAT).varint(earliest);
     long before = 0;
     for (Map.Entry<PartitionId, ChangeWitness> each : all.entrySet()) {

@@ -55,7 +55,7 @@ final class GrpcSessionsTest extends GrpcTests {
     assertEquals(null, tokenOrNull(headers));
     var _ = listening.put(put("alice", "1").build());
     SessionToken written = token(headers);
-    assertEquals(1, written.marks().size());
+    assertEquals(1, partitions(written));
     Metadata inSession = new Metadata();
     inSession.put(SESSION, written.text());
     GetRequest get = GetRequest.newBuilder().setTable(table).setKey(key("alice")).build();
@@ -75,6 +75,10 @@ final class GrpcSessionsTest extends GrpcTests {
     int[] pages = {0};
     listening.scan(scan).forEachRemaining(_ -> pages[0]++);
     assertTrue(pages[0] > 1);
-    assertEquals(2, token(trailers).marks().size());
+    assertEquals(2, partitions(token(trailers)));
+  }
+
+  private static long partitions(SessionToken token) {
+    return token.marks().keySet().stream().filter(id -> id.value() != 0).count();
   }
 }

@@ -20,8 +20,7 @@ import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A request of a caller to the client. Each ends with one [Reply], at the latest when its time is
-/// up.
+/// A request to the client. Each ends with one [Reply], at the latest when it times out.
 public sealed interface Call
     permits Call.OfTable, TableBoundCall, Call.OfCatalog, Call.OfCluster, LockCall, BackupCall {
   /// Time from the submission to the reply, retries included.
@@ -469,6 +468,9 @@ public sealed interface Call
     }
   }
 
+  /// The client's cached catalog. A node is asked only if there is none.
+  record RecallCatalog(long timeoutNanos) implements OfCluster {}
+
   /// The users of the cluster, without their tokens; for administrators.
   record GetUsers(long timeoutNanos) implements OfCluster {
     public GetUsers {
@@ -476,8 +478,7 @@ public sealed interface Call
     }
   }
 
-  /// A table as the newest catalog has it; when nobody leads the catalog's group, as some node
-  /// knows it.
+  /// A table from the latest catalog, or from any node's copy if the catalog has no leader.
   record GetTable(String table, long timeoutNanos) implements OfTable {
     public GetTable {
       requireGiven(table, "table");

@@ -26,6 +26,14 @@ public interface DelegatingSessionView extends SessionView {
   }
 
   @Override
+  default void enter(long instance) {
+    SessionView session = session();
+    if (session != null) {
+      session.enter(instance);
+    }
+  }
+
+  @Override
   default Bytes needOf(PartitionId partition) {
     SessionView session = session();
     return session != null ? session.needOf(partition) : Bytes.EMPTY;

@@ -17,11 +17,17 @@ public final class SessionMarks implements SessionView {
   /// Origin 1 is the catalog's, as partition 0 is.
   private static final long CATALOG_ORIGIN = 1;
 
+  /// In the mark of the catalog, the sequence of this origin identifies the cluster.
+  private static final long CLUSTER_ORIGIN = 2;
+
   /// Those seen last at the end.
   private final LinkedHashMap<PartitionId, SessionMark> marks;
 
   /// Also of partitions without a mark: what all replicas have leaves none.
   private PartitionId latest = PartitionId.CATALOG;
+
+  /// The upper bits of the instance id of the cluster that the marks are from; 0 if unknown.
+  private long cluster;
 
   private boolean isCut;
   private boolean hasTransacted;
@@ -32,12 +38,29 @@ public final class SessionMarks implements SessionView {
     marks = new LinkedHashMap<>(token.marks());
     SessionMark ofCatalog = marks.remove(PartitionId.CATALOG);
     if (ofCatalog != null) {
+      cluster = ofCatalog.sequenceOf(CLUSTER_ORIGIN);
       visited(new PartitionId(ofCatalog.sequenceOf(CATALOG_ORIGIN)));
     }
     marks.keySet().forEach(this::visited);
     isCut = token.isCut();
     hasTransacted = token.hasTransacted();
     stamp = token.stamp();
+  }
+
+  /// The marks of another cluster name unrelated writes. Without them, the session continues as
+  /// after a token overflow.
+  @Override
+  public void enter(long instance) {
+    long entered = instance >>> 22;
+    if (entered == 0) {
+      return;
+    }
+    if (cluster != 0 && cluster != entered) {
+      marks.clear();
+      latest = PartitionId.CATALOG;
+      isCut = true;
+    }
+    cluster = entered;
   }
 
   @Override
@@ -102,8 +125,11 @@ public final class SessionMarks implements SessionView {
   public SessionToken token() {
     LinkedHashMap<PartitionId, SessionMark> all = new LinkedHashMap<>(marks);
     PartitionId last = all.isEmpty() ? PartitionId.CATALOG : all.lastEntry().getKey();
-    if (!last.equals(latest)) {
-      all.put(PartitionId.CATALOG, SessionMark.of(CATALOG_ORIGIN, latest.value()));
+    if (!last.equals(latest) || cluster != 0) {
+      all.put(
+          PartitionId.CATALOG,
+          SessionMark.of(CATALOG_ORIGIN, latest.value())
+              .and(SessionMark.of(CLUSTER_ORIGIN, cluster)));
     }
     return new SessionToken(stamp, all, isCut, hasTransacted);
   }

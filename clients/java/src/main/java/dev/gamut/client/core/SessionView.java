@@ -19,6 +19,22 @@ public interface SessionView {
     return true;
   }
 
+  /// Tells the session the [dev.gamut.model.Catalog#instance] that its next request goes to.
+  default void enter(long instance) {}
+
+  /// Calls [#enter(long)] on the session of a call, if it has one.
+  static void enter(Call call, long instance) {
+    SessionView session =
+        switch (call instanceof Call.Named named ? named.write() : call) {
+          case Call.ItemRead read -> read.terms().session();
+          case Call.ItemWrite write -> write.terms().session();
+          default -> null;
+        };
+    if (session != null) {
+      session.enter(instance);
+    }
+  }
+
   /// What a request to a partition says of the session: a [dev.gamut.model.SessionNeed].
   Bytes needOf(PartitionId partition);
 

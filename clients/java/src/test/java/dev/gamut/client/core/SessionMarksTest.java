@@ -18,6 +18,7 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.SessionToken;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -114,5 +115,22 @@ final class SessionMarksTest {
     SessionToken token = SessionToken.parse(session.token().text());
     assertFalse(token.isCut());
     assertEquals(new PartitionId(1_000), new SessionMarks(token).latest());
+  }
+
+  @Test
+  void marksApplyOnlyInTheirOwnCluster() {
+    PartitionId partition = new PartitionId(5);
+    LinkedHashMap<PartitionId, SessionMark> marks = new LinkedHashMap<>();
+    marks.put(partition, SessionMark.of(6, 100));
+    SessionMarks released =
+        new SessionMarks(new SessionToken(HybridTime.ZERO, marks, false, false));
+    released.enter(-1);
+    SessionMarks resumed = new SessionMarks(SessionToken.parse(released.token().text()));
+    resumed.enter(0);
+    resumed.enter(-1);
+    assertEquals(marks.get(partition), resumed.token().mark(partition));
+    SessionMarks elsewhere = new SessionMarks(SessionToken.parse(resumed.token().text()));
+    elsewhere.enter(Long.MAX_VALUE);
+    assertNull(elsewhere.token().mark(partition));
   }
 }

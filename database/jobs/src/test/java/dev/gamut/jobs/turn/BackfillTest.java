@@ -13,6 +13,7 @@ import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
+import dev.gamut.model.Catalog;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
@@ -27,6 +28,7 @@ import dev.gamut.world.Loop;
 import dev.gamut.world.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -84,6 +86,8 @@ final class BackfillTest {
   private void respond(Call call, Consumer<Reply> done) {
     Reply reply =
         switch (call) {
+          case Call.RecallCatalog _ ->
+              new Reply.CatalogIs(Catalog.first(new UUID(1, 1), List.of()));
           case Call.RecallTable _ -> new Reply.TableIs(TABLE);
           case Call.ReadChanges _ ->
               new Reply.PartitionChanges(

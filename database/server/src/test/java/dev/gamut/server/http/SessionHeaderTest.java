@@ -50,13 +50,13 @@ final class SessionHeaderTest {
           gateway.send(new Sent("post", "/v1/tables", Map.of(), "{\"name\": \"carts\"}"));
       assertTrue(made.headers().firstValue("gamut-session").isEmpty());
       SessionToken written = token(gateway, new Sent("put", ITEM, Map.of(), "1"));
-      assertEquals(1, written.marks().size());
+      assertEquals(1, partitions(written));
       assertEquals(written.marks(), token(gateway, new Sent("get", ITEM, Map.of(), "")).marks());
       String items = "/v1/tables/carts/items";
-      assertTrue(token(gateway, new Sent("get", items, Map.of(), "")).marks().size() > 1);
+      assertTrue(partitions(token(gateway, new Sent("get", items, Map.of(), ""))) > 1);
       Sent missing = new Sent("get", items + "/nobody", Map.of(), "");
       assertEquals(404, gateway.send(missing).statusCode());
-      assertEquals(1, token(gateway, missing).marks().size());
+      assertEquals(1, partitions(token(gateway, missing)));
     }
   }
 
@@ -69,7 +69,7 @@ final class SessionHeaderTest {
       String items = "{\"items\":[{\"table\":\"carts\",\"key\":\"bob\",\"text\":\"2\"}]}";
       Map<String, String> session = Map.of("gamut-session", before.text());
       SessionToken after = token(gateway, new Sent("post", "/v1/transactions", session, items));
-      assertTrue(!after.isCut() && after.marks().size() == 2, after.toString());
+      assertTrue(!after.isCut() && partitions(after) == 2, after.toString());
       assertTrue(after.stamp().compareTo(before.stamp()) > 0, after.toString());
     }
   }
@@ -77,5 +77,9 @@ final class SessionHeaderTest {
   private static SessionToken token(RealGateway gateway, Sent sent) throws Exception {
     return SessionToken.parse(
         gateway.send(sent).headers().firstValue("gamut-session").orElseThrow());
+  }
+
+  private static long partitions(SessionToken token) {
+    return token.marks().keySet().stream().filter(id -> id.value() != 0).count();
   }
 }

@@ -322,6 +322,7 @@ public final class ClientCore {
       startAnew(asked);
       return;
     }
+    SessionView.enter(call, view.catalog().instance());
     String name = tableOf(call);
     if (name != null && table == null && !(call instanceof LockCall)) {
       asked.answer(ErrorMessages.noSuchTable(name, view.catalog(), knowledge));
@@ -350,6 +351,7 @@ public final class ClientCore {
       case Call.OfTable of -> inTable(asked, of, requireNonNull(table));
       case TableBoundCall unused -> throw Invariant.unreachable("asked for by its id: " + call);
       case Call.GetCatalog unused -> asked.answer(new Reply.CatalogIs(view.catalog()));
+      case Call.RecallCatalog unused -> asked.answer(new Reply.CatalogIs(view.catalog()));
       case Call.GetUsers unused -> changes.readUsers(asked, 0);
       case BackupCall.GetUsers unused ->
           changes.readUsers(asked, Operation.NewestCatalog.WITH_TOKENS);

@@ -6,6 +6,7 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.ChangePosition;
+import dev.gamut.model.InstanceMark;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableLineage;
@@ -29,6 +30,9 @@ final class TableSearch {
   /// The [UndoMark#millis] of the table that had the name in the last search.
   private long undoneMillis;
 
+  /// The [Catalog#instance] in the last search.
+  private long instance;
+
   /// @param only the number of the one partition to follow, from 0; -1 for all
   TableSearch(BiConsumer<Call, Consumer<Reply>> client, String name, int only) {
     this.client = client;
@@ -47,6 +51,27 @@ final class TableSearch {
 
   /// Answers with [Reply.TableIs], also for a table that is not cut yet, or why there is none.
   void find(ChangePosition position, Consumer<Reply> done) {
+    client.accept(
+        new Call.RecallCatalog(TIMEOUT_NANOS),
+        reply -> {
+          if (!(reply instanceof Reply.CatalogIs(Catalog catalog))) {
+            done.accept(reply);
+          } else if (InstanceMark.isForeign(position, catalog.instance())) {
+            String why =
+                "the position is from another cluster: read table "
+                    + name
+                    + " again from the start";
+            done.accept(
+                new Reply.ChangesGone(
+                    new Failure(Failure.Reason.CHANGES_GONE, why), ChangePosition.START));
+          } else {
+            instance = catalog.instance();
+            findTable(position, done);
+          }
+        });
+  }
+
+  private void findTable(ChangePosition position, Consumer<Reply> done) {
     client.accept(
         isNewest
             ? new Call.GetTable(name, TIMEOUT_NANOS)
@@ -109,7 +134,7 @@ final class TableSearch {
 
   /// Returns a position that stays valid until the next undo of a restore.
   ChangePosition marked(ChangePosition position) {
-    return UndoMark.marked(position, undoneMillis);
+    return InstanceMark.marked(UndoMark.marked(position, undoneMillis), instance);
   }
 
   /// Passes on the reply to a read, and whether a restore was undone since the last search. A read

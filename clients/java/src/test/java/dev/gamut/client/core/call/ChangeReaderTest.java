@@ -14,6 +14,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.model.Catalog;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.ChangeRecord;
 import dev.gamut.model.ChangeRecord.ItemChange;
@@ -30,6 +31,7 @@ import dev.gamut.wire.Operation.ReadChanges;
 import dev.gamut.wire.Result.EncodedChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -72,6 +74,8 @@ final class ChangeReaderTest {
   private void answer(Call call, Consumer<Reply> done) {
     Reply reply =
         switch (call) {
+          case Call.RecallCatalog unused ->
+              new Reply.CatalogIs(Catalog.first(new UUID(1, 1), List.of()));
           case Call.RecallTable unused ->
               new Reply.TableIs(
                   new Table(

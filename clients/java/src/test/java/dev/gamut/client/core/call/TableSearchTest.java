@@ -11,6 +11,8 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.ChangePosition;
+import dev.gamut.model.ChangeWitness;
+import dev.gamut.model.InstanceMark;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
@@ -47,6 +49,8 @@ final class TableSearchTest {
     Catalog none = Catalog.first(new UUID(1, 1), List.of());
     done.accept(
         switch (call) {
+          case Call.RecallCatalog unused ->
+              new Reply.CatalogIs(Catalog.first(new UUID(1, 1), List.of()).withInstance(-7));
           case Call.RecallTable unused -> new Reply.TableIs(third);
           case Call.GetTable unused -> new Reply.TableIs(third);
           case Call.GetCatalog unused ->
@@ -83,5 +87,17 @@ final class TableSearchTest {
   void aPositionOfAnUnrelatedTableIsInvalid() {
     var failed = assertInstanceOf(Reply.Failed.class, find(ChangePosition.of(unrelated.id())));
     assertEquals(Failure.Reason.BAD_REQUEST, failed.failure().reason());
+  }
+
+  @Test
+  void aPositionOfAnotherClusterIsGone() {
+    ChangePosition released =
+        ChangePosition.of(third.id())
+            .with(new PartitionId(9), Bytes.EMPTY, new ChangeWitness(0, 1, 5_000, 1));
+    ChangePosition own = InstanceMark.marked(released, -7);
+    assertEquals(own, ChangePosition.parse(own.toString()));
+    assertEquals(new Reply.TableIs(third), find(released));
+    assertEquals(new Reply.TableIs(third), find(own));
+    assertInstanceOf(Reply.ChangesGone.class, find(InstanceMark.marked(released, 9)));
   }
 }
