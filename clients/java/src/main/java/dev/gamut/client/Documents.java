@@ -177,10 +177,8 @@ public final class Documents<T> {
 
   /// Deletes a document. Does nothing if the key does not exist.
   ///
-  /// On a table that keeps siblings, this deletes the values that the coordinating replica holds. A
-  /// value that has not yet reached that replica survives, even if its write was acknowledged or
-  /// the caller has read it. To delete exactly the values that a read returned, use
-  /// [#delete(Seen)].
+  /// On a table that keeps siblings, this deletes the values that a quorum read finds. To delete
+  /// exactly the values that a read returned, use [#delete(Seen)].
   public void delete(String key) {
     delete(Table.key(key));
   }

@@ -95,10 +95,7 @@ public final class SharedSet implements Iterable<String> {
 
   /// Removes an element if it is present.
   ///
-  /// On a table that keeps siblings, this removes the additions that the coordinating replica
-  /// holds. If an addition has not yet reached that replica, the element remains, even if the
-  /// addition was acknowledged. On an add-wins table, it removes the additions that a quorum read
-  /// finds.
+  /// On a siblings or add-wins table, this removes the additions that a quorum read finds.
   public void remove(String element) {
     table.replacement().delete(table, item(element));
   }

@@ -236,8 +236,8 @@ public final class Table {
 
   /// Deletes a key. The outcome is *applied* even if the key does not exist.
   ///
-  /// On a table that keeps siblings, this deletes the values that the coordinating replica holds.
-  /// To delete exactly the values that a read returned, pass [WriteOptions#seen].
+  /// On a table that keeps siblings, this deletes the values that a quorum read finds. To delete
+  /// exactly the values that a read returned, pass [WriteOptions#seen].
   public WriteResult delete(String key) {
     return delete(key(key));
   }

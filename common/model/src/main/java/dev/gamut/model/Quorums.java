@@ -122,7 +122,7 @@ public record Quorums(
 
   /// Returns whether a read from `readers` replicas sees the latest acknowledged write or a write
   /// in flight. This requires R + W > N and strict quorums, and never holds for a conditional-only
-  /// table. Such a read can briefly miss a conditional write that has been decided.
+  /// table.
   public boolean isRegular(int readers, int replicaCount) {
     boolean strict = !sloppy || Defect.CALL_SLOPPY_REGULAR.isPlanted();
     return strict && !conditionalOnly && readers + write > replicaCount;

@@ -228,6 +228,23 @@ public final class Proposer {
     return choosing(operation).isVoid;
   }
 
+  /// Returns the id that the messages about an operation's next proposal will have.
+  public long round(long operation) {
+    return choosing(operation).id;
+  }
+
+  /// Returns whether an acceptor that promised to an operation still records a decision.
+  public boolean followsDecision(long operation) {
+    return choosing(operation).promises.values().stream()
+        .anyMatch(promise -> !promise.state().committed().equals(Ballot.NONE));
+  }
+
+  /// Returns whether a new operation on a key can probably skip the prepare phase.
+  public boolean mayContinue(Bytes key) {
+    KeyRound round = keys.get(key);
+    return round != null && (round.held != null || !round.operations.isEmpty());
+  }
+
   private KeyRound choosing(long operation) {
     KeyRound key = byOperation.get(operation);
     if (key == null || key.phase != KeyRound.Phase.CHOOSE) {

@@ -109,7 +109,7 @@ final class LeaderlessWorker extends CallSequence {
         load.succeeded(1);
         List<Item.Sibling> shown = item == null ? List.of() : item.siblings();
         of(read.key()).checkShown(shown);
-        // A plain read may miss what was decided moments ago.
+        // The model of this check has no conditional writes.
         if (load.use(read.key()) == KeyUse.PLAIN) {
           check(read, shown, load.siteOf(receipt));
         }

@@ -15,10 +15,10 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
+import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.Expiry;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
@@ -66,6 +66,7 @@ final class LeaderlessCalls {
   private LeaderlessScans scans;
   private LeaderlessReceipts receipts;
   private final ItemTransferReader items;
+  private final QuorumRounds rounds;
   private final Consumer<NodeCall> firstTime;
   private final Supplier<Frontier> common;
   private final Map<Long, Asked> asked = new LinkedHashMap<>();
@@ -101,6 +102,7 @@ final class LeaderlessCalls {
     this.machine = machine;
     this.table = machine.table();
     this.items = items;
+    this.rounds = new QuorumRounds(host, LeaderlessRoles.members(table, descriptor), items);
     this.expiry = Expiry.byClock(host);
     this.terms = new LeaderlessCapabilities(table, descriptor, host.self());
     this.scans = scans(descriptor);
@@ -123,6 +125,7 @@ final class LeaderlessCalls {
   /// The catalog's next epoch has begun.
   void reconfigure(PartitionDescriptor next) {
     descriptor = next;
+    rounds.reconfigure(LeaderlessRoles.members(table, next));
     terms = new LeaderlessCapabilities(table, next, host.self());
     scans = scans(next);
     receipts = new LeaderlessReceipts(host.self(), next, expiry, common);
@@ -140,6 +143,10 @@ final class LeaderlessCalls {
 
   LeaderlessScans scans() {
     return scans;
+  }
+
+  QuorumRounds rounds() {
+    return rounds;
   }
 
   boolean isOpen() {
@@ -173,12 +180,11 @@ final class LeaderlessCalls {
         || !(call.request().operation() instanceof Operation.Write write)) {
       return null;
     }
-    int ofDecided = isReplaced ? 1 : terms.replicaCount() / 2 + 1;
-    int quorum = terms.isDecided(call) ? ofDecided : quorum(call, table.quorums().write());
+    int quorum = terms.isDecided(call) ? decidedCopies(isReplaced) : terms.writeQuorum(call);
     boolean isDelayed = envelope.attempts().isDelayed();
     long now = host.monotonicNanos();
     return new LeaderlessEvent.LookUpRetry(
-        note(new Asked(call, Level.Kind.EVENTUAL, null, 0, isDelayed)),
+        note(new Asked(call, terms.writeLevel(call), null, 0, isDelayed)),
         write.encodedKey(),
         ConditionEvaluator.written(write),
         name,
@@ -186,6 +192,12 @@ final class LeaderlessCalls {
         envelope.attempts().isOfSite(),
         quorum,
         isDelayed ? now + delayedLookupNanos(call.deadlineNanos() - now) : call.deadlineNanos());
+  }
+
+  /// Returns how many replicas must have a conditional write before its retry is acknowledged.
+  private int decidedCopies(boolean isReplaced) {
+    int copies = Math.max(terms.majority(), terms.decisionCopies(true).wanted());
+    return isReplaced ? 1 : rounds.reaches(copies) ? copies : terms.majority();
   }
 
   private static long delayedLookupNanos(long remainingNanos) {
@@ -207,14 +219,7 @@ final class LeaderlessCalls {
       }
       case Operation.Put(var encodedKey, Condition condition, Value value, _) ->
           admitWrite(call, condition, new Draft(encodedKey, value));
-      case Operation.Delete(var encodedKey, Condition.Always())
-          when machine.rules().conflict() == ConflictPolicy.ADD_WINS ->
-          new LeaderlessEvent.Get(
-              note(call, Level.Kind.EVENTUAL),
-              encodedKey,
-              table.quorums().read(),
-              0,
-              call.deadlineNanos());
+      case Operation.Delete(var encodedKey, Condition.Always()) -> admitDelete(call, encodedKey);
       case Operation.Delete(var encodedKey, Condition condition) ->
           admitWrite(call, condition, new Draft(encodedKey, Value.TOMBSTONE));
       case Operation.Update update ->
@@ -241,10 +246,19 @@ final class LeaderlessCalls {
     };
   }
 
-  /// The request's own quorum, or else the table's.
-  private static int quorum(NodeCall call, int ofTable) {
-    int own = call.request().envelope().quorum();
-    return own == 0 ? ofTable : own;
+  private @Nullable LeaderlessEvent admitDelete(NodeCall call, Bytes encodedKey) {
+    Draft draft = new Draft(encodedKey, Value.TOMBSTONE);
+    if (call instanceof DeleteViews.ViewedDelete viewed) {
+      return viewed.isRetried()
+          ? recall(viewed.afterLookup(), true, false)
+          : put(call, draft, viewed.context(host.wallMillis()));
+    }
+    QuorumRounds.Goal readers = terms.deleteReaders(call);
+    if (readers == null) {
+      return put(call, draft, null);
+    }
+    new DeleteViews(host, rounds, firstTime).read(call, encodedKey, readers);
+    return null;
   }
 
   private record Draft(Bytes encodedKey, Value value) {}
@@ -278,13 +292,17 @@ final class LeaderlessCalls {
               + " this key returned");
       return null;
     }
+    return put(call, draft, context);
+  }
+
+  private LeaderlessEvent put(NodeCall call, Draft draft, @Nullable Context context) {
     return new LeaderlessEvent.Put(
-        note(call, Level.Kind.EVENTUAL),
+        note(call, terms.writeLevel(call), 0),
         draft.encodedKey(),
         draft.value(),
         WriteName.of(call.request().envelope().operation()),
         context,
-        quorum(call, table.quorums().write()),
+        terms.writeQuorum(call),
         call.deadlineNanos());
   }
 
@@ -306,10 +324,6 @@ final class LeaderlessCalls {
       }
     }
     return true;
-  }
-
-  private long note(NodeCall call, Level.Kind level) {
-    return note(call, level, 0);
   }
 
   private long note(NodeCall call, Level.Kind level, int copies) {
@@ -364,9 +378,7 @@ final class LeaderlessCalls {
               receipts.ofWrite(call, done.level(), stored, Version.NONE));
       case LeaderlessEffect.WriteRefused(_, LeaderlessEffect.Reason reason) ->
           call.answer(ConditionEvaluator.refused(call, reason), null);
-      case LeaderlessEffect.Read read
-          when call.request().operation() instanceof Operation.Delete delete ->
-          firstTime.accept(deleteSeen(call, delete, read.item()));
+
       case LeaderlessEffect.Read(_, Item item, List<NodeId> asking, List<NodeId> answered) -> {
         reportRead(item, done.copies());
         Item shown = machine.rules().shown(item.at(expiry.now()));
@@ -393,13 +405,6 @@ final class LeaderlessCalls {
         probe.steps().returning(descriptor.id(), sibling.dot(), copies);
       }
     }
-  }
-
-  /// Where adds win, a delete takes away what it has seen. A caller who does not say what that is
-  /// means what a read finds: this replica alone may lack what was acknowledged.
-  private static NodeCall deleteSeen(NodeCall call, Operation.Delete delete, Item found) {
-    Condition seen = new Condition.Seen(Context.of(found));
-    return OwnCall.instead(call, new Operation.Delete(delete.encodedKey(), seen), call::answer);
   }
 
   /// A caller's write is applied here.
@@ -456,6 +461,7 @@ final class LeaderlessCalls {
 
   void close() {
     closed = true;
+    rounds.close();
     early.forEach(call -> call.refuse(Result.Reason.DRAINING, "the replica is stopping"));
     early = List.of();
     asked.values().forEach(LeaderlessCalls::close);

@@ -1,6 +1,9 @@
 package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.base.Text;
+import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Level;
 import dev.gamut.model.LevelOffer;
 import dev.gamut.model.PartitionDescriptor;
@@ -9,8 +12,11 @@ import dev.gamut.model.SessionNeed;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.wire.Envelope;
+import dev.gamut.wire.Operation;
 import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.RequestShape;
+import dev.gamut.wire.Result;
+import org.jspecify.annotations.Nullable;
 
 /// The abilities of leaderless tables: which levels they offer, how many replicas a read needs, and
 /// which requests Paxos decides.
@@ -40,7 +46,7 @@ record LeaderlessCapabilities(TableSpec table, PartitionDescriptor descriptor, N
     boolean isForgotten = kind == Level.Kind.SESSION && session != null && session.mark() == null;
     boolean isOfOne = kind == Level.Kind.EVENTUAL || kind == Level.Kind.SESSION;
     boolean isOfTable = kind == Level.Kind.OF_TABLE || isOfOne;
-    int least = isOfTable && !isForgotten ? 1 : quorums.regularReaders(count);
+    int least = isOfTable && !isForgotten ? 1 : regularReaders();
     // A handoff node has only what the replicas lack.
     boolean isReplica = descriptor.replicas().contains(self);
     int usual = isOfOne && isReplica ? 1 : quorums.read();
@@ -55,6 +61,78 @@ record LeaderlessCapabilities(TableSpec table, PartitionDescriptor descriptor, N
               isRegular ? Level.Kind.REGULAR : Level.Kind.EVENTUAL;
         };
     return new Reading(given, quorum, durable);
+  }
+
+  int majority() {
+    return replicaCount() / 2 + 1;
+  }
+
+  /// Returns the number of replicas among which one has every acknowledged write.
+  private int regularReaders() {
+    return table.quorums().regularReaders(replicaCount());
+  }
+
+  /// Returns the write quorum of a request: its own, or else the table's.
+  int writeQuorum(NodeCall call) {
+    int own = call.request().envelope().quorum();
+    return own == 0 ? table.quorums().write() : own;
+  }
+
+  private boolean hasRegularReads() {
+    return table.quorums().isRegular(table.quorums().read(), replicaCount());
+  }
+
+  /// Returns the replicas that a delete without a context reads; null if it needs no others. Under
+  /// last-writer-wins, its timestamp determines what it replaces.
+  QuorumRounds.@Nullable Goal deleteReaders(NodeCall call) {
+    Quorums quorums = table.quorums();
+    int wanted = hasRegularReads() ? regularReaders() : quorums.read();
+    return quorums.conflict() == ConflictPolicy.LAST_WRITER_WINS
+            || (wanted == 1 && descriptor.replicas().contains(self))
+        ? null
+        : new QuorumRounds.Goal(quorums.sloppy() ? 0 : writeQuorum(call), wanted);
+  }
+
+  /// Returns the replicas that a Paxos operation reads to see the unconditional writes.
+  QuorumRounds.Goal decisionReaders(boolean isRead) {
+    Quorums quorums = table.quorums();
+    int wanted = quorums.sloppy() || quorums.conditionalOnly() ? 1 : regularReaders();
+    return new QuorumRounds.Goal(isRead ? wanted : majority(), wanted);
+  }
+
+  /// Returns the replicas that store the result of a Paxos operation before it responds.
+  QuorumRounds.Goal decisionCopies(boolean isWrite) {
+    Quorums quorums = table.quorums();
+    if (quorums.sloppy() || quorums.conditionalOnly()) {
+      return new QuorumRounds.Goal(majority(), isWrite ? majority() : 0);
+    }
+    return new QuorumRounds.Goal(majority(), quorums.write());
+  }
+
+  Result.Refused tooFewReaders() {
+    return Result.Refused.forNow(
+        Result.Reason.QUORUM_NOT_REACHED,
+        Text.format(
+            "too few replicas responded: %d of %d are needed to see every acknowledged write",
+            regularReaders(), replicaCount()));
+  }
+
+  /// Returns the level for the receipt of a write that Paxos does not run in this attempt. An
+  /// earlier attempt counts as complete only if it could not have proceeded with fewer replicas.
+  Level.Kind writeLevel(NodeCall call) {
+    if (isDecided(call)) {
+      int needed = Math.max(decisionReaders(false).wanted(), decisionCopies(true).wanted());
+      return needed > majority() ? Level.Kind.EVENTUAL : Level.Kind.LINEARIZABLE;
+    }
+    if (!(call.request().operation() instanceof Operation.Delete(_, Condition.Always()))
+        || !hasRegularReads()
+        || table.quorums().conflict() == ConflictPolicy.LAST_WRITER_WINS) {
+      return Level.Kind.EVENTUAL;
+    }
+    boolean isComplete =
+        regularReaders() <= writeQuorum(call)
+            || (call instanceof DeleteViews.ViewedDelete viewed && viewed.isComplete());
+    return isComplete ? Level.Kind.REGULAR : Level.Kind.EVENTUAL;
   }
 
   /// Whether a call needs a decision.

@@ -109,9 +109,10 @@ record LeaderlessReceipts(
   /// Of what Paxos decided.
   ///
   /// @param answered the replicas that promised or accepted
-  /// @param stored the item on which the decision was based
-  @Nullable Receipt ofDecision(NodeCall call, Result result, List<NodeId> answered, Item stored) {
-    Level.Kind level = Level.Kind.LINEARIZABLE;
+  @Nullable Receipt ofDecision(
+      NodeCall call, Result result, List<NodeId> answered, PaxosOperation operation) {
+    Level.Kind level = operation.level;
+    Item stored = operation.view;
     List<NodeId> asked = descriptor.replicas();
     return switch (result) {
       case Result.Found(Item item) -> ofFound(call, level, asked, answered, item, stored);

@@ -358,7 +358,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   private void accept(NodeId from, long epoch, LeaderlessMessage message) {
     boolean isCurrent = epoch == epoch() && calls.isOpen() && !gate.isBeingFilled();
-    if (isCurrent && (!message.isLogged() || (host.hasDiskSpace() && !collector.isFull()))) {
+    boolean hasSpace = !message.isLogged() || (host.hasDiskSpace() && !collector.isFull());
+    if (isCurrent && hasSpace && !calls.rounds().receive(from, message)) {
       step(new LeaderlessEvent.Received(from, message));
     }
   }

@@ -6,6 +6,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
+import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
@@ -42,10 +43,15 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
   private static final long MILLI = 1_000_000;
   private static final long SETTLE_RETRY_MILLIS_MAX = 10_000;
 
+  private static final Result.Refused ISOLATED =
+      Result.Refused.forNow(
+          Result.Reason.QUORUM_NOT_REACHED, "this node cannot reach a majority of the replicas");
+
   private final ReplicaHost host;
   private final PaxosHost home;
   private final MergeRules rules;
   private final Proposer proposer;
+  private final DecisionWriteBack writeBack;
   private final Map<Long, PaxosOperation> attempts = new LinkedHashMap<>();
 
   /// For each key that has a [#complete] operation, the ballot that this replica's acceptor has yet
@@ -62,22 +68,72 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     this.host = host;
     this.home = home;
     this.rules = rules;
+    this.writeBack = new DecisionWriteBack(host.self(), home);
     this.proposer =
         new Proposer(host.self(), acceptors, origin, PaxosConfig.defaults(), host.seed());
   }
 
   /// A caller's conditional write or linearizable read.
+  ///
+  /// It must see all acknowledged unconditional writes. The promises of a majority usually show
+  /// them. A quorum read runs first if that takes more replicas, or can replace the prepare phase.
   void begin(NodeCall call, Bytes encodedKey) {
+    LeaderlessCapabilities terms = home.terms();
+    if (!home.rounds().reaches(terms.majority())) {
+      call.answer(ISOLATED, null);
+      return;
+    }
     PaxosOperation attempt = new PaxosOperation(encodedKey, call);
     long id = ++lastId;
+    attempts.put(id, attempt);
     attempt.patience = host.loop().schedule(call.deadlineNanos(), () -> expired(id));
-    begin(id, attempt);
+    boolean isRead = ConditionEvaluator.isRead(call);
+    QuorumRounds.Goal readers = terms.decisionReaders(isRead);
+    boolean mayLackWrites = readers.wanted() > 1;
+    if (readers.wanted() > terms.majority()
+        || (mayLackWrites && !isRead && proposer.mayContinue(encodedKey))) {
+      home.rounds().read(encodedKey, readers, call.deadlineNanos(), read -> afterRead(id, read));
+    } else {
+      boolean needsViews = mayLackWrites || (isRead && !terms.table().quorums().conditionalOnly());
+      step(new PaxosEvent.Begin(id, encodedKey, needsViews));
+    }
+  }
+
+  private void afterRead(long id, QuorumRounds.Round read) {
+    PaxosOperation attempt = attempts.get(id);
+    if (attempt == null) {
+      return;
+    }
+    if (read.reached() == QuorumRounds.Reached.NONE) {
+      attempts.remove(id);
+      attempt.answer(home, home.terms().tooFewReaders(), List.of());
+      return;
+    }
+    if (read.reached() == QuorumRounds.Reached.REQUIRED) {
+      attempt.level = Level.Kind.EVENTUAL;
+    }
+    attempt.read = read.merged();
+    step(new PaxosEvent.Begin(id, attempt.encodedKey, ConditionEvaluator.isRead(attempt.call)));
   }
 
   private void begin(long id, PaxosOperation attempt) {
     attempts.put(id, attempt);
-    boolean needsViews = home.takesPlainWrites() && ConditionEvaluator.isRead(attempt.call);
-    step(new PaxosEvent.Begin(id, attempt.encodedKey, needsViews));
+    step(new PaxosEvent.Begin(id, attempt.encodedKey));
+  }
+
+  /// Rejects the calls that have proposed nothing, so that their clients can try another node.
+  void rejectIfIsolated() {
+    if (attempts.isEmpty() || home.rounds().reaches(home.terms().majority())) {
+      return;
+    }
+    new LinkedHashMap<>(attempts)
+        .forEach(
+            (id, attempt) -> {
+              if (attempt.call != null && attempt.version == null && attempts.remove(id, attempt)) {
+                attempt.answer(home, ISOLATED, List.of());
+                step(new PaxosEvent.Cancel(id));
+              }
+            });
   }
 
   /// A dot that this replica gave before it was restarted, perhaps in vain: finds out.
@@ -129,6 +185,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
 
   /// Others promise and accept from now on.
   void reconfigure(Acceptors acceptors) {
+    writeBack.reconfigure();
     feedAfter(
         () -> {
           List<PaxosEffect> effects = new ArrayList<>();
@@ -138,6 +195,9 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
   }
 
   void received(NodeId from, PaxosMessage.Answer answer) {
+    if (answer instanceof PaxosMessage.Committed) {
+      writeBack.committed(from, answer.id());
+    }
     step(new PaxosEvent.Received(from, answer));
   }
 
@@ -189,20 +249,15 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
   /// Merges what the quorum showed; what is held here will do when this replica decided the last.
   private void poll(PaxosEffect.Choose choose) {
     if (choose.views().isEmpty()) {
-      home.item(choose.key(), item -> choose(choose, item, List.of(host.self())));
+      home.item(choose.key(), item -> choose(choose, Map.of(host.self(), item)));
       return;
     }
-    Item merged = Item.NOTHING;
-    List<NodeId> shown = new ArrayList<>(choose.views().size());
-    for (PaxosEffect.View view : choose.views()) {
-      merged = merged.merge(ItemWriter.decode(view.bytes()));
-      shown.add(view.from());
-    }
-    choose(choose, merged, shown);
+    Map<NodeId, Item> views = new LinkedHashMap<>();
+    choose.views().forEach(view -> views.put(view.from(), ItemWriter.decode(view.bytes())));
+    choose(choose, views);
   }
 
-  private void choose(PaxosEffect.Choose choose, Item known, List<NodeId> shown) {
-    Item merged = rules.settle(known);
+  private void choose(PaxosEffect.Choose choose, Map<NodeId, Item> views) {
     long id = choose.operation();
     endIfLate(id);
     PaxosOperation attempt = attempts.get(id);
@@ -211,22 +266,30 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
       return;
     }
     if (attempt.isCompletion && completing.remove(attempt.encodedKey, Ballot.NONE)) {
-      finish(id, attempt);
+      finish(id);
       return;
     }
-    attempt.view = known;
-    Item visible = merged.at(host.wallMillis());
+    writeBack.forget(attempt);
+    attempt.setView(views);
     if (proposer.isVoid(id)) {
       // It is asked again whatever it says; a dot would be given now, and not logged.
       nothing(id, attempt);
       return;
     }
+    evaluate(choose, attempt, List.copyOf(views.keySet()));
+  }
+
+  private void evaluate(PaxosEffect.Choose choose, PaxosOperation attempt, List<NodeId> shown) {
+    long id = choose.operation();
+    Item known = attempt.view;
+    Item merged = rules.settle(known);
+    Item visible = merged.at(host.wallMillis());
     Version given = attempt.version;
     NodeCall call = attempt.call;
     if (call != null && given == null && isIdReused(call, merged)) {
       attempt.answer(
           home, ConditionEvaluator.refused(call, LeaderlessEffect.Reason.ID_REUSED), shown);
-      finish(id, attempt);
+      finish(id);
       return;
     }
     Version took =
@@ -240,16 +303,32 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
       if (given != null && merged.seen().covers(given.dot())) {
         settle(attempt.encodedKey, given, known);
       }
-      attempt.answer(home, new Result.Written(new Outcome.Applied(took)), shown);
-      finish(id, attempt);
+      acknowledge(attempt, took, shown);
+      finish(id);
     } else if (call != null && ConditionEvaluator.isWanted(call, rules.shown(visible))) {
       propose(id, attempt, call, merged);
     } else if (choose.views().isEmpty() || !ConditionEvaluator.isRead(call)) {
       // A write is rejected only once nothing that an attempt at it proposed can be decided.
       nothing(id, attempt);
     } else {
-      attempt.answer(home, ConditionEvaluator.seen(call, rules.shown(visible)), shown);
-      finish(id, attempt);
+      if (home.terms().table().quorums().sloppy()
+          && (known.siblings().isEmpty() || !proposer.followsDecision(id))) {
+        attempt.level = Level.Kind.EVENTUAL;
+      }
+      writeBack.respondAfterRepair(
+          attempt, ConditionEvaluator.seen(call, rules.shown(visible)), shown);
+      finish(id);
+    }
+  }
+
+  /// Acknowledges a write that another proposer, or an earlier attempt, has decided.
+  private void acknowledge(PaxosOperation attempt, Version version, List<NodeId> answered) {
+    if (attempt.view.seen().covers(version.dot())) {
+      writeBack.respondAfterRepair(
+          attempt, new Result.Written(new Outcome.Applied(version)), answered);
+    } else {
+      // The client's retry looks the write up, and waits until enough replicas have it.
+      attempt.answer(home, ConditionEvaluator.late(true), answered);
     }
   }
 
@@ -311,7 +390,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     if (version == null) {
       attempt.answer(
           home, ConditionEvaluator.refused(call, LeaderlessEffect.Reason.CLOCK_AHEAD), List.of());
-      finish(id, attempt);
+      finish(id);
       return;
     }
     attempt.version = version;
@@ -321,19 +400,20 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     WriteName name = WriteName.of(call.request().envelope().operation());
     Write write =
         new Write(attempt.encodedKey, new Item.Sibling(version, value, name), merged.seen());
+    writeBack.proposed(attempt, proposer.round(id), write);
     step(new PaxosEvent.Propose(id, new LogRecord.ReplicatedWrite(write).encode()));
   }
 
-  private void finish(long id, PaxosOperation attempt) {
+  private void finish(long id) {
     attempts.remove(id);
-    attempt.call = null;
     step(new PaxosEvent.Finish(id));
   }
 
   private void decided(long id, List<NodeId> accepted) {
     PaxosOperation attempt = attempts.remove(id);
     if (attempt != null && attempt.version != null) {
-      attempt.answer(home, new Result.Written(new Outcome.Applied(attempt.version)), accepted);
+      writeBack.respondAfterCommit(
+          attempt, new Result.Written(new Outcome.Applied(attempt.version)), accepted);
     }
   }
 
@@ -348,13 +428,13 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
       home.settle(attempt.encodedKey, given.dot(), Item.NOTHING);
     }
     Version earlier = attempt.earlier;
-    attempt.answer(
-        home,
-        earlier == null
-            ? ConditionEvaluator.seen(
-                attempt.call, rules.shown(rules.settle(attempt.view).at(host.wallMillis())))
-            : new Result.Written(new Outcome.Applied(earlier)),
-        accepted);
+    if (earlier == null) {
+      Item visible = rules.shown(rules.settle(attempt.view).at(host.wallMillis()));
+      attempt.answer(home, ConditionEvaluator.seen(attempt.call, visible), accepted);
+    } else {
+      attempt.holders.clear();
+      acknowledge(attempt, earlier, accepted);
+    }
   }
 
   private void giveUp(PaxosOperation attempt) {

@@ -15,8 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The services of its replica that [PaxosCoordinator] needs.
 interface PaxosHost {
-  /// Whether there are writes that were acknowledged and not decided. This replica may lack them.
-  boolean takesPlainWrites();
+  LeaderlessCapabilities terms();
+
+  QuorumRounds rounds();
+
+  /// Returns whether every replica is known to have all writes of an item.
+  boolean isOnAllReplicas(Item item);
+
+  /// Merges an item into this replica and then runs `done`, unless its timestamp is too far ahead.
+  void store(Bytes encodedKey, Item item, Runnable done);
 
   /// Asks the acceptor of this replica; [PaxosCoordinator#received] hears its answer.
   void ask(PaxosMessage question);
@@ -53,6 +60,5 @@ interface PaxosHost {
   /// Answers a caller with what was decided.
   ///
   /// @param answered the replicas that took part in that
-  /// @param view the item on which the decision was based
-  void answer(NodeCall call, Result result, List<NodeId> answered, Item view);
+  void answer(NodeCall call, Result result, List<NodeId> answered, PaxosOperation operation);
 }

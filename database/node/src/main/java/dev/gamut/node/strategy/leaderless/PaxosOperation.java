@@ -1,13 +1,17 @@
 package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
+import dev.gamut.model.Level;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.wire.Result;
 import dev.gamut.world.Loop;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A conditional write or linearizable read on its way through Paxos.
@@ -30,6 +34,24 @@ final class PaxosOperation {
   /// What it saw, with what loses under last-writer-wins.
   Item view = Item.NOTHING;
 
+  /// What a quorum read found before the Paxos rounds started.
+  Item read = Item.NOTHING;
+
+  /// The level that its receipt reports.
+  Level.Kind level = Level.Kind.LINEARIZABLE;
+
+  /// The Paxos round of its latest proposal.
+  long round;
+
+  /// The item that results from its latest proposal.
+  Item proposed = Item.NOTHING;
+
+  /// The replicas that are known to have its proposal or, without one, its view.
+  final List<NodeId> holders = new ArrayList<>(3);
+
+  /// Waits for further holders; null until the result is known.
+  QuorumRounds.@Nullable Round writeBack;
+
   /// Hears that it is decided that the key stays as it is.
   Runnable done = () -> {};
 
@@ -39,6 +61,19 @@ final class PaxosOperation {
   PaxosOperation(Bytes encodedKey, @Nullable NodeCall call) {
     this.encodedKey = encodedKey;
     this.call = call;
+  }
+
+  /// Merges the items that replicas reported, and records which of them have the whole result.
+  void setView(Map<NodeId, Item> reported) {
+    view = reported.values().stream().reduce(read, Item::merge);
+    holders.clear();
+    reported.forEach(
+        (node, item) -> {
+          Frontier seen = item.seen();
+          if (view.siblings().stream().allMatch(sibling -> seen.covers(sibling.dot()))) {
+            holders.add(node);
+          }
+        });
   }
 
   /// Answers the caller, if there is one that was not answered.
@@ -53,6 +88,6 @@ final class PaxosOperation {
     if (patience != null) {
       patience.cancel();
     }
-    host.answer(asked, result, answered, view);
+    host.answer(asked, result, answered, this);
   }
 }

@@ -101,6 +101,7 @@ final class PaxosParticipant implements PaxosHost {
   /// Now and then: lets go of what nobody needs.
   void runMaintenance() {
     collector.runMaintenance();
+    conditional.rejectIfIsolated();
   }
 
   /// Whether no caller waits for a decision, and nothing that this replica proposed. What was
@@ -275,8 +276,26 @@ final class PaxosParticipant implements PaxosHost {
   }
 
   @Override
-  public boolean takesPlainWrites() {
-    return !replica.machine().table().quorums().conditionalOnly();
+  public LeaderlessCapabilities terms() {
+    return replica.calls().terms();
+  }
+
+  @Override
+  public QuorumRounds rounds() {
+    return replica.calls().rounds();
+  }
+
+  @Override
+  public boolean isOnAllReplicas(Item item) {
+    Frontier common = replica.core().antiEntropy().common();
+    return item.siblings().stream().allMatch(sibling -> common.covers(sibling.dot()));
+  }
+
+  @Override
+  public void store(Bytes encodedKey, Item item, Runnable done) {
+    if (aheadMillis(item.time()) <= 0 && host.hasDiskSpace()) {
+      merge(TransferredItem.of(encodedKey, item), done);
+    }
   }
 
   /// The first proposal of a dot is logged with or without room, like any write that was taken from
@@ -359,7 +378,7 @@ final class PaxosParticipant implements PaxosHost {
   @Override
   public void settle(Bytes encodedKey, Dot dot, Item known) {
     if (!replica.machine().seen().covers(dot)) {
-      merge(new TransferredItem(encodedKey, known, Frontier.of(dot)));
+      merge(new TransferredItem(encodedKey, known, Frontier.of(dot)), () -> {});
     }
   }
 
@@ -369,18 +388,26 @@ final class PaxosParticipant implements PaxosHost {
         || Defect.DECIDE_WITHOUT_LEDGER.isPlanted()) {
       return;
     }
-    merge(TransferredItem.of(encodedKey, known));
+    merge(TransferredItem.of(encodedKey, known), () -> {});
   }
 
-  private void merge(TransferredItem item) {
+  private void merge(TransferredItem item, Runnable done) {
     LogRecord.Merge record = new LogRecord.Merge(List.of(item));
     replica.core().clock().adopt(record.time());
-    replica.log().append(record, _ -> replica.seenMore().run());
+    replica
+        .log()
+        .append(
+            record,
+            _ -> {
+              replica.seenMore().run();
+              done.run();
+            });
   }
 
   @Override
-  public void answer(NodeCall call, Result result, List<NodeId> answered, Item view) {
-    call.answer(result, replica.calls().receipts().ofDecision(call, result, answered, view));
+  public void answer(
+      NodeCall call, Result result, List<NodeId> answered, PaxosOperation operation) {
+    call.answer(result, replica.calls().receipts().ofDecision(call, result, answered, operation));
   }
 
   void close() {

@@ -33,6 +33,8 @@ import dev.gamut.model.Value;
 import dev.gamut.node.Requests;
 import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.TransferredItem;
 import dev.gamut.protocol.paxos.AcceptorState;
@@ -223,6 +225,13 @@ final class DecidingTest {
     LoneHome home = new LoneHome(SELF, DESCRIPTOR, TABLE);
     Item future = superseding(home, 5_000);
     Reading call = preempt(home, future);
+    assertEquals(List.of(), call.answers(), "only one replica is known to have the write");
+    for (LoneReplicaHost.Sent sent : List.copyOf(home.host.sent)) {
+      ByteReader in = new ByteReader(sent.body());
+      if (in.u8() == LoneHome.PLAIN) {
+        respond(home, sent.to(), LeaderlessCodec.read(in));
+      }
+    }
     assertInstanceOf(Outcome.Applied.class, outcome(call));
     assertFalse(home.machine.seen().covers(OWN));
 
@@ -328,7 +337,12 @@ final class DecidingTest {
       home.host.sent.clear();
       for (LoneReplicaHost.Sent each : sent) {
         ByteReader in = new ByteReader(each.body());
-        if (each.to().equals(C) && in.u8() == LoneHome.PAXOS) {
+        if (!each.to().equals(C)) {
+          continue;
+        }
+        if (in.u8() == LoneHome.PLAIN) {
+          respond(home, C, LeaderlessCodec.read(in));
+        } else {
           switch (PaxosCodec.read(in)) {
             case PaxosMessage.Prepare(long id, _, Ballot ballot) ->
                 answers(
@@ -350,6 +364,20 @@ final class DecidingTest {
       }
     }
     return accepted;
+  }
+
+  private static void respond(LoneHome home, NodeId from, LeaderlessMessage request)
+      throws MalformedException {
+    LeaderlessMessage response =
+        switch (request) {
+          case LeaderlessMessage.ItemRequest(long id, _) ->
+              new LeaderlessMessage.ItemResponse(id, Item.NOTHING);
+          case LeaderlessMessage.Repair(long id, _) -> new LeaderlessMessage.WriteResponse(id);
+          default -> null;
+        };
+    if (response != null) {
+      home.receive(from, out -> LeaderlessCodec.write(out.u8(LoneHome.PLAIN), response));
+    }
   }
 
   private static Outcome outcome(Reading call) {

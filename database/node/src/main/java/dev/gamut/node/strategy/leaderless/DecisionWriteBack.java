@@ -1,0 +1,113 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.model.Item;
+import dev.gamut.model.Level;
+import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
+import dev.gamut.protocol.leaderless.message.TransferredItem;
+import dev.gamut.protocol.leaderless.message.Write;
+import dev.gamut.wire.Result;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Holds the response to a Paxos operation until its result is in the items of W replicas, where
+/// every quorum read finds it. The key's next operation does not wait.
+///
+/// Normally the responses to the commit message are enough. The item itself is sent if they are
+/// late, if a joining replica must count, or if the operation committed nothing.
+final class DecisionWriteBack {
+  private final NodeId self;
+  private final PaxosHost home;
+
+  /// The operations that have proposed a write and not responded yet, by Paxos round.
+  private final Map<Long, PaxosOperation> proposals = new LinkedHashMap<>();
+
+  DecisionWriteBack(NodeId self, PaxosHost home) {
+    this.self = self;
+    this.home = home;
+  }
+
+  /// Starts to count the replicas that commit an operation's proposal.
+  void proposed(PaxosOperation operation, long round, Write write) {
+    forget(operation);
+    operation.round = round;
+    operation.proposed = new Item(List.of(write.sibling()), write.context());
+    operation.holders.clear();
+    proposals.put(round, operation);
+  }
+
+  /// Stops counting for a proposal that is finished or was preempted.
+  void forget(PaxosOperation operation) {
+    proposals.remove(operation.round, operation);
+  }
+
+  void committed(NodeId from, long round) {
+    PaxosOperation operation = proposals.get(round);
+    if (operation != null) {
+      operation.holders.add(from);
+      if (operation.writeBack != null) {
+        operation.writeBack.count(List.of(from));
+      }
+    }
+  }
+
+  /// Discards the responses of the previous epoch.
+  void reconfigure() {
+    proposals.values().forEach(operation -> operation.holders.retainAll(List.of(self)));
+  }
+
+  /// Responds to an operation whose proposal was decided, and is applied on this replica.
+  void respondAfterCommit(PaxosOperation operation, Result result, List<NodeId> answered) {
+    await(operation, operation.proposed, result, answered);
+  }
+
+  /// Responds to an operation that found its result in its view.
+  void respondAfterRepair(PaxosOperation operation, Result result, List<NodeId> answered) {
+    await(operation, operation.view, result, answered);
+    QuorumRounds.Round round = operation.writeBack;
+    if (round != null && operation.call != null) {
+      round.send();
+      if (!operation.holders.contains(self)) {
+        home.store(operation.encodedKey, operation.view, () -> round.count(List.of(self)));
+      }
+    }
+  }
+
+  private void await(PaxosOperation operation, Item item, Result result, List<NodeId> answered) {
+    NodeCall call = operation.call;
+    if (call == null || home.isOnAllReplicas(item)) {
+      forget(operation);
+      operation.answer(home, result, answered);
+      return;
+    }
+    boolean isWrite = !ConditionEvaluator.isRead(call);
+    QuorumRounds.Round round =
+        home.rounds()
+            .open(
+                home.terms().decisionCopies(isWrite),
+                call.deadlineNanos(),
+                id ->
+                    new LeaderlessMessage.Repair(
+                        id, TransferredItem.of(operation.encodedKey, item)),
+                ended -> {
+                  forget(operation);
+                  if (isWrite && ended.reached() != QuorumRounds.Reached.WANTED) {
+                    operation.level = Level.Kind.EVENTUAL;
+                  }
+                  boolean isStored = ended.reached() != QuorumRounds.Reached.NONE;
+                  operation.answer(home, isStored ? result : notStored(isWrite), answered);
+                });
+    operation.writeBack = round;
+    round.count(operation.holders);
+  }
+
+  private static Result notStored(boolean isWrite) {
+    return isWrite
+        ? ConditionEvaluator.late(true)
+        : Result.Refused.forNow(
+            Result.Reason.QUORUM_NOT_REACHED,
+            "the value that was read could not be stored on a write quorum in time");
+  }
+}
