@@ -340,11 +340,13 @@ final class LedgerRoutes {
     return sources(search)
         .thenCompose(tables -> find(search, tables.getFirst(), wanted, COUNT_FIRST))
         .thenCompose(
-            found -> {
-              Call get = new Call.Get(table, wanted.key(), ReadTerms.within(search.leftNanos()));
-              return ask(search, get, Reply.Read.class)
-                  .thenCompose(read -> restore(search, wanted, found, read.item()));
-            });
+            found ->
+                ask(search, new Call.RecallTable(table, search.leftNanos()), Reply.TableIs.class)
+                    .thenApply(is -> LostWrite.readTerms(is.table().spec(), search.leftNanos()))
+                    .thenCompose(
+                        terms ->
+                            ask(search, new Call.Get(table, wanted.key(), terms), Reply.Read.class))
+                    .thenCompose(read -> restore(search, wanted, found, read.item())));
   }
 
   /// Looks through the latest first, since all of them may be more than a node has room for.

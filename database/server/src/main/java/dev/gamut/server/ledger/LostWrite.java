@@ -3,6 +3,7 @@ package dev.gamut.server.ledger;
 import dev.gamut.backup.item.KeptValue;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Catalog;
@@ -10,11 +11,14 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.LossReports;
+import dev.gamut.model.LostValue;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.wire.Intent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +37,21 @@ public record LostWrite(Ledger ledger, Reply.Conflict loss, boolean areDeletesKn
             || (TableCopy.replaced(table.spec()) != null
                 && table.partitions().stream().noneMatch(each -> each.origin() == origin));
     return new LostWrite(ledger, loss, ledger == Ledger.CONFLICTS || !isOfReplacedTable);
+  }
+
+  /// Returns the terms of the read before a restore: the strategy's default level, even if the
+  /// table has a weaker default or is degraded.
+  public static ReadTerms readTerms(TableSpec table, long timeoutNanos) {
+    return table.strategy().ordersWrites() || table.quorums().conditionalOnly()
+        ? ReadTerms.allAcknowledged(timeoutNanos)
+        : new ReadTerms(Level.OF_TABLE, false, table.quorums().read(), timeoutNanos)
+            .withIntent(Intent.INTERNAL);
+  }
+
+  /// Returns whether an absent key was deleted after the loss, not by the write that won.
+  private boolean wasDeletedSince() {
+    return loss.wasDeletedSince()
+        || (ledger == Ledger.CONFLICTS && LostValue.isOutlivedByWinner(loss.lost()));
   }
 
   /// Returns this write for a caller who knows that its key was not deleted after a conversion.
@@ -147,7 +166,7 @@ public record LostWrite(Ledger ledger, Reply.Conflict loss, boolean areDeletesKn
     if (kept.isGoneAt(nowMillis)) {
       return new Restoration.Expired(kept.deadlineMillis());
     }
-    if (!isOverwriting && current == null && loss.wasDeletedSince()) {
+    if (!isOverwriting && current == null && wasDeletedSince()) {
       return new Restoration.DeletedSince();
     }
     if (!isOverwriting && current == null && !areDeletesKnown) {
@@ -166,7 +185,7 @@ public record LostWrite(Ledger ledger, Reply.Conflict loss, boolean areDeletesKn
     if (isSame(loss.lost(), current, nowMillis)) {
       return State.SAME;
     }
-    if (current == null && loss.wasDeletedSince()) {
+    if (current == null && wasDeletedSince()) {
       return State.DELETED_SINCE;
     }
     if (current == null && !areDeletesKnown) {

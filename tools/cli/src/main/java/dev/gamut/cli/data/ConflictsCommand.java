@@ -3,7 +3,6 @@ package dev.gamut.cli.data;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.item.ItemFields;
-import dev.gamut.backup.item.KeptValue;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
@@ -12,10 +11,7 @@ import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.LedgerOptions.LedgerNotes;
 import dev.gamut.cli.data.LossesCommand.LossRestore;
-import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.core.WriteTerms;
-import dev.gamut.model.Condition;
 import dev.gamut.server.ledger.LostWrite.Ledger;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,8 +35,8 @@ import picocli.CommandLine.Option;
           + " writer had already seen is not a conflict.",
       "",
       "--restore KEY writes the key's most recently lost value again. If the key has been written"
-          + " since, this requires --overwrite. With a KEY argument, --restore VERSION restores"
-          + " the lost value with that version."
+          + " or deleted since, this requires --overwrite. With a KEY argument, --restore VERSION"
+          + " restores the lost value with that version, under the same rule."
     },
     footer = {
       "",
@@ -70,7 +66,7 @@ public final class ConflictsCommand extends DataCommand {
 
   @Option(
       names = "--overwrite",
-      description = "With --restore KEY, restore even if the key has been written since.")
+      description = "With --restore, restore even if the key has been written since.")
   private boolean isOverwriting;
 
   @Override
@@ -78,7 +74,7 @@ public final class ConflictsCommand extends DataCommand {
     check();
     if (restore != null) {
       return wanted.key == null
-          ? new LossRestore(client, output, wanted, connection.timeoutNanos(), false)
+          ? restorer(client)
               .one(requireNonNull(wanted.keyOf(restore)), Ledger.CONFLICTS, isOverwriting)
           : restore(client, version(restore));
     }
@@ -91,12 +87,16 @@ public final class ConflictsCommand extends DataCommand {
     return told.silent().isEmpty() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
   }
 
+  private LossRestore restorer(TcpClient client) {
+    return new LossRestore(client, output, wanted, connection.timeoutNanos(), false);
+  }
+
   private void check() {
     wanted.check();
     if (wanted.key == null && restore == null && wanted.sort != null) {
       throw CommandException.usage("--sort requires a key", "Specify the partition key as KEY.");
     }
-    if (isOverwriting && (restore == null || wanted.key != null)) {
+    if (isOverwriting && restore == null) {
       throw CommandException.usage("--overwrite requires --restore KEY", "Add --restore KEY.");
     }
   }
@@ -120,23 +120,7 @@ public final class ConflictsCommand extends DataCommand {
     Reply.Conflicts told = ask(client, LedgerOptions.ALL);
     for (Reply.Conflict conflict : told.conflicts()) {
       if (conflict.lost().version().equals(version)) {
-        KeptValue lost = KeptValue.of(conflict.lost());
-        long now = System.currentTimeMillis();
-        if (lost.isGoneAt(now)) {
-          throw CommandException.refused(
-              Text.format(
-                  "cannot restore version %s of %s: it expired at %s",
-                  version.token(), wanted.key, LedgerNotes.time(lost.deadlineMillis())),
-              "Use `gamut put` to write it again with a new TTL.");
-        }
-        Call.Put put =
-            new Call.Put(
-                wanted.table,
-                conflict.key(),
-                lost.writtenAt(now),
-                new Condition.Always(),
-                WriteTerms.within(connection.timeoutNanos()));
-        return Replies.written(output, client.ask(put), "restored");
+        return restorer(client).restore(conflict, Ledger.CONFLICTS, isOverwriting, true);
       }
     }
     String silent = names(told.silent());

@@ -282,12 +282,21 @@ public final class LossesCommand extends DataCommand {
       }
       // A node that is away may know of a later one.
       LedgerNotes.say(output, told, LedgerOptions.ALL);
+      return restore(loss, ledger, isOverwriting, told.silent().isEmpty());
+    }
+
+    /// Restores one lost write.
+    ///
+    /// @param isCertain false if an unreachable node may have the write that the user meant
+    ExitCode restore(Reply.Conflict loss, Ledger ledger, boolean isOverwriting, boolean isCertain)
+        throws InterruptedException {
+      String name = Replies.shown(loss.key());
       return switch (restoration(ledger, loss, isOverwriting)) {
         case Restoration.Write write -> Replies.written(output, ask(write), "restored");
         case Restoration.Needless _ -> {
           output.say(
               name + " already matches the lost write: nothing to do", Map.of("outcome", "same"));
-          yield told.silent().isEmpty() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
+          yield isCertain ? ExitCode.DONE : ExitCode.UNAVAILABLE;
         }
         case Restoration.WrittenSince(Version current) ->
             throw CommandException.refused(
@@ -370,7 +379,8 @@ public final class LossesCommand extends DataCommand {
 
     private Restoration restoration(Ledger ledger, Reply.Conflict loss, boolean isOverwriting)
         throws InterruptedException {
-      Call get = new Call.Get(of.table, loss.key(), ReadTerms.within(timeoutNanos));
+      Call get =
+          new Call.Get(of.table, loss.key(), LostWrite.readTerms(table().spec(), timeoutNanos));
       Item found = client.ask(get, Reply.Read.class).item();
       LostWrite lost = LostWrite.of(ledger, loss, table());
       return (isAssumingNotDeleted ? lost.assumingNotDeleted() : lost)
