@@ -2,12 +2,15 @@ package dev.gamut.backup.restore;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.ClusterClient;
+import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.Table;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.RestoreStep;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -41,6 +44,30 @@ public record RestoreCalls(ClusterClient client) {
     Reply reply = ask(new Call.Change(change, timeoutNanos()));
     if (!(reply instanceof Reply.Changed)) {
       throw BackupException.of(reply);
+    }
+  }
+
+  /// Returns the nodes of a staged table that are down, or do not learn of it within a timeout
+  /// because they are cut off from the catalog.
+  List<NodeId> unavailableReplicas(Table table) throws InterruptedException {
+    long version = catalog().version();
+    long startNanos = System.nanoTime();
+    while (true) {
+      List<NodeId> unavailable = new ArrayList<>();
+      boolean isLagging = false;
+      for (Reply.MemberStatus member : client.members()) {
+        NodeId node = member.member().id();
+        NodeStatus status = member.status();
+        if ((status == null || status.catalogVersion() < version)
+            && table.partitions().stream().anyMatch(each -> each.replicas().contains(node))) {
+          unavailable.add(node);
+          isLagging |= status != null;
+        }
+      }
+      if (!isLagging || System.nanoTime() - startNanos >= timeoutNanos()) {
+        return unavailable;
+      }
+      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
     }
   }
 

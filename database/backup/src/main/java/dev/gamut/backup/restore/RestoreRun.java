@@ -307,13 +307,7 @@ public final class RestoreRun {
     if (table.spec().strategy().ordersWrites()) {
       return table;
     }
-    List<NodeId> stopped =
-        calls.client().members().stream()
-            .filter(each -> each.status() == null)
-            .map(each -> each.member().id())
-            .filter(
-                node -> table.partitions().stream().anyMatch(of -> of.replicas().contains(node)))
-            .toList();
+    List<NodeId> stopped = calls.unavailableReplicas(table);
     if (stopped.isEmpty()) {
       return table;
     }

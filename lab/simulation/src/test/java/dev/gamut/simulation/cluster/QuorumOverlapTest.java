@@ -10,8 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
@@ -26,6 +28,8 @@ import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Operations through a distant or isolated replica see the writes that were acknowledged
 /// elsewhere.
@@ -136,6 +140,25 @@ final class QuorumOverlapTest {
     assertInstanceOf(Reply.Failed.class, call(NEAR, get(Level.linearizable())));
     write(NEAR, put(new Condition.Present()), Level.Kind.EVENTUAL);
     write(DISTANT, DELETE, Level.Kind.EVENTUAL);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3})
+  void aClientThatReachesBothSidesUsesTheMajority(int secondsSinceCut) {
+    create(2, 2);
+    SimulatedMachine first =
+        cluster.machine(cluster.table("t").partitions().getFirst().replicas().getFirst());
+    assertNull(cluster.read("t", "k"));
+    world
+        .network()
+        .partition(List.of(first), nodes.stream().filter(node -> node != first).toList());
+    world.runFor(secondsSinceCut * SECOND);
+    Reply reply = cluster.call(put(new Condition.Absent()));
+    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    ReadTerms regular = new ReadTerms(Level.regular(), false, TIMEOUT_NANOS);
+    Reply page =
+        cluster.call(new Call.Scan("t", new ScanRange.All(), PageRequest.first(9), regular));
+    assertEquals(1, assertInstanceOf(Reply.Page.class, page, page::toString).rows().size());
   }
 
   @Test

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// All that answer are asked for the same stretch. What they agree on is on the page as it is. Of a
 /// key that some lack, or hold otherwise, none of them can tell whether it is newer or deleted: it
-/// is read by itself, by as many replicas, which repairs it too.
+/// is read by itself, by a quorum, which repairs it too.
 final class QuorumPage {
   /// Keys read at a time on which the replicas do not agree.
   private static final int WIDTH = 64;
@@ -260,8 +260,7 @@ final class QuorumPage {
     while (!isDone && waiting < WIDTH && !doubtful.isEmpty()) {
       Bytes key = doubtful.remove();
       boolean isDecided = plan.table().table().spec().quorums().conditionalOnly();
-      ReadTerms terms =
-          isDecided ? terms(Level.linearizable(), 0) : terms(levelOfKeys(), pages.size());
+      ReadTerms terms = isDecided ? terms(Level.linearizable(), 0) : terms(levelOfKeys(), readers);
       PendingOperation read =
           dispatcher.prepare(
               plan.table()

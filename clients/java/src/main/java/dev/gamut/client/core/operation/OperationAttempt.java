@@ -37,6 +37,12 @@ final class OperationAttempt extends ChannelRequest {
   /// Whether the node is asked to pass it on to one that can carry it out.
   final boolean passOn;
 
+  /// Whether it was sent as a retry only because of this client's earlier attempts.
+  boolean followsOwnAttempt;
+
+  /// Whether the node rejected it for lack of a quorum.
+  boolean lackedQuorum;
+
   /// Whether the request omits a mark that its session has; see [#need].
   private boolean omitsMark;
 
@@ -69,6 +75,7 @@ final class OperationAttempt extends ChannelRequest {
     step(
         unused -> {
           out.add(new Request(envelope(requestId, nowNanos), pending.operation)::write);
+          followsOwnAttempt = pending.isCallersFirst() && !pending.outcome.isCertain();
           pending.sent(nowNanos);
           SessionView session = pending.terms.session();
           if (session != null) {

@@ -215,7 +215,9 @@ public final class OperationDispatcher {
     RequestChannel replica = only == null ? null : view.nodeOrNull(only);
     boolean isUsable = replica != null && replica.isUsable(nowNanos);
     RequestChannel peer =
-        only == null ? route.choose(pending, nowNanos) : isUsable ? replica : null;
+        only == null
+            ? CoordinatorFailover.choose(view, route, pending, nowNanos)
+            : isUsable ? replica : null;
     if (peer == null) {
       pending.retryCharged = false;
       long usableAt = replica == null ? route.usableAtNanos() : replica.usableAtNanos();

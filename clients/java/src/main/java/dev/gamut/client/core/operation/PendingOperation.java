@@ -230,11 +230,15 @@ public final class PendingOperation extends CatalogWaiter {
     outcome.sent();
   }
 
+  /// Returns false if the caller has stated that it sent the write before.
+  boolean isCallersFirst() {
+    return age == null || age.isFirst();
+  }
+
   /// How long ago the first attempt was sent that may have taken effect; 0 if none may have. One
   /// that the caller names may have been sent by others too, since it was submitted here.
   long ageNanos(long nowNanos) {
-    boolean isFirst = age == null || age.isFirst();
-    if (isFirst && outcome.isCertain()) {
+    if (isCallersFirst() && outcome.isCertain()) {
       return 0;
     }
     return age == null || name == null

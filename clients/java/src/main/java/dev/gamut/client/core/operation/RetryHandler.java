@@ -40,7 +40,7 @@ final class RetryHandler {
     if (pending.isDone()) {
       return;
     }
-    Result result = answer.result();
+    Result result = CoordinatorFailover.record(attempt, answer.result());
     ClientId client = pending.client;
     if (client != null && EXPIRED.equals(result)) {
       dispatcher.clientIds().expired(client);

@@ -57,6 +57,9 @@ final class LeaderlessCalls {
           "the write was delayed in transit, and the replicas could not confirm that no later"
               + " attempt was applied: send it again");
 
+  private static final String TOO_FEW_READERS =
+      "%d of %d replicas responded in time, too few for the read";
+
   private final ReplicaHost host;
   private PartitionDescriptor descriptor;
   private final LeaderlessStateMachine machine;
@@ -265,6 +268,10 @@ final class LeaderlessCalls {
 
   private @Nullable LeaderlessEvent admitGet(NodeCall call, Operation.Get get) {
     LeaderlessCapabilities.Reading reading = terms.reading(call);
+    if (reading.quorum() > 1 && !table.quorums().sloppy() && !rounds.reaches(reading.quorum())) {
+      quorumMissing(call, TOO_FEW_READERS, rounds.reachable());
+      return null;
+    }
     return new LeaderlessEvent.Get(
         note(call, reading.given(), reading.durable()),
         get.encodedKey(),
@@ -387,8 +394,7 @@ final class LeaderlessCalls {
             receipts.ofRead(call, done.level(), asking, answered, item));
       }
       case LeaderlessEffect.ReadFailed(_, _, List<NodeId> answered) ->
-          quorumMissing(
-              call, "%d of %d replicas responded in time, too few for the read", answered);
+          quorumMissing(call, TOO_FEW_READERS, answered);
       case LeaderlessEffect.NotWrittenBack(_, List<NodeId> holding, long aheadMillis) ->
           quorumMissing(call, notWrittenBack(aheadMillis), holding);
     }

@@ -69,12 +69,16 @@ final class QuorumRounds {
     return replicas.isQuorum(nodes, quorum, false);
   }
 
-  /// Returns whether this node currently reaches a quorum of the given size.
-  boolean reaches(int quorum) {
+  /// Returns this node and the replicas of its site that it currently reaches.
+  List<NodeId> reachable() {
     List<NodeId> reachable = new ArrayList<>(replicas.nearOthers());
     reachable.removeIf(host::isUnreachable);
     reachable.add(host.self());
-    return isQuorum(reachable, quorum);
+    return reachable;
+  }
+
+  boolean reaches(int quorum) {
+    return isQuorum(reachable(), quorum);
   }
 
   /// Reads an item from the replicas; see [Round#merged].

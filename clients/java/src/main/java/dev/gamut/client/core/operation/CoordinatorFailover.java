@@ -1,0 +1,80 @@
+package dev.gamut.client.core.operation;
+
+import dev.gamut.channel.RequestChannel;
+import dev.gamut.model.Level;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.RequestShape;
+import dev.gamut.wire.Result;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Moves an operation on a leaderless table away from a coordinator that the client reaches, but
+/// that is cut off from its quorum.
+final class CoordinatorFailover {
+  private static final Result NOT_FOUND_YET =
+      new Result.Written(new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED));
+
+  private CoordinatorFailover() {}
+
+  /// Returns the node for the next attempt. A route prefers the client's site as long as its nodes
+  /// respond, so the replicas take turns once the chosen node has failed to reach a quorum.
+  static @Nullable RequestChannel choose(
+      CatalogView view, Route route, PendingOperation pending, long nowNanos) {
+    RequestChannel chosen = route.choose(pending, nowNanos);
+    OperationAttempt latest = pending.latest;
+    PartitionDescriptor partition = route.descriptor();
+    if (chosen == null
+        || latest == null
+        || partition == null
+        || !partition.isLeaderless()
+        || pending.leader != null
+        || route.isInSite(chosen)
+        || !lackedQuorum(chosen, latest)) {
+      return chosen;
+    }
+    List<RequestChannel> replicas =
+        partition.replicas().stream().map(view::nodeOrNull).filter(Objects::nonNull).toList();
+    int start = replicas.indexOf(latest.peer);
+    for (int i = 1; i <= replicas.size(); i++) {
+      RequestChannel next = replicas.get((start + i) % replicas.size());
+      if (next.isFit(nowNanos)) {
+        return next;
+      }
+    }
+    return chosen;
+  }
+
+  private static boolean lackedQuorum(RequestChannel node, OperationAttempt latest) {
+    for (OperationAttempt each = latest; each != null; each = each.earlier) {
+      if (each.peer == node) {
+        return each.lackedQuorum || !each.isEnded();
+      }
+    }
+    return false;
+  }
+
+  /// Records the result of an attempt, and returns what it means for the operation.
+  ///
+  /// A node only looks up the retry of a conditional write, and never executes it. An unknown
+  /// outcome then adds no doubt: if the other attempts are rejected, the write can start again.
+  static Result record(OperationAttempt attempt, Result result) {
+    boolean isLookup =
+        attempt.followsOwnAttempt
+            && attempt.route != null
+            && attempt.route.isLeaderless()
+            && attempt.pending.operation instanceof Operation.Write write
+            && !RequestShape.of(write, Level.OF_TABLE, 0).guard().isPlain();
+    Result meant =
+        isLookup && NOT_FOUND_YET.equals(result)
+            ? Result.Refused.forNow(
+                Result.Reason.QUORUM_NOT_REACHED, "an earlier attempt has not reached a quorum")
+            : result;
+    attempt.lackedQuorum =
+        meant instanceof Result.Refused refused
+            && refused.reason() == Result.Reason.QUORUM_NOT_REACHED;
+    return meant;
+  }
+}
