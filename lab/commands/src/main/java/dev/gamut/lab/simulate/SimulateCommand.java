@@ -59,6 +59,7 @@ import picocli.CommandLine.Option;
     },
     synopsisSubcommandLabel = "[COMMAND]",
     subcommands = {
+      ContractCommand.class,
       PbsCommand.class,
       NetworkPartitionCommand.class,
       OverloadCommand.class,

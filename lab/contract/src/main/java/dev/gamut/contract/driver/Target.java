@@ -37,4 +37,10 @@ public interface Target {
   default List<Fault> endFaults() {
     return List.of();
   }
+
+  /// Blocks until the next call may start. The wait is not part of the call.
+  default void beforeCall() {}
+
+  /// Announces a phase of the run.
+  default void progress(String phase) {}
 }

@@ -1,0 +1,247 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.history.Environment;
+import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.TableHistory;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Splits the calls of a table into accesses by key, and traces each returned value to its write.
+final class Accesses {
+  /// The accesses of each key, in the order in which they started.
+  final SortedMap<String, List<Access>> byKey = new TreeMap<>();
+
+  private final Map<Long, List<Access>> byCall = new HashMap<>();
+  private final Map<Long, Set<Long>> causalPasts = new HashMap<>();
+  private final Timeline timeline;
+  private final Findings findings;
+
+  Accesses(Timeline timeline, Findings findings) {
+    this.timeline = timeline;
+    this.findings = findings;
+    Map<String, List<Exchange>> writes = new LinkedHashMap<>();
+    for (Exchange call : timeline.table.calls()) {
+      call.keys().forEach(this::of);
+      if (call.request() instanceof Request.Write write) {
+        Request.Attempt attempt = write.attempt();
+        String id =
+            attempt == null ? "" + call.start() : attempt.client() + "." + attempt.sequence();
+        writes.computeIfAbsent(id, _ -> new ArrayList<>()).add(call);
+      } else if (call.request() instanceof Request.Read) {
+        call.result().items().forEach(item -> of(item.key()));
+      }
+    }
+    writes.values().forEach(this::addWrite);
+    timeline.table.calls().forEach(this::addOther);
+    for (List<Access> accesses : byKey.values()) {
+      accesses.sort(Comparator.comparingLong(access -> access.start));
+      accesses.forEach(this::link);
+    }
+  }
+
+  List<Access> of(String key) {
+    return byKey.computeIfAbsent(key, _ -> new ArrayList<>());
+  }
+
+  List<Access> of(Exchange call) {
+    return byCall.getOrDefault(call.start(), List.of());
+  }
+
+  /// Returns the writes of an access's key, and the reads that can explain its result.
+  List<Exchange> related(Access access) {
+    return of(access.item.key()).stream()
+        .filter(
+            other ->
+                other.kind != Access.Kind.READ
+                    || !other.call.keys().isEmpty()
+                    || (other.call.session() != 0 && other.call.session() == access.call.session()))
+        .flatMap(other -> other.attempts.stream())
+        .toList();
+  }
+
+  /// Returns the start times of the calls that causally precede a call.
+  Set<Long> causalPast(Exchange call) {
+    return causalPasts.computeIfAbsent(
+        call.start(),
+        _ -> {
+          Set<Long> past = new HashSet<>();
+          addPast(call, past);
+          return past;
+        });
+  }
+
+  private void addPast(Exchange call, Set<Long> past) {
+    for (Exchange earlier : timeline.table.calls()) {
+      if (call.session() != 0
+          && earlier.session() == call.session()
+          && earlier.end() < call.start()
+          && past.add(earlier.start())) {
+        of(earlier).stream()
+            .flatMap(read -> read.returned.stream())
+            .distinct()
+            .forEach(write -> addPast(write.attempts.getFirst(), past));
+      }
+    }
+  }
+
+  private void add(Access access) {
+    of(access.item.key()).add(access);
+    byCall.computeIfAbsent(access.call.start(), _ -> new ArrayList<>()).add(access);
+  }
+
+  private void addWrite(List<Exchange> attempts) {
+    Request.Write write = (Request.Write) attempts.getFirst().request();
+    List<Access> parts = new ArrayList<>();
+    for (Request.Mutation mutation : write.mutations()) {
+      Access access = new Access(mutation, attempts);
+      access.isBelowQuorum = timeline.isBelowQuorum(access.call);
+      if (access.kind == Access.Kind.PUT) {
+        setExpiry(access, mutation.ttlMillis());
+      }
+      if (write.form() == Request.Form.TRANSACTION) {
+        access.transaction = parts;
+      }
+      parts.add(access);
+      add(access);
+    }
+  }
+
+  private void setExpiry(Access put, long ownMillis) {
+    long latest = timeline.initial.isOrdered() ? put.end : put.lastAttempt;
+    List<Long> ttls =
+        timeline.settings(put.start, latest).stream()
+            .map(each -> ownMillis > 0 ? ownMillis : each.ttlMillis())
+            .map(millis -> millis == 0 ? Environment.NEVER : millis * 1_000_000)
+            .toList();
+    put.earliestExpiry = put.start + Collections.min(ttls) - timeline.environment.skewNanos();
+    put.latestExpiry = latest + Collections.max(ttls) + timeline.environment.skewNanos();
+  }
+
+  private void addOther(Exchange call) {
+    if (call.mayHaveRun(Request.Verb.DROP)) {
+      byKey.keySet().forEach(key -> add(new Access(Access.Kind.DROP, call, call.item(key))));
+    } else if (call.reads(Request.Path.LOST_VALUES)) {
+      call.result().items().forEach(this::markLost);
+    } else if (call.request() instanceof Request.Read read) {
+      for (String key : read.keys().isEmpty() ? byKey.keySet() : read.keys()) {
+        Result.Item item =
+            read.path() == Request.Path.FEED ? lastChange(call, key) : call.item(key);
+        boolean isCovered = read.path() != Request.Path.QUERY || isCoveredByQuery(call, key);
+        if (item != null && item.status() == Status.OK && isCovered) {
+          add(new Access(Access.Kind.READ, call, item));
+        }
+      }
+    }
+  }
+
+  /// A query finds only documents, and can miss a key that changes meanwhile.
+  private boolean isCoveredByQuery(Exchange query, String key) {
+    return !query.item(key).values().isEmpty()
+        || (!key.startsWith(TableHistory.COUNTER_PREFIX)
+            && of(key).stream()
+                .noneMatch(
+                    write ->
+                        write.mayHaveWritten()
+                            && write.start < query.end()
+                            && query.start() < write.end));
+  }
+
+  /// Returns the state that a feed has delivered, or null if it may start after the key's writes.
+  private Result.@Nullable Item lastChange(Exchange poll, String key) {
+    Exchange current = poll;
+    while (current.result().isOk()
+        && current.result().items().stream().noneMatch(item -> item.key().equals(key))) {
+      Exchange previous = current.basis();
+      if (previous == null) {
+        return timeline.ranBefore(current.end(), Request.Verb.MIGRATE) ? null : current.item(key);
+      }
+      current = previous;
+    }
+    return current.item(key);
+  }
+
+  private void markLost(Result.Item lost) {
+    for (Access write : of(lost.key())) {
+      for (Result.Value value : lost.values()) {
+        boolean isSame =
+            write.item.values().stream().anyMatch(own -> own.version().equals(value.version()));
+        write.isListedAsLost |= timeline.initial.isAsync() && write.mutation != null && isSame;
+      }
+    }
+  }
+
+  private void link(Access access) {
+    Exchange basis = access.call.basis();
+    if (basis != null && access.mutation != null) {
+      access.basis =
+          of(basis).stream()
+              .filter(read -> read.item.key().equals(access.item.key()))
+              .findFirst()
+              .orElse(null);
+    }
+    if (!access.showsValues()) {
+      return;
+    }
+    for (Result.Value value : access.item.values()) {
+      String text = value.text().replace(" ", "").replace("\n", "");
+      if (access.item.key().startsWith(TableHistory.COUNTER_PREFIX) && text.matches("\\d{1,18}")) {
+        traceSum(access, Long.parseLong(text));
+      } else {
+        trace(access, text);
+      }
+    }
+  }
+
+  /// Increments are distinct powers of four, so each base-4 digit counts one of them.
+  private void traceSum(Access read, long sum) {
+    for (long amount = 1; amount <= sum; amount *= 4) {
+      for (long count = sum / amount % 4; count > 0; count--) {
+        trace(read, Long.toString(amount));
+      }
+    }
+  }
+
+  private void trace(Access read, String text) {
+    String key = read.item.key();
+    Access write =
+        of(key).stream()
+            .filter(each -> each.hasValue() && each.value().equals(text))
+            .findFirst()
+            .orElse(null);
+    findings.exercised(Guarantee.NO_INVENTED_DATA);
+    if (write == null || !write.mayHaveWritten() || write.start > read.end) {
+      Guarantee guarantee =
+          write != null && write.isListedAsLost
+              ? Guarantee.ASYNCHRONOUS_LOSS
+              : Guarantee.NO_INVENTED_DATA;
+      findings.violated(
+          List.of(guarantee),
+          text + " was returned, but not written",
+          key,
+          read.call,
+          related(read));
+    } else if (read.returned.add(write)) {
+      write.transaction.forEach(part -> part.firstSeen = Math.min(part.firstSeen, read.end));
+    } else {
+      findings.violated(
+          List.of(Guarantee.EXACTLY_ONCE),
+          text + " was applied twice",
+          key,
+          read.call,
+          related(read));
+    }
+  }
+}

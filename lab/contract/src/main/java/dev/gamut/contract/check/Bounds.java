@@ -1,0 +1,125 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.contract.driver.Request;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// The results that the guarantees permit for one access.
+final class Bounds {
+  /// The values that the access can return.
+  final Set<Access> allowed = new LinkedHashSet<>();
+
+  /// The values that the access must not return, and why.
+  final Map<Access, List<Guarantee>> stale = new LinkedHashMap<>();
+
+  /// The values that must be returned or, if the policy picks a winner, rule out an empty result.
+  final Map<Access, Guarantee> required = new LinkedHashMap<>();
+
+  private final Views views;
+  private final Views.View view;
+  private final Access access;
+  private final List<Access> may;
+
+  Bounds(Views views, Access access) {
+    this.views = views;
+    this.access = access;
+    view = views.of(access);
+    may =
+        views.writes.stream()
+            .filter(
+                write ->
+                    write.start < access.end
+                        && (write != access || write.kind == Access.Kind.INCREMENT))
+            .toList();
+    Set<Access> removable = removable();
+    for (Access value : may) {
+      if (!value.hasValue()) {
+        continue;
+      }
+      List<Guarantee> reasons = whyStale(value, removable);
+      if (reasons.isEmpty()) {
+        allowed.add(value);
+      } else {
+        stale.put(value, reasons);
+      }
+      Guarantee reason = value == access ? Guarantee.COUNTERS : view.must().get(value);
+      if (reason != null && !removable.contains(value) && !view.gone().containsKey(value)) {
+        required.put(value, reason);
+      }
+    }
+  }
+
+  /// Returns whether only one result is permitted.
+  boolean isExact() {
+    return allowed.isEmpty()
+        || (views.policy.returnsAll()
+            ? required.size() == allowed.size()
+            : allowed.size() == 1 && !required.isEmpty());
+  }
+
+  private List<Guarantee> whyStale(Access value, Set<Access> removable) {
+    List<Guarantee> gone = view.gone().get(value);
+    // A feed can deliver an expiration after other reads have observed it.
+    boolean mayExpireLater =
+        access.call.reads(Request.Path.FEED)
+            && value.earliestExpiry < access.end
+            && view.must().keySet().stream()
+                .allMatch(write -> views.certainlyReplaces(write, value) == null);
+    if (gone != null && !mayExpireLater) {
+      return gone;
+    }
+    if (value.latestExpiry < access.start && !access.call.reads(Request.Path.FEED)) {
+      return List.of(Guarantee.TTL);
+    }
+    for (Access other : access.returned) {
+      Guarantee reason = views.certainlyReplaces(other, value);
+      if (reason != null && access.returned.contains(value)) {
+        return List.of(reason);
+      }
+    }
+    if (views.policy == Policy.ADD_WINS) {
+      for (Map.Entry<Access, Guarantee> seen : view.must().entrySet()) {
+        Access put = seen.getKey();
+        if (put.hasValue()
+            && views.isLater(put, value)
+            && !removable.contains(put)
+            && !views.possiblyReplaces(value, put)) {
+          return List.of(seen.getValue());
+        }
+      }
+    }
+    return List.of();
+  }
+
+  /// Returns the writes that can be in the view without contributing to the result.
+  private Set<Access> removable() {
+    Set<Access> removable = new LinkedHashSet<>(may);
+    removable.removeIf(write -> write.hasValue() && write.earliestExpiry > access.end);
+    if (views.policy == Policy.ORDERED || views.policy == Policy.LAST_WRITER_WINS) {
+      boolean canWin =
+          removable.stream()
+              .anyMatch(
+                  last ->
+                      view.must().keySet().stream()
+                          .allMatch(write -> views.certainlyReplaces(write, last) == null));
+      return canWin ? new LinkedHashSet<>(may) : Set.of();
+    }
+    Collection<Access> replacing = views.policy.returnsAll() ? may : removable;
+    boolean hasGrown = true;
+    while (hasGrown) {
+      hasGrown =
+          removable.addAll(
+              may.stream()
+                  .filter(
+                      value ->
+                          replacing.stream()
+                              .anyMatch(write -> views.possiblyReplaces(write, value)))
+                  .toList());
+    }
+    return removable;
+  }
+}

@@ -1,0 +1,139 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.history.Exchange;
+import java.util.Objects;
+
+/// Checks receipts, retries, fencing tokens and table names, none of which depend on views.
+final class CallRules {
+  private final Timeline timeline;
+  private final Accesses accesses;
+  private final Findings findings;
+
+  CallRules(Timeline timeline, Accesses accesses, Findings findings) {
+    this.timeline = timeline;
+    this.accesses = accesses;
+    this.findings = findings;
+  }
+
+  void check(Exchange call) {
+    for (Access access : accesses.of(call)) {
+      if (access.mutation != null) {
+        checkRetries(access);
+        checkFence(access);
+      } else if (access.kind == Access.Kind.READ && !access.receiptLevel().isEmpty()) {
+        checkReceipt(access);
+      }
+      if (access.isListedAsLost) {
+        findings.require(
+            !access.isConditional(),
+            Guarantee.ASYNCHRONOUS_LOSS,
+            "a conditional write was lost",
+            access.item.key(),
+            call);
+      }
+    }
+    if (call.request() instanceof Request.Read read) {
+      checkName(
+          call,
+          read.table(),
+          !timeline.initial.isSloppy()
+              && timeline.levels(call).stream().allMatch(Demand::isStrong));
+    } else if (call.request() instanceof Request.Write write && write.attempt() == null) {
+      checkName(call, write.table(), !timeline.isBelowQuorum(call));
+    }
+  }
+
+  private void checkReceipt(Access read) {
+    String delivered = read.receiptLevel();
+    boolean isPermitted =
+        timeline.levels(read.call).stream()
+            .anyMatch(
+                level ->
+                    level.startsWith(delivered)
+                        || switch (level) {
+                          case "eventual" -> true;
+                          case "session" ->
+                              read.call.session() == 0 || !delivered.equals("eventual");
+                          case "linearizable" ->
+                              timeline.initial.isSloppy() && delivered.equals("eventual");
+                          case "atomic" -> delivered.equals("linearizable");
+                          default -> Demand.isStrong(delivered);
+                        });
+    findings.require(
+        isPermitted,
+        Guarantee.HONEST_SUCCESS,
+        "the request did not permit the level " + delivered,
+        read.item.key(),
+        read.call);
+  }
+
+  private void checkRetries(Access write) {
+    String key = write.item.key();
+    for (Exchange other : write.attempts) {
+      Result.Item item = other.item(key);
+      if (write.isOk()
+          && other.start() != write.call.start()
+          && !timeline.exceedsDurability(other)) {
+        boolean differs =
+            item.status() == Status.CONDITION_FAILED
+                || (item.status() == Status.OK
+                    && timeline.initial.isOrdered()
+                    && !item.values().equals(write.item.values()));
+        findings.require(
+            !differs,
+            Guarantee.EXACTLY_ONCE,
+            "a retry received another response",
+            key,
+            write.attempts.reversed().toArray(Exchange[]::new));
+      }
+    }
+  }
+
+  private void checkFence(Access write) {
+    if (write.guard() != Request.Guard.FENCE
+        || timeline.ranBefore(write.call.end(), Request.Verb.DROP)
+        || timeline.exceedsDurability(write.call)) {
+      return;
+    }
+    for (Access earlier : accesses.of(write.item.key())) {
+      if (earlier.guard() == Request.Guard.FENCE
+          && earlier.isOk()
+          && earlier.end < write.start
+          && token(earlier) > token(write)) {
+        findings.require(
+            !write.isOk(),
+            Guarantee.FENCING,
+            "an outdated token was accepted",
+            write.item.key(),
+            write.call,
+            earlier.call);
+      }
+    }
+  }
+
+  private static long token(Access write) {
+    String fence = Objects.requireNonNull(write.mutation).token();
+    return Long.parseLong(fence.substring(fence.lastIndexOf(':') + 1));
+  }
+
+  /// Names are not reused after a rename. Unreachable nodes are exempt, but cannot form a quorum.
+  private void checkName(Exchange call, String name, boolean needsQuorum) {
+    for (Exchange rename : timeline.commands) {
+      if (rename.mayHaveRun(Request.Verb.RENAME)
+          && rename.result().isOk()
+          && ((Request.Command) rename.request()).table().equals(name)
+          && (needsQuorum ? rename.end() : timeline.inForce(rename)) < call.start()) {
+        String key = call.keys().isEmpty() ? "" : call.keys().getFirst();
+        findings.require(
+            call.item(key).status() != Status.OK,
+            Guarantee.NAMES,
+            "the table was served under its former name",
+            key,
+            call);
+      }
+    }
+  }
+}

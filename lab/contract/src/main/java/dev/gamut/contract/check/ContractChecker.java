@@ -1,0 +1,58 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.base.Text;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.history.Environment;
+import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.TableHistory;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Checks the history of a table against the guarantees, using only what clients observed.
+///
+/// Every operation sees a set of writes, its view (Burckhardt et al., "Replicated data types",
+/// 2014). The checker bounds each view from both sides, and reports results that no view between
+/// the bounds explains. Values must be unique per key, and increments distinct powers of four.
+public final class ContractChecker {
+  private ContractChecker() {}
+
+  /// Returns the violations and coverage of a history.
+  public static Report check(TableHistory table, Environment environment) {
+    Timeline timeline = new Timeline(table, environment);
+    Findings findings = new Findings(timeline);
+    Accesses accesses = new Accesses(timeline, findings);
+    Map<Access, Bounds> counted = new HashMap<>();
+    for (String key : accesses.byKey.keySet()) {
+      counted.putAll(new KeyRules(key, accesses, timeline, findings).check());
+    }
+    CallRules calls = new CallRules(timeline, accesses, findings);
+    AvailabilityRules availability = new AvailabilityRules(timeline, findings);
+    for (Exchange call : table.calls()) {
+      calls.check(call);
+      availability.check(call);
+      if (call.reads(Request.Path.COUNT) && call.result().isOk()) {
+        checkCount(call, accesses.of(call), counted, findings);
+      }
+    }
+    return findings.report();
+  }
+
+  private static void checkCount(
+      Exchange call, List<Access> keys, Map<Access, Bounds> counted, Findings findings) {
+    long min = 0;
+    long max = 0;
+    for (Access key : keys) {
+      Bounds bounds = counted.get(key);
+      min += bounds == null || bounds.required.isEmpty() ? 0 : 1;
+      max += bounds != null && bounds.allowed.isEmpty() ? 0 : 1;
+    }
+    long count = Long.parseLong(call.result().token());
+    findings.require(
+        min <= count && count <= max,
+        Guarantee.EVERY_READ_PATH,
+        Text.format("the count is not between %d and %d", min, max),
+        "",
+        call);
+  }
+}

@@ -1,0 +1,134 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.history.Environment;
+import dev.gamut.contract.history.Settings;
+import java.util.List;
+import java.util.function.Function;
+
+/// What the level of an access requires of its view.
+///
+/// @param horizon the view contains the writes that were acknowledged before this time
+/// @param reason the guarantee that sets the horizon
+/// @param scope the writes to which the horizon applies
+/// @param isFinal whether what the access observed counts as acknowledged afterward
+record Demand(
+    long horizon,
+    Guarantee reason,
+    Scope scope,
+    boolean seesSession,
+    boolean isCausal,
+    boolean isFinal) {
+  enum Scope {
+    ALL,
+    SAME_SITE,
+    CONDITIONAL
+  }
+
+  private static final long NONE = -Environment.NEVER;
+
+  static boolean isStrong(String level) {
+    return level.equals("regular") || level.equals("causal") || isFinal(level);
+  }
+
+  private static boolean isFinal(String level) {
+    return level.equals("atomic") || level.equals("linearizable");
+  }
+
+  static Demand of(Access access, Timeline timeline) {
+    return access.kind == Access.Kind.READ ? ofRead(access, timeline) : ofWrite(access, timeline);
+  }
+
+  private static Demand ofRead(Access read, Timeline timeline) {
+    if (read.call.reads(Request.Path.EXPORT) || read.call.reads(Request.Path.SNAPSHOT)) {
+      return new Demand(read.start, Guarantee.STRONG_READS, Scope.ALL, false, false, false);
+    }
+    List<String> levels = timeline.levels(read.call);
+    String delivered = read.receiptLevel();
+    boolean seesSession = !levels.contains("eventual");
+    if (levels.stream().anyMatch(level -> level.startsWith(delivered))) {
+      levels = levels.stream().filter(level -> level.startsWith(delivered)).toList();
+      seesSession = !levels.contains("eventual");
+    } else if (timeline.initial.isSloppy()
+        && delivered.equals("eventual")
+        && levels.contains("linearizable")) {
+      return new Demand(
+          read.start, Guarantee.STRONG_READS, Scope.CONDITIONAL, seesSession, false, false);
+    }
+    long horizon =
+        isStrong(delivered)
+            ? read.start
+            : levels.stream().mapToLong(level -> horizon(level, read.start)).min().orElseThrow();
+    boolean isFinal =
+        (isFinal(delivered) || levels.stream().allMatch(Demand::isFinal))
+            && !read.call.reads(Request.Path.FEED);
+    return new Demand(
+        horizon,
+        horizon == read.start ? Guarantee.STRONG_READS : Guarantee.BOUNDED_STALENESS,
+        scope(timeline.initial),
+        seesSession,
+        levels.equals(List.of("causal")),
+        isFinal && !timeline.initial.isSloppy());
+  }
+
+  /// Bounds are in milliseconds.
+  private static long horizon(String level, long start) {
+    if (level.startsWith("bounded=")) {
+      return start - 1_000_000 * Long.parseLong(level.replaceAll("\\D", ""));
+    }
+    return isStrong(level) ? start : NONE;
+  }
+
+  private static Demand ofWrite(Access write, Timeline timeline) {
+    if (write.kind == Access.Kind.DROP) {
+      return new Demand(write.start, Guarantee.NAMES, Scope.ALL, false, false, false);
+    }
+    if (timeline.initial.policy().equals("ordered")) {
+      return new Demand(write.start, Guarantee.LINEARIZABILITY, Scope.ALL, true, false, true);
+    }
+    boolean hasFault =
+        write.attempts.stream().anyMatch(call -> !timeline.environment.affecting(call).isEmpty());
+    // Trade-off 10: during a fault, a write proceeds without the replicas that only its view needs.
+    boolean isDegraded = hasFault && !isStrong(write.receiptLevel());
+    List<Settings> settings = timeline.settings(write.start, write.call.end());
+    Scope scope = scope(timeline.initial);
+    if (write.isConditional()) {
+      isDegraded &= write.isBelowQuorum || mayNeedMore(timeline, write, Settings::majority);
+      return new Demand(
+          write.start,
+          Guarantee.CONDITIONS,
+          isDegraded ? Scope.CONDITIONAL : scope,
+          true,
+          false,
+          false);
+    }
+    isDegraded &= write.isBelowQuorum || mayNeedMore(timeline, write, Settings::writeQuorum);
+    boolean isStrong =
+        write.kind == Access.Kind.DELETE
+            && !isDegraded
+            && settings.stream().allMatch(each -> isStrong(each.strategyLevel()));
+    // Trade-off 3: the sum of an increment can omit an unreachable past.
+    boolean seesSession = write.kind != Access.Kind.INCREMENT || !hasFault;
+    return new Demand(
+        isStrong ? write.start : NONE,
+        Guarantee.WRITES_HAVE_VIEWS,
+        scope,
+        seesSession,
+        false,
+        false);
+  }
+
+  /// Returns whether seeing every earlier write can take more replicas than this write needs.
+  private static boolean mayNeedMore(
+      Timeline timeline, Access write, Function<Settings, Integer> needed) {
+    return timeline.settings(NONE, write.call.end()).stream()
+        .anyMatch(each -> needed.apply(each) + each.writeQuorum() <= each.replicas());
+  }
+
+  private static Scope scope(Settings settings) {
+    if (settings.isSloppy()) {
+      return Scope.CONDITIONAL;
+    }
+    return settings.isMultiLeader() ? Scope.SAME_SITE : Scope.ALL;
+  }
+}

@@ -1,0 +1,196 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.base.Text;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.history.Environment;
+import dev.gamut.contract.history.Exchange;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/// Checks the results of one key against their [Bounds], up to the first violation.
+final class KeyRules {
+  private final String key;
+  private final Accesses table;
+  private final Timeline timeline;
+  private final Findings findings;
+  private final Views views;
+  private boolean isViolated;
+
+  KeyRules(String key, Accesses table, Timeline timeline, Findings findings) {
+    this.key = key;
+    this.table = table;
+    this.timeline = timeline;
+    this.findings = findings;
+    views = new Views(key, table, timeline);
+  }
+
+  /// Checks the key, and returns the bounds of its accesses that belong to counts.
+  Map<Access, Bounds> check() {
+    Map<Access, Bounds> counted = new HashMap<>();
+    if (views.writes.stream().anyMatch(write -> timeline.exceedsDurability(write.call))) {
+      return counted;
+    }
+    for (Access access : table.of(key)) {
+      if (access.showsValues()) {
+        checkValues(access, new Bounds(views, access));
+      } else if (access.kind == Access.Kind.READ) {
+        counted.put(access, new Bounds(views, access));
+      } else if (access.isConditional() && (access.isOk() || access.failedCondition())) {
+        checkCondition(access, new Bounds(views, access));
+      }
+      if (isViolated) {
+        return Map.of();
+      }
+    }
+    checkAgreement();
+    return counted;
+  }
+
+  private void checkValues(Access read, Bounds bounds) {
+    read.returned.forEach(value -> checkAllowed(read, value, bounds));
+    if (views.policy.returnsAll() || read.returned.isEmpty()) {
+      checkRequired(read, read.returned, bounds);
+    } else if (read.returned.size() > 1) {
+      violated(read, read, List.of(), "several values were returned");
+    }
+    countCoverage(read, bounds);
+  }
+
+  private void checkAllowed(Access access, Access value, Bounds bounds) {
+    List<Guarantee> reasons = bounds.stale.get(value);
+    if (reasons != null) {
+      violated(
+          access, value, reasons, value.value() + " was seen after it was replaced or had expired");
+    }
+  }
+
+  private void checkRequired(Access access, Set<Access> seen, Bounds bounds) {
+    bounds.required.forEach(
+        (value, reason) -> {
+          if (!seen.contains(value)) {
+            violated(access, value, List.of(reason), value.value() + " is missing");
+          }
+        });
+  }
+
+  private void checkCondition(Access write, Bounds bounds) {
+    if (write.guard() == Request.Guard.VERSION) {
+      Set<Access> expected = Objects.requireNonNull(write.basis).returned;
+      if (write.isOk()) {
+        expected.forEach(value -> checkAllowed(write, value, bounds));
+      } else if (bounds.isExact() && bounds.allowed.equals(expected) && hasOneVersion(write)) {
+        violated(write, write, List.of(), "a condition failed on the current version");
+      }
+    } else if ((write.guard() == Request.Guard.ABSENT) == write.isOk()) {
+      checkRequired(write, Set.of(), bounds);
+    } else if (bounds.allowed.isEmpty()) {
+      violated(
+          write,
+          write,
+          bounds.stale.values().stream().flatMap(List::stream).toList(),
+          "a condition found an item that cannot exist");
+    }
+    countCoverage(write, bounds);
+  }
+
+  /// On convergent tables, a plain write can have the version of any attempt.
+  private boolean hasOneVersion(Access write) {
+    return views.policy == Policy.ORDERED
+        || views.writes.stream().allMatch(each -> each.start > write.end || each.isConditional());
+  }
+
+  private void checkAgreement() {
+    long lastWrite =
+        views.writes.stream()
+            .mapToLong(write -> write.attempts.getLast().end())
+            .max()
+            .orElse(Environment.NEVER);
+    long converged = timeline.environment.afterQuiet(lastWrite, Environment.CONVERGENCE_NANOS);
+    List<Access> reads =
+        table.of(key).stream()
+            .filter(
+                read ->
+                    read.showsValues()
+                        && read.start > converged
+                        && !read.call.reads(Request.Path.FEED))
+            .toList();
+    for (Access read : reads) {
+      if (!read.returned.equals(reads.getFirst().returned)) {
+        violated(
+            read,
+            reads.getFirst(),
+            List.of(Guarantee.CONVERGENCE),
+            "reads disagree after writes stopped");
+      }
+    }
+  }
+
+  private void countCoverage(Access access, Bounds bounds) {
+    Set<Guarantee> used = EnumSet.noneOf(Guarantee.class);
+    if (bounds.isExact()) {
+      bounds.stale.forEach((value, reasons) -> used.addAll(involved(access, value, reasons)));
+      bounds.required.forEach(
+          (value, reason) -> used.addAll(involved(access, value, List.of(reason))));
+    }
+    used.forEach(findings::exercised);
+    if (!used.isEmpty() && access.call.request() instanceof Request.Read read) {
+      findings.count("checks." + Text.label(views.policy) + "." + Text.label(read.path()));
+    }
+  }
+
+  /// Adds the guarantees that extend the given ones to this policy, read path and history.
+  private Set<Guarantee> involved(Access access, Access value, List<Guarantee> reasons) {
+    Set<Guarantee> all = EnumSet.of(views.policy.guarantee);
+    all.addAll(reasons);
+    if (access.call.request() instanceof Request.Read read && read.path() != Request.Path.GET) {
+      all.add(
+          switch (read.path()) {
+            case SNAPSHOT -> Guarantee.SNAPSHOTS;
+            case FEED -> Guarantee.CAUGHT_UP;
+            default -> Guarantee.EVERY_READ_PATH;
+          });
+    }
+    addIf(all, access.isConditional(), Guarantee.CONDITIONS);
+    addIf(all, value.attempts.size() > 1, Guarantee.EXACTLY_ONCE);
+    addIf(all, value.transaction.size() > 1, Guarantee.TRANSACTIONS);
+    addIf(all, timeline.ranBefore(value.start, Request.Verb.ALTER), Guarantee.SETTINGS);
+    addIf(
+        all,
+        timeline.ranBefore(
+            access.end, Request.Verb.MOVE, Request.Verb.REBUILD, Request.Verb.MIGRATE),
+        Guarantee.MAINTENANCE);
+    boolean hadCrash =
+        timeline.environment.faults().stream()
+            .anyMatch(fault -> fault.cuts().isEmpty() && fault.overlaps(value.start, access.start));
+    addIf(
+        all,
+        hadCrash,
+        timeline.initial.isAsync() ? Guarantee.ASYNCHRONOUS_LOSS : Guarantee.DURABILITY);
+    return all;
+  }
+
+  private static void addIf(Set<Guarantee> all, boolean applies, Guarantee guarantee) {
+    if (applies) {
+      all.add(guarantee);
+    }
+  }
+
+  private void violated(Access access, Access other, List<Guarantee> reasons, String message) {
+    if (!isViolated) {
+      List<Exchange> related = new ArrayList<>(table.related(access));
+      related.add(other.call);
+      if (reasons.contains(Guarantee.NO_GOING_BACK)) {
+        table.of(key).stream()
+            .filter(read -> read.start > other.start && views.demand(read).isFinal())
+            .forEach(read -> related.add(read.call));
+      }
+      findings.violated(involved(access, other, reasons), message, key, access.call, related);
+    }
+    isViolated = true;
+  }
+}

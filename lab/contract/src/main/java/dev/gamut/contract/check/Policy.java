@@ -1,0 +1,31 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.base.Text;
+import dev.gamut.contract.history.Settings;
+import dev.gamut.contract.history.TableHistory;
+
+/// How the writes of a key replace each other.
+enum Policy {
+  ORDERED(Guarantee.LINEARIZABILITY),
+  SIBLINGS(Guarantee.SIBLINGS),
+  LAST_WRITER_WINS(Guarantee.LAST_WRITER_WINS),
+  ADD_WINS(Guarantee.ADD_WINS),
+  COUNTER(Guarantee.COUNTERS);
+
+  final Guarantee guarantee;
+
+  Policy(Guarantee guarantee) {
+    this.guarantee = guarantee;
+  }
+
+  static Policy of(Settings settings, String key) {
+    return key.startsWith(TableHistory.COUNTER_PREFIX)
+        ? COUNTER
+        : valueOf(Text.asciiUpperCase(settings.policy()).replace('-', '_'));
+  }
+
+  /// Returns whether a read returns every value that remains, and not only a winner.
+  boolean returnsAll() {
+    return this == SIBLINGS || this == COUNTER;
+  }
+}

@@ -1,0 +1,253 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.history.Environment;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Computes what each access of one key must see, and what each write replaces.
+final class Views {
+  /// The lower bound of a view, with the guarantees from which each element follows.
+  ///
+  /// @param must the writes that the view contains
+  /// @param gone the writes that are certainly replaced in the view
+  record View(Map<Access, Guarantee> must, Map<Access, List<Guarantee>> gone) {}
+
+  final Policy policy;
+  final List<Access> writes;
+  private final List<Access> accesses;
+  private final Accesses table;
+  private final Timeline timeline;
+  private final Environment environment;
+  private final Map<Access, Demand> demands = new HashMap<>();
+  private final Map<Access, View> views = new HashMap<>();
+  private final Map<Access, Set<Access>> absences = new HashMap<>();
+
+  Views(String key, Accesses table, Timeline timeline) {
+    this.table = table;
+    this.timeline = timeline;
+    environment = timeline.environment;
+    policy = Policy.of(timeline.initial, key);
+    accesses = table.of(key);
+    writes = accesses.stream().filter(Access::mayHaveWritten).toList();
+  }
+
+  Demand demand(Access access) {
+    return demands.computeIfAbsent(access, _ -> Demand.of(access, timeline));
+  }
+
+  /// Returns what an access must see, whatever its result.
+  View of(Access access) {
+    View view = views.get(access);
+    if (view == null) {
+      view = new View(new LinkedHashMap<>(), new LinkedHashMap<>());
+      views.put(access, view);
+      if (access.guard() != Request.Guard.CONTEXT) {
+        addObservations(access, view);
+        addPreceding(access, view);
+      } else if (access.basis != null) {
+        inherit(access.basis, view, Guarantee.WRITES_HAVE_VIEWS);
+      }
+      addReplaced(view);
+    }
+    return view;
+  }
+
+  private void addObservations(Access access, View view) {
+    Demand demand = demand(access);
+    for (Access earlier : accesses) {
+      if (earlier.end >= access.start || !earlier.isOk()) {
+        continue;
+      }
+      if (demand.seesSession() && inSameSession(earlier, access)) {
+        inherit(earlier, view, Guarantee.SESSIONS);
+      } else if (demand.isCausal()
+          && table.causalPast(access.call).contains(earlier.call.start())) {
+        inherit(earlier, view, Guarantee.CAUSALITY);
+      } else if (earlier.showsValues()
+          && earlier.end < demand.horizon()
+          && demand.scope() == Demand.Scope.ALL
+          && demand(earlier).isFinal()) {
+        inherit(earlier, view, Guarantee.NO_GOING_BACK);
+      }
+    }
+  }
+
+  private static boolean inSameSession(Access one, Access other) {
+    return one.call.session() != 0 && one.call.session() == other.call.session();
+  }
+
+  private void inherit(Access earlier, View view, Guarantee reason) {
+    if (earlier.mayHaveWritten()) {
+      view.must.merge(earlier, reason, Views::preferSession);
+    }
+    if (earlier.showsValues()) {
+      earlier.returned.forEach(write -> view.must.merge(write, reason, Views::preferSession));
+      absent(earlier).forEach(write -> view.gone.putIfAbsent(write, List.of(reason)));
+    }
+  }
+
+  private static Guarantee preferSession(Guarantee first, Guarantee second) {
+    return first == Guarantee.SESSIONS ? first : second;
+  }
+
+  private void addPreceding(Access access, View view) {
+    Demand demand = demand(access);
+    boolean isMoment =
+        access.call.reads(Request.Path.SNAPSHOT)
+            && timeline.initial.isOrdered()
+            && !timeline.initial.isLocal();
+    List<Access> shown =
+        isMoment
+            ? table.of(access.call).stream().flatMap(read -> read.returned.stream()).toList()
+            : List.of();
+    for (Access write : writes) {
+      if (write.kind == Access.Kind.DROP) {
+        if (timeline.inForce(write.call) < access.start
+            || (write.end < demand.horizon() && demand.scope() != Demand.Scope.CONDITIONAL)) {
+          view.must.put(write, Guarantee.NAMES);
+        }
+      } else if (write.end < demand.horizon() && !write.isBelowQuorum && isInScope(write, access)) {
+        view.must.merge(write, demand.reason(), Views::preferSession);
+      } else if (hasConverged(write, access.start)) {
+        view.must.putIfAbsent(write, Guarantee.CONVERGENCE);
+      } else if (write.transaction.size() > 1 && write.firstSeen < demand.horizon()) {
+        view.must.putIfAbsent(write, Guarantee.TRANSACTIONS);
+      } else if (shown.stream()
+          .anyMatch(other -> write.end < other.start || other.transaction.contains(write))) {
+        view.must.putIfAbsent(write, Guarantee.SNAPSHOTS);
+      }
+    }
+  }
+
+  private boolean hasConverged(Access write, long time) {
+    return environment.afterQuiet(write.end, Environment.CONVERGENCE_NANOS) < time;
+  }
+
+  private boolean isInScope(Access write, Access access) {
+    return switch (demand(access).scope()) {
+      case ALL -> true;
+      case CONDITIONAL -> write.isConditional();
+      case SAME_SITE ->
+          site(write) != null
+              && Objects.equals(site(write), site(access))
+              && access.attempts.stream()
+                      .map(call -> environment.siteOf(call.node()))
+                      .distinct()
+                      .count()
+                  == 1;
+    };
+  }
+
+  /// Without a receipt, the site is known only if the client had no reason to leave its own.
+  private @Nullable String site(Access access) {
+    Result.Receipt receipt = access.item.receipt();
+    if (receipt != null) {
+      return environment.siteOf(receipt.node());
+    }
+    return environment.affecting(access.call).isEmpty()
+        ? environment.siteOf(access.call.node())
+        : null;
+  }
+
+  private void addReplaced(View view) {
+    view.must.forEach(
+        (write, reason) -> {
+          for (Access older : writes) {
+            Guarantee cause = certainlyReplaces(write, older);
+            if (cause != null) {
+              view.gone.put(older, List.of(reason, cause));
+            }
+          }
+        });
+  }
+
+  /// Returns the values that a read showed to be replaced for good.
+  private Set<Access> absent(Access read) {
+    Set<Access> absent = absences.get(read);
+    if (absent == null) {
+      View view = of(read);
+      absent = new LinkedHashSet<>(view.gone.keySet());
+      boolean mayBeHidden = policy == Policy.ADD_WINS && !read.returned.isEmpty();
+      boolean mayBeSkewed =
+          !timeline.initial.isOrdered()
+              && writes.stream()
+                  .anyMatch(
+                      write -> write.earliestExpiry < read.end && read.start < write.latestExpiry);
+      for (Access write : view.must.keySet()) {
+        if (!mayBeHidden && !mayBeSkewed && !mayWinAgain(write, read.start)) {
+          absent.add(write);
+        }
+      }
+      absent.removeIf(write -> !write.hasValue() || read.returned.contains(write));
+      absences.put(read, absent);
+    }
+    return absent;
+  }
+
+  /// Under last-writer-wins, a write can have the time of any of its attempts.
+  private boolean mayWinAgain(Access write, long time) {
+    return policy == Policy.LAST_WRITER_WINS && write.lastAttempt > time;
+  }
+
+  /// Returns the guarantee by which a write replaces another one, or null if it need not.
+  @Nullable Guarantee certainlyReplaces(Access write, Access older) {
+    if (older.start >= write.start || write.kind == Access.Kind.INCREMENT) {
+      return null;
+    }
+    if (write.kind == Access.Kind.DROP || older.kind == Access.Kind.DROP) {
+      return Math.min(effectiveBy(older), older.firstSeen) < write.start ? Guarantee.NAMES : null;
+    }
+    if (policy == Policy.ORDERED) {
+      return Math.min(older.end, older.firstSeen) < write.start ? policy.guarantee : null;
+    }
+    if (mayWinAgain(older, write.start) || (policy == Policy.SIBLINGS && isPlainPut(write))) {
+      return null;
+    }
+    Guarantee seen = of(write).must.get(older);
+    if (policy == Policy.LAST_WRITER_WINS) {
+      if (isLater(write, older)) {
+        return policy.guarantee;
+      }
+      return seen == Guarantee.SESSIONS || write.guard() != Request.Guard.NONE ? seen : null;
+    }
+    return seen;
+  }
+
+  /// Returns whether a write has a later timestamp than another one on every clock.
+  boolean isLater(Access write, Access older) {
+    return older.lastAttempt + environment.skewNanos() < write.start;
+  }
+
+  /// Returns whether a write can have replaced a value, under siblings, add-wins or counters.
+  boolean possiblyReplaces(Access write, Access value) {
+    if (write == value
+        || write.kind == Access.Kind.INCREMENT
+        || (policy == Policy.SIBLINGS && isPlainPut(write))) {
+      return false;
+    }
+    if (policy == Policy.ADD_WINS && write.kind == Access.Kind.PUT) {
+      return !isLater(value, write);
+    }
+    Access basis = write.basis;
+    if (write.guard() == Request.Guard.CONTEXT && basis != null) {
+      return policy == Policy.ADD_WINS ? value.start < basis.end : basis.returned.contains(value);
+    }
+    return value.start < effectiveBy(write);
+  }
+
+  private long effectiveBy(Access write) {
+    return write.kind == Access.Kind.DROP ? timeline.inForce(write.call) : write.end;
+  }
+
+  private static boolean isPlainPut(Access write) {
+    return write.kind == Access.Kind.PUT && write.guard() == Request.Guard.NONE;
+  }
+}

@@ -1,0 +1,155 @@
+package dev.gamut.contract.generator;
+
+import dev.gamut.base.RandomSource;
+import dev.gamut.contract.Plan;
+import dev.gamut.contract.driver.Driver;
+import dev.gamut.contract.driver.Fault;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.driver.Target;
+import dev.gamut.contract.history.Environment;
+import dev.gamut.contract.history.Settings;
+import dev.gamut.contract.history.TableHistory;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Runs a random load on scratch tables, and records what the clients observe.
+public final class Generator {
+  private static final long SECOND = 1_000_000_000L;
+
+  /// The histories of a run. Times are relative to its start.
+  public record Recording(List<TableHistory> tables, Environment environment) {}
+
+  private final Plan plan;
+  private final Target target;
+  private final Draws draws;
+  private final long originNanos;
+  private final Map<ScratchTable, Administrator> tables = new LinkedHashMap<>();
+
+  /// Prepares one run.
+  public Generator(Plan plan, Target target) {
+    this.plan = plan;
+    this.target = target;
+    draws = new Draws(RandomSource.seeded(plan.seed()));
+    originNanos = target.nanoTime();
+  }
+
+  /// Creates the tables, runs the load, reads the tables after convergence, and drops them.
+  public Recording run() {
+    try {
+      target.progress("creating tables");
+      createTables();
+      target.progress("running the load");
+      target.startFaults();
+      target.runAll(load());
+      List<Fault> faults =
+          target.endFaults().stream()
+              .map(
+                  fault ->
+                      new Fault(
+                          fault.kind(),
+                          fault.fromNanos() - originNanos,
+                          fault.toNanos() - originNanos,
+                          fault.nodes(),
+                          fault.cuts()))
+              .toList();
+      target.progress("waiting for convergence");
+      target.sleep(Environment.CONVERGENCE_NANOS + SECOND);
+      target.runAll(finalReads());
+      return new Recording(
+          tables.keySet().stream().map(ScratchTable::history).toList(),
+          new Environment(target.sites(), faults, target.skewNanos()));
+    } finally {
+      tables.values().forEach(Administrator::drop);
+    }
+  }
+
+  private void createTables() {
+    List<Settings> kinds = TableDraw.kinds(target.sites(), plan.options());
+    int first = draws.below(kinds.size());
+    for (int i = 0; i < plan.tables(); i++) {
+      Settings settings =
+          TableDraw.complete(kinds.get((first + i) % kinds.size()), target.sites(), draws);
+      Map<String, String> fixed = new TreeMap<>(plan.options());
+      fixed.remove("conflict");
+      ScratchTable table =
+          new ScratchTable(plan.prefix() + i, settings.with(fixed), target, originNanos);
+      Administrator administrator = new Administrator(table, plan.commands(), draws.split());
+      Result created = administrator.create();
+      if (created.isOk() || created.status() == Status.UNKNOWN) {
+        tables.put(table, administrator);
+      }
+      if (!created.isOk()) {
+        throw new IllegalStateException(
+            "cannot create table " + table.names.getFirst() + ": " + created.message());
+      }
+    }
+  }
+
+  private List<Runnable> load() {
+    List<Runnable> tasks = new ArrayList<>();
+    tables.forEach(
+        (table, administrator) -> {
+          for (int i = 0; i < plan.workers(); i++) {
+            tasks.add(repeat(new Caller(table, draws.split())::runChain, plan.pauseNanos()));
+          }
+          tasks.add(
+              repeat(administrator::runCommand, Math.min(plan.durationNanos() / 5, 10 * SECOND)));
+        });
+    return tasks;
+  }
+
+  private Runnable repeat(Runnable step, long pauseNanos) {
+    Draws pauses = draws.split();
+    long endNanos = target.nanoTime() + plan.durationNanos();
+    return () -> {
+      while (true) {
+        target.sleep(
+            Math.max(1, Math.min(pauses.between(0, 2 * pauseNanos), endNanos - target.nanoTime())));
+        if (target.nanoTime() - endNanos >= 0 || target.isStopping()) {
+          return;
+        }
+        step.run();
+      }
+    };
+  }
+
+  private List<Runnable> finalReads() {
+    List<Runnable> tasks = new ArrayList<>();
+    for (ScratchTable table : tables.keySet()) {
+      Draws own = draws.split();
+      tasks.add(() -> table.names.forEach(name -> readAll(table, name, own)));
+    }
+    return tasks;
+  }
+
+  private void readAll(ScratchTable table, String name, Draws own) {
+    Set<String> nodes = new HashSet<>();
+    for (Driver driver : target.drivers()) {
+      if (!nodes.contains(driver.node())
+          && table
+              .call(
+                  driver,
+                  new Request.Read(name, Request.Path.SCAN, List.of(), "", "eventual", 0, null),
+                  0,
+                  null)
+              .result()
+              .isOk()) {
+        nodes.add(driver.node());
+      }
+    }
+    for (Request.Path path :
+        List.of(Request.Path.EXPORT, Request.Path.FEED, Request.Path.LOST_VALUES)) {
+      table.callAny(new Request.Read(name, path, List.of(), "", "", 0, null), own);
+    }
+    for (String index : table.indexes) {
+      table.callAny(new Request.Read(name, Request.Path.QUERY, List.of(), index, "", 0, null), own);
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package dev.gamut.contract.generator;
+
+import dev.gamut.base.Invariant;
+import dev.gamut.contract.history.Settings;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Draws the options of a table.
+final class TableDraw {
+  private static final List<String> POLICIES =
+      List.of("siblings", "last-writer-wins", "add-wins", "counter");
+
+  private TableDraw() {}
+
+  /// Returns the combinations of strategy and policy that the sites and fixed options permit.
+  static List<Settings> kinds(Map<String, String> sites, Map<String, String> fixed) {
+    List<Map<String, String>> kinds = new ArrayList<>();
+    for (String strategy : List.of("consensus", "single-leader", "local")) {
+      kinds.add(Map.of("strategy", strategy));
+    }
+    for (String policy : POLICIES) {
+      kinds.add(Map.of("strategy", "leaderless", "conflict", policy));
+      if (new HashSet<>(sites.values()).size() > 1) {
+        kinds.add(Map.of("strategy", "multi-leader", "conflict", policy));
+      }
+    }
+    for (String option : List.of("strategy", "conflict")) {
+      kinds.removeIf(
+          kind -> fixed.containsKey(option) && !fixed.get(option).equals(kind.get(option)));
+    }
+    Invariant.require(!kinds.isEmpty(), "no table in this cluster can have the options %s", fixed);
+    return kinds.stream().map(Settings::new).toList();
+  }
+
+  static Settings complete(Settings kind, Map<String, String> sites, Draws draws) {
+    Map<String, String> options = new TreeMap<>(kind.options());
+    int nodes =
+        kind.isMultiLeader()
+            ? sites.values().stream()
+                .mapToInt(site -> Collections.frequency(sites.values(), site))
+                .min()
+                .orElseThrow()
+            : sites.size();
+    int replicas = kind.isLocal() ? 1 : Math.min(nodes, draws.chance(0.1) ? 5 : 3);
+    boolean isCounter = kind.policy().equals("counter");
+    options.put("replicas", "" + replicas);
+    options.put("partitions", "" + draws.between(1, kind.isOrdered() ? 3 : 2));
+    if (kind.strategy().equals("single-leader")) {
+      options.put("acknowledge", draws.pick(List.of("async", "async", "semi-sync", "sync")));
+    }
+    if (draws.chance(0.7)) {
+      options.put("changes", "30d");
+    }
+    if (!isCounter && draws.chance(0.2)) {
+      options.put("ttl", "3s");
+    }
+    if (kind.strategy().equals("leaderless") && !isCounter) {
+      if (kind.policy().equals("siblings") && draws.chance(0.2)) {
+        options.remove("conflict");
+        options.put("conditionalOnly", "true");
+        return new Settings(options);
+      }
+      if (draws.chance(0.2)) {
+        options.put("sloppy", "true");
+      }
+    }
+    if (!kind.isOrdered() && draws.chance(0.5)) {
+      options.putAll(quorums(replicas, draws));
+    }
+    return new Settings(options);
+  }
+
+  static Map<String, String> quorums(int replicas, Draws draws) {
+    long write = draws.between(1, replicas);
+    long read = draws.chance(0.5) ? replicas - write + 1 : draws.between(1, replicas);
+    return Map.of("readQuorum", "" + read, "writeQuorum", "" + write);
+  }
+}

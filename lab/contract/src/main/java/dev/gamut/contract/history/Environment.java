@@ -1,0 +1,54 @@
+package dev.gamut.contract.history;
+
+import dev.gamut.contract.driver.Fault;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+
+/// What the checker knows besides the calls: the sites of the nodes, the faults and the clock skew.
+public record Environment(SortedMap<String, String> sites, List<Fault> faults, long skewNanos) {
+  /// A time after every call, to which durations can be added without overflow.
+  public static final long NEVER = Long.MAX_VALUE / 4;
+
+  /// The time without faults after which every read sees a write.
+  public static final long CONVERGENCE_NANOS = 30_000_000_000L;
+
+  /// The time that nodes may take to recover from a fault.
+  public static final long RECOVERY_NANOS = 10_000_000_000L;
+
+  public Environment {
+    faults = faults.stream().sorted(Comparator.comparingLong(Fault::fromNanos)).toList();
+  }
+
+  /// Returns the end of the first period without faults that starts at `from` or later.
+  public long afterQuiet(long from, long periodNanos) {
+    long start = from;
+    for (Fault fault : faults) {
+      if (fault.overlaps(start, start + periodNanos)) {
+        start = fault.toNanos();
+      }
+    }
+    return start + periodNanos;
+  }
+
+  /// Returns the faults from which the cluster may not have recovered during a call.
+  public List<Fault> affecting(Exchange call) {
+    return faults.stream()
+        .filter(fault -> fault.overlaps(call.start() - RECOVERY_NANOS, call.end()))
+        .toList();
+  }
+
+  /// Returns the number of nodes that lost a disk.
+  public long lostDisks() {
+    return faults.stream()
+        .filter(fault -> fault.kind() == Fault.Kind.DISK_LOSS)
+        .flatMap(fault -> fault.nodes().stream())
+        .distinct()
+        .count();
+  }
+
+  /// Returns the site of a node.
+  public String siteOf(String node) {
+    return sites.getOrDefault(node, node);
+  }
+}

@@ -1,0 +1,53 @@
+package dev.gamut.contract.history;
+
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A request and its result. No two times in a history are equal.
+///
+/// @param node the entry node
+/// @param session the number of the session, or 0; the calls of a session do not overlap
+/// @param basis the call that supplied this one's context, version or feed position
+public record Exchange(
+    String driver,
+    String node,
+    long session,
+    Request request,
+    Result result,
+    long start,
+    long end,
+    @Nullable Exchange basis) {
+  /// Returns the outcome for one key.
+  public Result.Item item(String key) {
+    for (Result.Item item : result.items().reversed()) {
+      if (item.key().equals(key)) {
+        return item;
+      }
+    }
+    return new Result.Item(key, result.status(), List.of(), "", null);
+  }
+
+  /// Returns whether this is such a command, and may have taken effect.
+  public boolean mayHaveRun(Request.Verb verb) {
+    return request instanceof Request.Command command
+        && command.verb() == verb
+        && (result.isOk() || result.status() == Status.UNKNOWN);
+  }
+
+  /// Returns whether this is a read on that path.
+  public boolean reads(Request.Path path) {
+    return request instanceof Request.Read read && read.path() == path;
+  }
+
+  /// Returns the keys that the request names.
+  public List<String> keys() {
+    return switch (request) {
+      case Request.Read read -> read.keys();
+      case Request.Write write -> write.mutations().stream().map(Request.Mutation::key).toList();
+      default -> List.of();
+    };
+  }
+}

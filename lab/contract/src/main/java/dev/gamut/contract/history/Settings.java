@@ -1,0 +1,97 @@
+package dev.gamut.contract.history;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/// The options of a table, with the defaults that the manual states. `replicas` is required.
+public record Settings(Map<String, String> options) {
+  public Settings {
+    options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
+  }
+
+  /// Returns the settings after an alteration.
+  public Settings with(Map<String, String> changes) {
+    Map<String, String> all = new TreeMap<>(options);
+    all.putAll(changes);
+    return new Settings(all);
+  }
+
+  public String strategy() {
+    return options.getOrDefault("strategy", "consensus");
+  }
+
+  public boolean isOrdered() {
+    return !strategy().equals("leaderless") && !isMultiLeader();
+  }
+
+  public boolean isMultiLeader() {
+    return strategy().equals("multi-leader");
+  }
+
+  public boolean isLocal() {
+    return strategy().equals("local");
+  }
+
+  public boolean isSloppy() {
+    return "true".equals(options.get("sloppy"));
+  }
+
+  public boolean isConditionalOnly() {
+    return "true".equals(options.get("conditionalOnly"));
+  }
+
+  public boolean isAsync() {
+    return "async".equals(options.get("acknowledge"));
+  }
+
+  /// Returns the conflict policy, or `ordered` if writes cannot conflict.
+  public String policy() {
+    return isOrdered() || isConditionalOnly()
+        ? "ordered"
+        : options.getOrDefault("conflict", "siblings");
+  }
+
+  public int replicas() {
+    return Integer.parseInt(Objects.requireNonNull(options.get("replicas")));
+  }
+
+  public int majority() {
+    return replicas() / 2 + 1;
+  }
+
+  public int readQuorum() {
+    return quorum("readQuorum");
+  }
+
+  /// Returns the number of replicas that a write must be able to reach.
+  public int writeQuorum() {
+    return "sync".equals(options.get("acknowledge")) ? replicas() : quorum("writeQuorum");
+  }
+
+  private int quorum(String option) {
+    String value = options.get(option);
+    return value == null ? majority() : Integer.parseInt(value);
+  }
+
+  /// Returns the table's TTL, which must be in seconds, or 0 if it has none.
+  public long ttlMillis() {
+    String ttl = options.getOrDefault("ttl", "never");
+    return ttl.equals("never") ? 0 : 1000 * Long.parseLong(ttl.replace("s", ""));
+  }
+
+  /// Returns the strategy's default level.
+  public String strategyLevel() {
+    if (isOrdered() || isConditionalOnly()) {
+      return "linearizable";
+    }
+    return !isSloppy() && readQuorum() + writeQuorum() > replicas() ? "regular" : "eventual";
+  }
+
+  /// Returns the level of a get that specifies none.
+  public String defaultLevel() {
+    String level = options.getOrDefault("defaultLevel", "table");
+    return level.equals("table") ? strategyLevel() : level;
+  }
+}

@@ -1,0 +1,101 @@
+package dev.gamut.simulation.contract;
+
+import dev.gamut.base.RandomSource;
+import dev.gamut.base.Text;
+import dev.gamut.contract.Contract;
+import dev.gamut.contract.Plan;
+import dev.gamut.contract.check.Guarantee;
+import dev.gamut.contract.check.Report;
+import dev.gamut.contract.check.Violation;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.simulation.event.FaultMix;
+import dev.gamut.simulation.event.SeededRandom;
+import dev.gamut.simulation.event.SimulationFailure;
+import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.world.BatonSteps;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/// One seed of the contract test in the simulator. The seed determines the topology, the faults,
+/// the table and the load.
+public final class ContractRun {
+  private static final long SECOND = 1_000_000_000L;
+  private static final long STARTUP_NANOS = 10 * SECOND;
+  private static final long LIMIT_NANOS = 3_600 * SECOND;
+
+  private final long seed;
+  private final Topology topology;
+  private final FaultSchedule.Mode mode;
+  private final Plan plan;
+
+  /// Prepares a run whose table has the given options. Without `hasFaults`, it injects no faults.
+  public ContractRun(long seed, Map<String, String> options, boolean hasFaults) {
+    this.seed = seed;
+    RandomSource random = new SeededRandom(seed).purpose("contract");
+    topology = Topology.draw(random);
+    FaultSchedule.Mode drawn = FaultSchedule.Mode.values()[random.below(3)];
+    mode = hasFaults ? drawn : FaultSchedule.Mode.NONE;
+    long duration = (mode == FaultSchedule.Mode.LONG ? 70 : 30) * SECOND;
+    plan =
+        new Plan(
+            random.nextLong(),
+            "t",
+            1,
+            6,
+            duration,
+            duration / 30,
+            options,
+            EnumSet.allOf(Request.Verb.class));
+  }
+
+  /// Runs the simulation. An exception in a node or client is reported as a loss of availability.
+  public Report run() {
+    return BatonSteps.onVirtualThread(this::simulate);
+  }
+
+  private Report simulate() {
+    SimulatedWorld world = new SimulatedWorld(seed, FaultMix.quiet());
+    List<Report> reports = new ArrayList<>();
+    try {
+      SimulatedTarget target = new SimulatedTarget(world, topology, mode);
+      world.runFor(STARTUP_NANOS);
+      target.start(() -> Contract.run(plan, target), reports::add);
+      return world.runUntil(() -> !reports.isEmpty(), LIMIT_NANOS)
+          ? reports.getFirst()
+          : aborted("a call never returned", List.of());
+    } catch (SimulationFailure e) {
+      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      return aborted(
+          String.valueOf(e.getMessage()),
+          Arrays.stream(cause.getStackTrace()).map(frame -> "  at " + frame).toList());
+    } finally {
+      world.end();
+    }
+  }
+
+  private static Report aborted(String message, List<String> details) {
+    return new Report(
+        0,
+        List.of(new Violation(List.of(Guarantee.AVAILABILITY), "", message, details)),
+        Map.of(),
+        new TreeMap<>());
+  }
+
+  /// Returns a violation as text, with the seed and topology of this run.
+  public String describe(Violation violation) {
+    return Text.format(
+        "seed %d violates %s: %s\n  table %s\n  %s; faults: %s\n%s\n",
+        seed,
+        violation.guarantees().stream().map(Guarantee::number).toList(),
+        violation.message(),
+        violation.table(),
+        topology,
+        Text.label(mode),
+        String.join("\n", violation.history()));
+  }
+}

@@ -1,0 +1,202 @@
+package dev.gamut.simulation.contract;
+
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.Version;
+import dev.gamut.client.Gamut;
+import dev.gamut.client.GamutException;
+import dev.gamut.client.HeldLock;
+import dev.gamut.client.core.AttemptAge;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SessionMarks;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.contract.driver.Driver;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import dev.gamut.model.Change;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Context;
+import dev.gamut.model.Key;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.SessionToken;
+import dev.gamut.model.Value;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Sends the requests of the contract test through a real or simulated Java client. Thread-safe.
+public final class JavaDriver implements Driver {
+  private static final long CLIENT_ID_MILLIS = 600_000;
+
+  private final String name;
+  private final String node;
+  private final Gamut gamut;
+  private final Duration deadline;
+  private final Map<Request.Release, HeldLock> locks = new HashMap<>();
+
+  /// Creates a driver for a client in the site of `node`. The caller closes the client.
+  public JavaDriver(String name, String node, Gamut gamut, Duration deadline) {
+    this.name = name;
+    this.node = node;
+    this.gamut = gamut;
+    this.deadline = deadline;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public String node() {
+    return node;
+  }
+
+  @Override
+  public Result call(Request request) {
+    try {
+      return switch (request) {
+        case Request.Read read ->
+            inSession(read.session(), marks -> new JavaReads(gamut, deadline).read(read, marks));
+        case Request.Write write -> inSession(write.session(), marks -> write(write, marks));
+        case Request.Command command -> new JavaCommands(gamut, deadline).run(command);
+        case Request.NewClient _ -> newClient();
+        case Request.Acquire acquire -> acquire(acquire);
+        case Request.Release release -> release(release);
+      };
+    } catch (GamutException e) {
+      return Replies.failure(e);
+    }
+  }
+
+  private static Result inSession(
+      @Nullable String token, Function<@Nullable SessionMarks, Result> call) {
+    if (token == null) {
+      return call.apply(null);
+    }
+    SessionMarks marks =
+        new SessionMarks(token.isEmpty() ? SessionToken.EMPTY : SessionToken.parse(token));
+    return call.apply(marks).inSession(marks.token().text());
+  }
+
+  private Result write(Request.Write write, @Nullable SessionMarks session) {
+    List<Request.Mutation> mutations = write.mutations();
+    if (mutations.getFirst().action() == Request.Action.RESTORE) {
+      return Result.UNSUPPORTED;
+    }
+    WriteTerms plain = new WriteTerms(true, write.quorum(), deadline.toNanos());
+    WriteTerms terms = session == null ? plain : plain.in(session);
+    String table = write.table();
+    Call call =
+        switch (write.form()) {
+          case SINGLE -> single(table, mutations.getFirst(), terms);
+          case BATCH ->
+              new Call.PutMany(
+                  table,
+                  mutations.stream()
+                      .map(each -> new Call.Entry(Key.of(each.key()), value(each), condition(each)))
+                      .toList(),
+                  terms);
+          case TRANSACTION ->
+              new Call.Transact(
+                  mutations.stream()
+                      .map(
+                          each ->
+                              new Call.Part(
+                                  table,
+                                  Key.of(each.key()),
+                                  new Condition.Always(),
+                                  single(table, each, plain)))
+                      .toList(),
+                  terms);
+        };
+    Request.Attempt attempt = write.attempt();
+    Reply reply = gamut.call(attempt == null ? call : named(call, attempt));
+    if (write.form() == Request.Form.TRANSACTION) {
+      return reply instanceof Reply.Written written && written.outcome().written() != null
+          ? Result.of(Status.OK, "")
+          : Replies.failure(reply);
+    }
+    return Replies.ofKeys(mutations.stream().map(Request.Mutation::key).toList(), reply);
+  }
+
+  private static Call.ItemWrite single(String table, Request.Mutation mutation, WriteTerms terms) {
+    Key key = Key.of(mutation.key());
+    return switch (mutation.action()) {
+      case PUT, RESTORE -> new Call.Put(table, key, value(mutation), condition(mutation), terms);
+      case DELETE -> new Call.Delete(table, key, condition(mutation), terms);
+      case INCREMENT ->
+          new Call.Update(
+              table, key, Change.add(Long.parseLong(mutation.value())), condition(mutation), terms);
+    };
+  }
+
+  private static Value value(Request.Mutation mutation) {
+    return Value.document(mutation.value()).withTtl(mutation.ttlMillis());
+  }
+
+  private static Condition condition(Request.Mutation mutation) {
+    try {
+      return switch (mutation.guard()) {
+        case NONE -> new Condition.Always();
+        case CONTEXT -> new Condition.Seen(Context.parse(mutation.token()));
+        case ABSENT -> new Condition.Absent();
+        case PRESENT -> new Condition.Present();
+        case VERSION -> new Condition.VersionIs(Version.parse(mutation.token()));
+        case FENCE -> Condition.Fenced.parse(mutation.token(), new Condition.Always());
+      };
+    } catch (MalformedException e) {
+      throw new IllegalArgumentException("invalid token: " + mutation.token(), e);
+    }
+  }
+
+  private Result newClient() {
+    Reply reply = gamut.call(new Call.GrantClient(CLIENT_ID_MILLIS, deadline.toNanos()));
+    return reply instanceof Reply.Granted granted
+        ? Result.ok(List.of(), granted.client() + ":" + granted.expires().value())
+        : Replies.failure(reply);
+  }
+
+  private static Call named(Call write, Request.Attempt attempt) {
+    String[] client = attempt.client().split(":", 2);
+    OperationId id =
+        new OperationId(
+            Long.parseLong(client[0]),
+            attempt.sequence(),
+            1,
+            new HybridTime(Long.parseLong(client[1])));
+    long age = attempt.ageMillis();
+    return new Call.Named(
+        write,
+        id,
+        age < 0 ? AttemptAge.UNKNOWN : new AttemptAge(age == 0, 0).plus(age * 1_000_000));
+  }
+
+  private Result acquire(Request.Acquire request) {
+    HeldLock lock =
+        gamut
+            .lock(request.lock())
+            .withLease(Duration.ofMillis(request.leaseMillis()))
+            .acquire(Duration.ofMillis(request.waitMillis()));
+    String token = Long.toString(lock.fencingToken());
+    synchronized (locks) {
+      locks.put(new Request.Release(request.lock(), token), lock);
+    }
+    return Result.ok(List.of(), token);
+  }
+
+  private Result release(Request.Release request) {
+    HeldLock lock;
+    synchronized (locks) {
+      lock = locks.remove(request);
+    }
+    try (lock) {
+      return Result.of(lock != null && lock.isHeld() ? Status.OK : Status.REJECTED, "");
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package dev.gamut.simulation.contract;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.client.ChangeEvent;
+import dev.gamut.client.Changes;
+import dev.gamut.client.Gamut;
+import dev.gamut.client.Snapshot;
+import dev.gamut.client.SnapshotSplit;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.SessionMarks;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import dev.gamut.model.ChangePosition;
+import dev.gamut.model.IndexRange;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.Limits;
+import dev.gamut.model.TableSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The read paths of the Java client.
+record JavaReads(Gamut gamut, Duration deadline) {
+  private static final int PAGE_ROWS = 16;
+  private static final int LOST_VALUES_MAX = 10_000;
+
+  Result read(Request.Read read, @Nullable SessionMarks session) {
+    ReadTerms plain =
+        new ReadTerms(
+            read.level().isEmpty() ? Level.OF_TABLE : Level.parse(read.level()),
+            true,
+            read.quorum(),
+            deadline.toNanos());
+    ReadTerms terms = session == null ? plain : plain.in(session);
+    String table = read.table();
+    List<Key> keys = read.keys().stream().map(Key::of).toList();
+    return switch (read.path()) {
+      case GET ->
+          Replies.ofKeys(read.keys(), gamut.call(new Call.Get(table, keys.getFirst(), terms)));
+      case BATCH -> Replies.ofKeys(read.keys(), gamut.call(new Call.GetMany(table, keys, terms)));
+      case SCAN -> scan(table, terms);
+      case COUNT -> {
+        Result rows = scan(table, terms);
+        yield rows.isOk() ? Result.ok(List.of(), "" + rows.items().size()) : rows;
+      }
+      case QUERY ->
+          pages(
+              page ->
+                  new Call.Query(
+                      table,
+                      IndexRange.between(read.argument(), List.of(1), null, null),
+                      page,
+                      terms));
+      case EXPORT -> export(table);
+      case SNAPSHOT -> snapshot(table);
+      case FEED -> feed(table, read.argument());
+      case LOST_VALUES -> lostValues(table);
+    };
+  }
+
+  /// The client reads all sites and handoff nodes only in a snapshot.
+  private Result export(String table) {
+    Reply reply = gamut.call(new Call.RecallTable(table, deadline.toNanos()));
+    if (!(reply instanceof Reply.TableIs found)) {
+      return Replies.failure(reply);
+    }
+    TableSpec spec = found.table().spec();
+    return spec.quorums().sloppy() || spec.strategy().isOfSites()
+        ? snapshot(table)
+        : scan(table, ReadTerms.allAcknowledged(deadline.toNanos()));
+  }
+
+  private Result scan(String table, ReadTerms terms) {
+    return pages(page -> new Call.Scan(table, new ScanRange.All(), page, terms));
+  }
+
+  private Result pages(Function<PageRequest, Call> call) {
+    List<Result.Item> items = new ArrayList<>();
+    Bytes resume = null;
+    do {
+      Reply reply =
+          gamut.call(call.apply(new PageRequest(PAGE_ROWS, Limits.PAGE_SIZE_MAX, resume)));
+      if (reply instanceof Reply.Queried queried) {
+        reply = new Reply.Page(queried.rows(), queried.resume());
+      }
+      if (!(reply instanceof Reply.Page page)) {
+        return Replies.failure(reply);
+      }
+      page.rows().forEach(row -> items.add(Replies.row(row.key(), row.item().siblings())));
+      resume = page.resume();
+    } while (resume != null);
+    return Result.ok(items, "");
+  }
+
+  private Result snapshot(String table) {
+    List<Result.Item> items = new ArrayList<>();
+    try (Snapshot snapshot = gamut.snapshot(table)) {
+      for (SnapshotSplit split : snapshot.splits(table)) {
+        gamut.read(split).forEach(row -> items.add(Replies.row(row.key(), row.siblings())));
+      }
+    }
+    return Result.ok(items, "");
+  }
+
+  private Result feed(String table, String position) {
+    List<Result.Item> items = new ArrayList<>();
+    try (Changes changes =
+        gamut
+            .table(table)
+            .changes(position.isEmpty() ? ChangePosition.START : ChangePosition.parse(position))) {
+      Duration wait = Duration.ZERO;
+      for (Duration waited = wait; waited.compareTo(deadline) < 0; ) {
+        Optional<ChangeEvent> change = changes.poll(wait);
+        if (change.isPresent()) {
+          items.add(Replies.row(change.get().key(), change.get().siblings()));
+        } else if (changes.isCaughtUp()) {
+          return Result.ok(items, changes.position().toString());
+        } else {
+          waited = waited.plus(wait);
+          wait = deadline.dividedBy(2);
+        }
+      }
+    }
+    return Result.of(Status.UNAVAILABLE, "the feed did not catch up");
+  }
+
+  private Result lostValues(String table) {
+    Reply.Conflicts lost = gamut.conflicts(table, LOST_VALUES_MAX);
+    if (!lost.silent().isEmpty()) {
+      return Result.of(Status.UNAVAILABLE, lost.silent().toString());
+    }
+    return Result.ok(
+        lost.conflicts().stream()
+            .map(each -> Replies.row(each.key(), List.of(each.lost())))
+            .toList(),
+        "");
+  }
+}

@@ -1,0 +1,130 @@
+package dev.gamut.simulation.contract;
+
+import dev.gamut.base.Text;
+import dev.gamut.base.Version;
+import dev.gamut.client.GamutException;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.Reply;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import dev.gamut.model.Context;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.Receipt;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Translates the replies of the Java client into results.
+final class Replies {
+  private Replies() {}
+
+  static Result failure(Reply reply) {
+    return switch (reply) {
+      case Reply.Failed(Failure failure) -> Result.of(status(failure), failure.message());
+      case Reply.ChangesGone(Failure failure, _) -> Result.of(Status.REJECTED, failure.message());
+      case Reply.Written(Outcome outcome, _) ->
+          Result.of(status(outcome), outcome instanceof Outcome.Rejected ? "" : outcome.toString());
+      default -> throw new IllegalStateException("unexpected reply: " + reply);
+    };
+  }
+
+  static Result failure(GamutException exception) {
+    Status status =
+        switch (exception) {
+          case GamutException.BrokenException _ -> throw exception;
+          case GamutException.UnknownOutcomeException _,
+              GamutException.InterruptedCallException _ ->
+              Status.UNKNOWN;
+          case GamutException.UnavailableException _ -> Status.UNAVAILABLE;
+          case GamutException.NoSuchTableException _ -> Status.NO_TABLE;
+          default -> Status.REJECTED;
+        };
+    return Result.of(status, String.valueOf(exception.getMessage()));
+  }
+
+  private static Status status(Failure failure) {
+    return switch (failure.reason()) {
+      case UNAVAILABLE, CLUSTER_REPLACED -> Status.UNAVAILABLE;
+      case CLOSED -> Status.UNKNOWN;
+      case NO_SUCH_TABLE -> Status.NO_TABLE;
+      case FENCED -> Status.FENCED;
+      default -> Status.REJECTED;
+    };
+  }
+
+  private static Status status(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Applied _, Outcome.Changed _ -> Status.OK;
+      case Outcome.Rejected _ -> Status.CONDITION_FAILED;
+      case Outcome.Impossible _ -> Status.REJECTED;
+      case Outcome.Aborted aborted ->
+          aborted.isUnavailable() ? Status.UNAVAILABLE : Status.REJECTED;
+      case Outcome.Unknown _ -> Status.UNKNOWN;
+    };
+  }
+
+  /// Translates the reply to a read or write of one key, or to a batch.
+  static Result ofKeys(List<String> keys, Reply reply) {
+    if (reply instanceof Reply.Failed) {
+      return failure(reply);
+    }
+    List<Reply> replies = reply instanceof Reply.Many(List<Reply> many) ? many : List.of(reply);
+    List<Result.Item> items = new ArrayList<>();
+    String message = "";
+    for (int i = 0; i < keys.size(); i++) {
+      items.add(item(keys.get(i), replies.get(i)));
+      if (items.getLast().status() != Status.OK) {
+        message = failure(replies.get(i)).message();
+      }
+    }
+    return new Result(
+        keys.size() == 1 ? items.getFirst().status() : Status.OK, message, items, null, "");
+  }
+
+  private static Result.Item item(String key, Reply reply) {
+    return switch (reply) {
+      case Reply.Read read -> {
+        Item item = read.item();
+        yield new Result.Item(
+            key,
+            Status.OK,
+            values(item == null ? List.of() : item.siblings()),
+            item == null ? "" : Context.of(item).token(),
+            receipt(read.receipt()));
+      }
+      case Reply.Written written -> {
+        Version version = written.outcome().written();
+        String sum =
+            written.outcome() instanceof Outcome.Changed changed
+                ? changed.numbers().getFirst()
+                : "";
+        yield new Result.Item(
+            key,
+            status(written.outcome()),
+            version == null ? List.of() : List.of(new Result.Value(sum, version.token())),
+            "",
+            receipt(written.receipt()));
+      }
+      default -> new Result.Item(key, failure(reply).status(), List.of(), "", null);
+    };
+  }
+
+  static Result.Item row(Key key, List<Item.Sibling> siblings) {
+    return new Result.Item(key.partitionKey().toUtf8(), Status.OK, values(siblings), "", null);
+  }
+
+  private static List<Result.Value> values(List<Item.Sibling> siblings) {
+    return siblings.stream()
+        .map(each -> new Result.Value(each.value().bytes().toUtf8(), each.version().token()))
+        .toList();
+  }
+
+  private static Result.@Nullable Receipt receipt(@Nullable Receipt receipt) {
+    return receipt == null
+        ? null
+        : new Result.Receipt(
+            Text.label(receipt.level()), receipt.servedBy().toString(), receipt.answered().size());
+  }
+}
