@@ -7,6 +7,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.TestMode;
 import dev.gamut.channel.ChannelStatus;
+import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.Defects;
@@ -474,8 +475,7 @@ public final class Gamut implements AutoCloseable, Locks {
   }
 
   void change(CatalogChange change) {
-    Reply.Changed unused =
-        Results.as(Reply.Changed.class, call(new Call.Change(change, CHANGE_DEADLINE.toNanos())));
+    Results.requireChanged(call(new AdminCall(change, false, CHANGE_DEADLINE.toNanos())));
   }
 
   /// Returns up to 100 code locations at which this application makes many sequential single-item

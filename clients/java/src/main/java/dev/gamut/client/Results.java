@@ -13,6 +13,19 @@ import java.util.function.Function;
 final class Results {
   private Results() {}
 
+  /// Throws unless a catalog change is in force, and logs the nodes that it has not reached.
+  static void requireChanged(Reply reply) {
+    Reply.Confirmed confirmed = as(Reply.Confirmed.class, reply);
+    if (!confirmed.unreachable().isEmpty()) {
+      System.getLogger(Gamut.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "the unreachable nodes {0} apply the catalog change when they reconnect",
+              confirmed.unreachable());
+    }
+    Reply.Changed unused = as(Reply.Changed.class, confirmed.withoutNodes());
+  }
+
   static ReadResult read(Reply reply) {
     if (reply instanceof Reply.Read(var item, var receipt)) {
       return new ReadResult(item, receipt);

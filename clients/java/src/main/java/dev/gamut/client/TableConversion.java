@@ -1,5 +1,6 @@
 package dev.gamut.client;
 
+import dev.gamut.model.Catalog;
 import dev.gamut.model.CopyRules;
 import dev.gamut.model.KeySample;
 import dev.gamut.model.Level;
@@ -34,7 +35,8 @@ final class TableConversion {
     if (alteration.isNothing()) {
       return true;
     }
-    var members = gamut.catalog().members();
+    Catalog catalog = gamut.catalog();
+    var members = catalog.members();
     // An alteration says keys as text, in which a comma divides them.
     TableSpec copy =
         wanted.splitAt().isEmpty() ? alteration.ofCopy(now, members) : wanted.forMembers(members);
@@ -43,7 +45,7 @@ final class TableConversion {
     if (conflict != null) {
       throw new GamutException.BadRequestException(conflict);
     }
-    gamut.change(new CatalogChange.CopyTable(target));
+    gamut.change(new CatalogChange.CopyTable(CopyRules.plannedFor(before, target, catalog)));
     // Saturates, so that a wait of any length works.
     long waitNanos = TimeUnit.NANOSECONDS.convert(wait);
     while (gamut.scheduler().nanoTime() - startNanos < waitNanos) {

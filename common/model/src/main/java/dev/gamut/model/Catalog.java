@@ -78,6 +78,7 @@ public final class Catalog {
   private final Counters counters;
   private final PendingReplicas pending;
   private final BackupState backups;
+  private final TableHistory history;
 
   /// The next value of each kind of id that the catalog grants and never reuses.
   ///
@@ -121,7 +122,8 @@ public final class Catalog {
       SortedMap<String, User> users,
       Counters counters,
       PendingReplicas pending,
-      BackupState backups) {
+      BackupState backups,
+      TableHistory history) {
     this.cluster = cluster;
     this.version = version;
     this.members = List.copyOf(members);
@@ -132,6 +134,7 @@ public final class Catalog {
     this.counters = counters;
     this.pending = pending;
     this.backups = backups;
+    this.history = history;
   }
 
   public static Catalog first(UUID cluster, List<Member> members) {
@@ -145,7 +148,8 @@ public final class Catalog {
         new TreeMap<>(),
         Counters.FIRST,
         PendingReplicas.UNTRACKED,
-        BackupState.NONE);
+        BackupState.NONE,
+        TableHistory.EMPTY);
   }
 
   public UUID cluster() {
@@ -173,7 +177,8 @@ public final class Catalog {
 
   private Catalog with(long version, ClusterIdentity cluster) {
     return new Catalog(
-        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups,
+        history);
   }
 
   /// Returns this catalog for a client that reads formats up to the given one.
@@ -315,7 +320,8 @@ public final class Catalog {
 
   private Catalog withFlags(long version, SortedMap<String, Flag> flags) {
     return new Catalog(
-        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups,
+        history);
   }
 
   /// Returns all users, sorted by name. The map is empty in the catalog that clients receive.
@@ -382,7 +388,8 @@ public final class Catalog {
 
   private Catalog with(long version, SortedMap<String, User> users) {
     return new Catalog(
-        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups,
+        history);
   }
 
   public Counters counters() {
@@ -396,7 +403,8 @@ public final class Catalog {
 
   public Catalog withPending(PendingReplicas pending) {
     return new Catalog(
-        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups,
+        history);
   }
 
   /// Returns the backup schedule and its status. They are absent from the catalog of clients.
@@ -406,12 +414,25 @@ public final class Catalog {
 
   public Catalog with(BackupState backups) {
     return new Catalog(
-        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups,
+        history);
+  }
+
+  /// Returns the recent changes to the settings and names of tables.
+  public TableHistory history() {
+    return history;
+  }
+
+  public Catalog with(long version, TableHistory history) {
+    return new Catalog(
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups,
+        history);
   }
 
   public Catalog withMembers(long version, List<Member> members) {
     return new Catalog(
-        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups,
+        history);
   }
 
   /// Returns the nodes to which replicas can be assigned.
@@ -472,7 +493,8 @@ public final class Catalog {
 
   private Catalog withTables(long version, SortedMap<String, Table> tables, Counters counters) {
     return new Catalog(
-        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups,
+        history);
   }
 
   /// Returns a catalog that retains the partitions of a dropped table. Nodes keep them until the
@@ -491,7 +513,8 @@ public final class Catalog {
 
   private Catalog withDropped(long version, SortedMap<TableId, Table> dropped) {
     return new Catalog(
-        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups,
+        history);
   }
 
   /// Returns the dropped tables that may have decided transactions that other tables have yet to

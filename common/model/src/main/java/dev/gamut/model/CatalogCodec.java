@@ -70,6 +70,9 @@ final class CatalogCodec {
     if (format >= Catalog.FORMAT_BACKUPS) {
       catalog.backups().write(out.bool(catalog.pending().isTracked()));
     }
+    if (format >= Catalog.FORMAT_CLUSTER_VERSION) {
+      catalog.history().write(out);
+    }
     out.varint(counters.table()).varint(counters.partition());
     out.varint(counters.origin()).varint(counters.client());
     return format >= Catalog.FORMAT_MEMBERS ? out.varint(counters.node()).take() : out.take();
@@ -107,6 +110,8 @@ final class CatalogCodec {
       pending = in.bool() ? pending : PendingReplicas.UNTRACKED;
       backups = BackupState.read(in);
     }
+    TableHistory history =
+        format >= Catalog.FORMAT_CLUSTER_VERSION ? TableHistory.read(in) : TableHistory.EMPTY;
     Catalog.Counters counters =
         new Catalog.Counters(
             in.natural(),
@@ -116,6 +121,7 @@ final class CatalogCodec {
             format >= Catalog.FORMAT_MEMBERS ? in.natural() : 0);
     in.finish();
     return new Catalog(
-        cluster, version, members, tables, dropped, flags, users, counters, pending, backups);
+        cluster, version, members, tables, dropped, flags, users, counters, pending, backups,
+        history);
   }
 }

@@ -1,11 +1,17 @@
 package dev.gamut.model;
 
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.Crc32c;
 import dev.gamut.base.Text;
 import dev.gamut.model.lock.LocksTable;
 import org.jspecify.annotations.Nullable;
 
 /// Which tables can be replaced by a copy of which kind, see [TableCopy].
 public final class CopyRules {
+  /// The internal option of a migration request that identifies the table it was planned for.
+  static final String PLANNED_FOR = "plannedFor";
+
   private CopyRules() {}
 
   /// Why a table cannot be copied so; null when it can.
@@ -18,6 +24,10 @@ public final class CopyRules {
     }
     if (TableCopy.copy(table.spec()) != null) {
       return isBeingCopied(table.name());
+    }
+    String planned = wanted.settings().more().get(PLANNED_FOR);
+    if (planned != null && !planned.equals(fingerprint(table))) {
+      return wasChanged(table);
     }
     if (TableCopy.unlocking(table.spec()) != 0) {
       return "an earlier migration of table '"
@@ -54,13 +64,28 @@ public final class CopyRules {
   ///
   /// @param current the table that has the name now
   public static @Nullable String changedSince(Table planned, Table current) {
-    return planned.id().equals(current.id())
-            && TableCopy.forNew(planned.spec()).equals(TableCopy.forNew(current.spec()))
-        ? null
-        : Text.format(
-            "table '%s' was altered or replaced while its migration was being planned; start the"
-                + " migration again",
-            planned.name());
+    return fingerprint(planned).equals(fingerprint(current)) ? null : wasChanged(planned);
+  }
+
+  /// Returns a target that the catalog rejects if the table has [#changedSince] it was planned.
+  /// Before [ClusterVersion#V0_6], only the caller can check this.
+  public static TableSpec plannedFor(Table planned, TableSpec wanted, Catalog catalog) {
+    return catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+        ? wanted.with(wanted.settings().with(PLANNED_FOR, fingerprint(planned)))
+        : wanted;
+  }
+
+  private static String fingerprint(Table table) {
+    ByteWriter out = new ByteWriter();
+    TableCopy.forNew(table.spec()).writeWithSettings(out);
+    return table.id().value() + "/" + Crc32c.of(out.take());
+  }
+
+  private static String wasChanged(Table table) {
+    return Text.format(
+        "table '%s' was altered or replaced while its migration was being planned; start the"
+            + " migration again",
+        table.name());
   }
 
   /// Why a table is not changed otherwise meanwhile.

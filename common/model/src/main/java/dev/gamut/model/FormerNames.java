@@ -2,6 +2,7 @@ package dev.gamut.model;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Records when a table gave up its names, by a rename or a replacing restore. A write whose first
 /// attempt is older may be in this table, and must not be applied to the next one with the name.
@@ -29,6 +30,16 @@ public final class FormerNames {
         .mapToLong(entry -> Long.parseLong(entry.substring(name.length() + 1)))
         .max()
         .orElse(0);
+  }
+
+  /// Returns the recorded names of a table as events.
+  public static Stream<TableHistory.Event> events(Table table) {
+    return entries(table.spec()).stream()
+        .map(entry -> entry.split(":", 2))
+        .map(
+            entry ->
+                new TableHistory.Event(
+                    TableHistory.Kind.RENAMED, Long.parseLong(entry[1]), table.id(), entry[0], 0));
   }
 
   private static List<String> entries(TableSpec table) {

@@ -12,6 +12,8 @@ import java.util.List;
 /// send to clients carries its highest generation in the upper 32 bits of every partition's epoch.
 /// Clients of all releases return the epoch with each request, and a node rejects a request whose
 /// generation is below that of a table it addresses. Replicas see only the lower 32 bits.
+///
+/// An alteration starts a generation too, which is recorded in a [TableHistory.Fence].
 public final class NameGeneration {
   static final String OPTION = "generation";
 
@@ -42,7 +44,12 @@ public final class NameGeneration {
   /// Returns the catalog as clients receive it.
   public static Catalog forClients(Catalog catalog) {
     long generation =
-        catalog.tables().values().stream().mapToLong(table -> of(table.spec())).max().orElse(0);
+        catalog.tables().values().stream()
+            .mapToLong(
+                table ->
+                    Math.max(of(table.spec()), catalog.history().fence(table.id()).generation()))
+            .max()
+            .orElse(0);
     return generation == 0
         ? catalog
         : catalog.withEach(table -> table.with(table.spec(), marked(table, generation)));

@@ -191,7 +191,7 @@ public record PartitionDescriptor(
   /// partition does not change during a move, because its log records the membership.
   public long stage() {
     Move move = peers.move();
-    return isLeaderless() || move == null ? epoch : move.origin();
+    return isLeaderless() || move == null ? NameGeneration.partitionEpoch(epoch) : move.origin();
   }
 
   /// Returns a copy of this totally ordered partition with other replicas.

@@ -332,11 +332,12 @@ public final class TableCopy {
   /// @param attempt for which its partitions were opened; 0 if it has none
   /// @param replaced the table that had the name until now; null for none
   static TableSpec withoutOriginal(TableSpec staged, long attempt, @Nullable TableSpec replaced) {
-    // Applications that opened the replaced table must be able to open this one.
+    // Applications that opened the replaced table must be able to open this one. Any migration
+    // history allows that, and the backup's own must remain for `alter --back`.
+    TableSpec before =
+        replaced == null || !isSameKind(replaced, staged) ? replaced : kindBefore(replaced);
     TableSpec spec =
-        replaced == null || isSameKind(replaced, staged)
-            ? staged
-            : withKindBefore(staged, replaced);
+        before == null || wasConverted(staged) ? staged : withKindBefore(staged, before);
     long predecessor = replaced != null || wasConverted(spec) ? number(spec, COPY_OF) : 0;
     return with(with(with(spec, COPY_OF, 0), REPLACES, predecessor), SWITCHED, attempt);
   }
@@ -373,6 +374,7 @@ public final class TableCopy {
             REVERTS,
             REPLACED_BY,
             TableIdentity.OPTION,
+            CopyRules.PLANNED_FOR,
             Cutover.OPTION,
             UNTIL)) {
       left = with(left, own, 0);

@@ -81,6 +81,9 @@ public record TableLineage(List<Table> tables) {
     return owner == null
         || !catalog.isInPlace(owner)
         || FormerNames.leftMillis(owner.spec(), newest().name()) != 0
+        || catalog.history().events().stream()
+            .anyMatch(
+                event -> event.table().equals(owner.id()) && event.name().equals(newest().name()))
         // The backup can be from a cluster in which the id belonged to another table.
         || TableRestore.restoredMillis(oldest().spec()) != 0
         || isBehind(position);

@@ -245,7 +245,7 @@ final class CatalogCodecTest {
     Catalog catalog = before.withClusterVersion(0, ClusterVersion.V0_6).withInstance(7);
     String golden =
         "0c01000000000000000200000000000000010700000000000000"
-            + "0000000000000000000000000000000000000101020100";
+            + "0000000000000000000000000000000000000000000101020100";
     assertEquals(golden, catalog.encode().toHex());
     Catalog decoded = Catalog.decode(Bytes.wrap(HexFormat.of().parseHex(golden)));
     assertEquals(ClusterVersion.V0_6, decoded.readableIn(12).withoutUsers().clusterVersion());

@@ -1,8 +1,11 @@
 package dev.gamut.wire;
 
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Invariant;
+import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
@@ -32,6 +35,7 @@ public sealed interface CatalogChange extends Operation
         CatalogChange.CreateTable,
         CatalogChange.DropTable,
         CatalogChange.RenameTable,
+        CatalogChange.PrepareNameChange,
         CatalogChange.OfRestore,
         CatalogChange.CreateIndex,
         CatalogChange.DropIndex,
@@ -48,6 +52,16 @@ public sealed interface CatalogChange extends Operation
   /// The name of the table that must be there for it; null for none.
   default @Nullable String table() {
     return null;
+  }
+
+  /// Returns whether a table can lose its name by this change, other than by a migration.
+  default boolean removesName() {
+    return switch (this) {
+      case OfRestore(RestoreStep.Publish publish) -> publish.replaces();
+      case OfRestore(RestoreStep step) ->
+          step instanceof RestoreStep.Swap || step instanceof RestoreStep.Undo;
+      default -> this instanceof DropTable || this instanceof RenameTable;
+    };
   }
 
   /// Whether a catalog is as this change would make it. That tells a caller whose answer was lost
@@ -98,6 +112,7 @@ public sealed interface CatalogChange extends Operation
       case ChangeRights unused -> false;
       case RemoveUser unused -> false;
       case GrantClient unused -> false;
+      case PrepareNameChange unused -> false;
       case CountFrom unused -> false;
       case AddMember(NodeId node, String address, var unused, var unused2) -> {
         Member found = catalog.member(node);
@@ -179,6 +194,36 @@ public sealed interface CatalogChange extends Operation
   /// Gives a table and its indexes another name, which no table may have.
   record RenameTable(String from, String to) implements CatalogChange {}
 
+  /// Validates a change that [#removesName], without applying it, and produces a catalog version.
+  ///
+  /// @param lockMillis how long the affected tables reject requests, unless the change is applied
+  ///   earlier; 0 to lock nothing
+  record PrepareNameChange(CatalogChange change, long lockMillis) implements CatalogChange {
+    static final int NUMBER = 67;
+
+    public static final long LOCK_MILLIS_MAX = 60_000;
+
+    public PrepareNameChange {
+      Invariant.require(change.removesName(), "no table loses its name by %s", change.kind());
+      Invariant.require(
+          lockMillis >= 0 && lockMillis <= LOCK_MILLIS_MAX, "a lock of %d ms", lockMillis);
+    }
+
+    void writeTo(ByteWriter out) {
+      change.write(out.u8(NUMBER).varint(lockMillis));
+    }
+
+    static PrepareNameChange readFields(ByteReader in) throws MalformedException {
+      long lockMillis = in.varint();
+      int number = in.u8();
+      if (List.of(6, 56, RestoreStep.NUMBER, RestoreStep.SWAP_NUMBER).contains(number)
+          && OperationCodec.read(number, in) instanceof CatalogChange change) {
+        return in.valid("a name change", unused -> new PrepareNameChange(change, lockMillis));
+      }
+      throw new MalformedException("operation " + number + " changes no table name");
+    }
+  }
+
   record OfRestore(RestoreStep step) implements CatalogChange {}
 
   /// Ends the partitions of a dropped table, whose transactions are finished everywhere.
@@ -236,7 +281,9 @@ public sealed interface CatalogChange extends Operation
     /// Lets the cutover proceed although a former leader has not reported its writes.
     ACCEPT_LOSS,
     /// Keeps the replaced table for at least the argument, in milliseconds, for its loss reports.
-    KEEP_REPORTS;
+    KEEP_REPORTS,
+    /// Releases the expired lock of a [PrepareNameChange]. The table needs no cutover.
+    UNLOCK_NAME;
 
     /// Whether release 0.4.0 knows it.
     public boolean isOfFirstCopies() {

@@ -28,7 +28,7 @@ public sealed interface Operation
         Operation.OfCopy,
         Operation.KeepChanges {
   /// The number of the last operation that this release knows.
-  int LAST_NUMBER = 66;
+  int LAST_NUMBER = 67;
 
   /// The number of the last operation of release 0.5.0. Later ones need a higher cluster version.
   int LAST_NUMBER_OF_0_5 = 64;
@@ -59,6 +59,7 @@ public sealed interface Operation
       case CatalogChange.CreateTable unused -> OperationKind.CREATE_TABLE;
       case CatalogChange.DropTable unused -> OperationKind.DROP_TABLE;
       case CatalogChange.ForgetTable unused -> OperationKind.FORGET_TABLE;
+      case CatalogChange.PrepareNameChange unused -> OperationKind.PREPARE_NAME_CHANGE;
       case CatalogChange.RenameTable unused -> OperationKind.RENAME_TABLE;
       case CatalogChange.OfRestore unused -> OperationKind.RESTORE_TABLE;
       case CatalogChange.CopyTable unused -> OperationKind.COPY_TABLE;

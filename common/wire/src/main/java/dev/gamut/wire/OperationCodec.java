@@ -69,6 +69,7 @@ final class OperationCodec {
       case Operation.OfCopy(CopyRequest request) -> request.write(out.u8(52));
       case Operation.ScanStored scan -> writeStored(scan, out.u8(53));
       case CatalogChange.RenameTable(String from, String to) -> out.u8(56).text(from).text(to);
+      case CatalogChange.PrepareNameChange of -> of.writeTo(out);
       case CatalogChange.OfRestore(RestoreStep step) -> step.write(out.u8(step.operation()));
       case CatalogChange.SetFlag(Flag flag) -> flag.write(out.u8(22));
       case CatalogChange.RemoveFlag(String flag) -> out.u8(23).text(flag);
@@ -86,9 +87,7 @@ final class OperationCodec {
       case CatalogChange.RebuildReplica(var partition, var node, long origin, boolean forced) ->
           out.u8(14).varint(partition.value()).varint(node.value()).varint(origin).bool(forced);
       case CatalogChange.Rebuilt of -> writeRebuilt(of, out.u8(15));
-      case CatalogChange.AnnounceMember(
-              Member(var id, var address, var http, var site, var unused)) ->
-          out.u8(31).varint(id.value()).text(address).text(http).text(site);
+      case CatalogChange.AnnounceMember(Member member) -> writeMember(member, out.u8(31));
       case CatalogChange.AcceptReplicas of -> writeAcceptance(of, out.u8(59));
       case CatalogChange.RaiseClusterVersion of ->
           of.version().write(out.u8(66).i64(of.instance()));
@@ -100,6 +99,13 @@ final class OperationCodec {
           request.write(out.u8(Operation.OfTransaction.NUMBER));
       case Operation.ChooseLeader of -> writeReplica(of.partition(), of.leader(), out.u8(26));
     }
+  }
+
+  private static void writeMember(Member member, ByteWriter out) {
+    out.varint(member.id().value())
+        .text(member.address())
+        .text(member.httpAddress())
+        .text(member.site());
   }
 
   private static void writeCreate(TableSpec spec, ByteWriter out) {
@@ -275,7 +281,7 @@ final class OperationCodec {
     throw new MalformedException("a transaction step does not write an item");
   }
 
-  private static Operation read(int kind, ByteReader in) throws MalformedException {
+  static Operation read(int kind, ByteReader in) throws MalformedException {
     return switch (kind) {
       case 1 -> new Operation.Get(in.bytes());
       case 2 -> new Operation.Put(in.bytes(), Condition.read(in), Value.read(in));
@@ -354,6 +360,7 @@ final class OperationCodec {
       case 52 -> new Operation.OfCopy(CopyRequest.read(in));
       case 53 -> readStored(in);
       case Operation.Put.EXPIRING_NUMBER -> readExpiringPut(in);
+      case CatalogChange.PrepareNameChange.NUMBER -> CatalogChange.PrepareNameChange.readFields(in);
       case 56 -> new CatalogChange.RenameTable(in.text(), in.text());
       case 57, 65 -> new CatalogChange.OfRestore(RestoreStep.read(kind, in));
       case 59 -> new CatalogChange.AcceptReplicas(readNode(in), in.varint());

@@ -30,6 +30,7 @@ public enum OperationKind {
   FORGET_TABLE(IDEMPOTENT, ANY_DISK),
   ALTER_TABLE(ONCE, ANY_DISK),
   RENAME_TABLE(ONCE, ANY_DISK),
+  PREPARE_NAME_CHANGE(ONCE, ANY_DISK),
   /// The catalog changes of a restore. Its items are loaded with [#ADOPT].
   RESTORE_TABLE(ONCE, ANY_DISK),
   COPY_TABLE(ONCE, NEEDS_SPACE),

@@ -23,6 +23,11 @@ public record Request(Envelope envelope, Operation operation) {
     return new Request(envelope.late(nanos, isOvertaken), operation);
   }
 
+  /// Returns another operation in the same envelope.
+  public Request with(Operation other) {
+    return new Request(envelope, other);
+  }
+
   public void write(ByteWriter out) {
     envelope.write(out);
     operation.write(out);

@@ -211,6 +211,9 @@ public sealed interface Result {
             Reason.STALE_EPOCH,
             "the table was replaced by an online migration, and this write was not applied to it");
 
+    /// Rejects a request that was planned before the last alteration of its table.
+    public static final Refused ALTERED = of(Reason.STALE_EPOCH, "the table was altered");
+
     public static Refused of(Reason reason, String message) {
       return new Refused(reason, message, 0, null);
     }

@@ -13,6 +13,10 @@ final class RestoreSamples {
   private RestoreSamples() {}
 
   static CatalogChange change(RandomSource entropy) {
+    if (entropy.chance(0.1)) {
+      return new CatalogChange.PrepareNameChange(
+          new CatalogChange.DropTable("t"), entropy.below(999));
+    }
     return entropy.chance(0.2)
         ? new CatalogChange.RenameTable("t" + entropy.below(99), "u" + entropy.below(99))
         : new CatalogChange.OfRestore(step(entropy));

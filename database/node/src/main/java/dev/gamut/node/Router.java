@@ -20,6 +20,7 @@ import dev.gamut.node.metrics.NodeMetrics;
 import dev.gamut.node.metrics.StatusBuilder;
 import dev.gamut.node.request.Access;
 import dev.gamut.node.request.DegradedCall;
+import dev.gamut.node.request.GenerationCheck;
 import dev.gamut.node.request.RestoreCheck;
 import dev.gamut.node.request.WriteCheck;
 import dev.gamut.node.shard.NodeContext;
@@ -274,6 +275,9 @@ final class Router {
           Result.Reason.STALE_EPOCH, descriptor.id() + " is at epoch " + descriptor.epoch());
     }
     Result.Refused outdated = RestoreCheck.check(call.request(), descriptor, shard::specOf);
+    if (outdated == null) {
+      outdated = GenerationCheck.check(call.request(), descriptor.table(), shard.history());
+    }
     if (outdated != null) {
       return outdated;
     }

@@ -13,6 +13,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableHistory;
 import dev.gamut.model.TableId;
 import dev.gamut.node.catalog.ReplacedTables;
 import dev.gamut.node.shard.Shard;
@@ -91,9 +92,38 @@ final class TableSwitches {
         lookAfter(table);
       }
     }
+    for (TableHistory.Fence fence : latest.history().fences().values()) {
+      there.add(fence.lock());
+      expireLock(fence);
+    }
     emptied.retainAll(latest.tables().values().stream().map(Table::id).toList());
     seen.retainAll(there);
     left.keySet().retainAll(there);
+  }
+
+  /// Schedules the release of a lock for a change of a table's name, whose client may have stopped.
+  private void expireLock(TableHistory.Fence fence) {
+    if (fence.lock() != 0 && seen.add(fence.lock())) {
+      releaseAfter(fence.lockMillis() * 1_000_000, fence.lock());
+    }
+  }
+
+  private void releaseAfter(long nanos, long lock) {
+    var _ = first.loop().schedule(first.monotonicNanos() + nanos, () -> release(lock));
+  }
+
+  private void release(long lock) {
+    if (!proposals.isLeader() || !seen.contains(lock)) {
+      seen.remove(lock);
+      return;
+    }
+    for (TableId table : catalog.history().fences().keySet()) {
+      if (catalog.history().fence(table).lock() == lock) {
+        proposals.make(new CatalogChange.ProceedCopy(table, CopyStep.UNLOCK_NAME, lock));
+      }
+    }
+    // A proposal can be lost.
+    releaseAfter(ANSWER_NANOS, lock);
   }
 
   /// Logs an aborted attempt, and again when the node that ran it has reported its last step.

@@ -1,5 +1,6 @@
 package dev.gamut.node;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -12,6 +13,7 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
+import dev.gamut.model.NameGeneration;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
@@ -74,12 +76,14 @@ final class NodeTest {
     assertInstanceOf(Result.Missing.class, lone.ask(to(left), new Operation.Get(place(key))));
   }
 
-  /// A client may not know of the limit yet.
   @Test
   void aValueThatIsTooLargeForItsTableIsRefused() {
     assertApplied(put("a", "four"));
     lone.change(
         new CatalogChange.AlterTable("t", TableAlteration.parse(Map.of("maxValueSize", 4))));
+    assertEquals(Result.Refused.ALTERED, put("a", "four"));
+    left =
+        requireNonNull(NameGeneration.forClients(lone.node.catalog()).partitions().get(left.id()));
     assertRefused(Result.Reason.BAD_REQUEST, put("a", "fives"));
     assertApplied(put("a", "four"));
   }

@@ -3,10 +3,13 @@ package dev.gamut.cli;
 import dev.gamut.backup.ProgressListener;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Json;
+import dev.gamut.base.NodeId;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,6 +37,25 @@ public final class OutputOptions implements ProgressListener {
   /// Whether a line on the terminal waits to be replaced.
   private boolean open;
 
+  private final Set<NodeId> unreachable = new TreeSet<>();
+
+  /// Warns of nodes that a change has not reached, and lists them in later JSON output.
+  public void reportUnreachable(List<NodeId> nodes) {
+    if (unreachable.addAll(nodes)) {
+      progress(
+          "warning: the unreachable nodes " + nodes + " apply this change when they reconnect");
+    }
+  }
+
+  private Map<String, ?> withUnreachable(Map<String, ?> json) {
+    if (unreachable.isEmpty()) {
+      return json;
+    }
+    Map<String, Object> fields = new LinkedHashMap<>(json);
+    fields.put("unreachableNodes", unreachable.stream().map(NodeId::toString).toList());
+    return fields;
+  }
+
   public boolean isJson() {
     return format == Format.json;
   }
@@ -55,7 +77,7 @@ public final class OutputOptions implements ProgressListener {
   /// Writes the one or the other form of the same answer.
   public void say(String text, Map<String, ?> json) {
     PrintWriter out = mixee.commandLine().getOut();
-    out.println(isJson() ? Json.write(json) : text);
+    out.println(isJson() ? Json.write(withUnreachable(json)) : text);
     out.flush();
   }
 

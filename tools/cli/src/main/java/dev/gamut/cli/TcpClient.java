@@ -1,18 +1,21 @@
 package dev.gamut.cli;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.gamut.base.NodeId;
 import dev.gamut.cli.data.Replies;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.Locks;
 import dev.gamut.client.Table;
+import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.real.RealClientWorld;
 import dev.gamut.real.network.SiteLinks;
+import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.world.ClientWorld;
 import dev.gamut.world.Credentials;
@@ -20,12 +23,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The connection of a command to a cluster, in calls and replies. From any thread; replies
 /// complete on the client's loop.
 public final class TcpClient implements AutoCloseable {
+  /// A change of a table's name consists of this many requests, each with its own time limit.
+  private static final int NAME_CHANGE_STEPS = 3;
+
+  private static final long TIMEOUT_NANOS_MAX = Duration.ofMinutes(5).toNanos();
+
   private final Gamut gamut;
+  private volatile boolean isForced;
+  private volatile Consumer<List<NodeId>> unreachable = _ -> {};
 
   private TcpClient(
       ClientConfig config, UUID cluster, SiteLinks links, @Nullable Credentials credentials) {
@@ -76,10 +87,42 @@ public final class TcpClient implements AutoCloseable {
     return gamut.send(call);
   }
 
+  /// Lets tables lose their names although unreachable nodes could continue to serve them.
+  public void forceNameChanges(boolean force) {
+    isForced = force;
+  }
+
+  /// Sets the receiver of the nodes that each catalog change has not reached.
+  public void onUnreachable(Consumer<List<NodeId>> listener) {
+    unreachable = listener;
+  }
+
+  private Reply administer(CatalogChange change, long timeoutNanos) {
+    long nanos =
+        change.removesName()
+            ? Math.min(NAME_CHANGE_STEPS * timeoutNanos, TIMEOUT_NANOS_MAX)
+            : timeoutNanos;
+    Reply reply = gamut.call(new AdminCall(change, isForced, nanos));
+    if (!(reply instanceof Reply.Confirmed confirmed)) {
+      return reply;
+    }
+    if (!confirmed.isInForce()) {
+      throw CommandException.unknown(
+          "the catalog was changed, but the nodes "
+              + confirmed.unreachable()
+              + " became unreachable and may still serve the previous table",
+          "The change completes when they reconnect: see `gamut status`.");
+    }
+    unreachable.accept(confirmed.unreachable());
+    return confirmed.withoutNodes();
+  }
+
   /// Waits for the reply; not from the loop.
   public Reply ask(Call call) throws InterruptedException {
     try {
-      return gamut.call(call);
+      return call instanceof Call.OfCatalog of && !(call instanceof Call.GrantClient)
+          ? administer(of.change(), call.timeoutNanos())
+          : gamut.call(call);
     } catch (GamutException.InterruptedCallException e) {
       var _ = Thread.interrupted();
       throw (InterruptedException) new InterruptedException(e.getMessage()).initCause(e);

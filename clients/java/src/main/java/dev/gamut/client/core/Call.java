@@ -59,7 +59,8 @@ public sealed interface Call
 
   /// Changes the catalog. The records besides [Change] are the names that earlier releases have for
   /// some of the changes.
-  sealed interface OfCatalog extends Call {
+  sealed interface OfCatalog extends Call
+      permits AdminCall, ReplicaChange, Change, GrantClient, CreateTable, DropTable {
     CatalogChange change();
   }
 

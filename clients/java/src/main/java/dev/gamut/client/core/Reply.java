@@ -33,6 +33,25 @@ public sealed interface Reply {
   /// The catalog is as the call wanted it, and this is its version.
   record Changed(long catalogVersion) implements Reply {}
 
+  /// The reply to an [AdminCall] that has changed the catalog.
+  ///
+  /// @param unreachable the nodes that may not apply the change until they reconnect
+  /// @param isInForce false if those nodes could serve a table under its old name, although the
+  ///   call was not forced
+  record Confirmed(long catalogVersion, List<NodeId> unreachable, boolean isInForce)
+      implements Reply {
+    public Confirmed {
+      unreachable = List.copyOf(unreachable);
+    }
+
+    /// Returns the reply that a [Call.Change] receives.
+    public Reply withoutNodes() {
+      return isInForce
+          ? new Changed(catalogVersion)
+          : new Written(new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED), null);
+    }
+  }
+
   /// A client id, good until the cluster's clocks have passed `expires`.
   record Granted(long client, HybridTime expires) implements Reply {}
 

@@ -71,6 +71,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
       case CatalogChange.ProceedCopy step -> made(TableCopies.proceed(catalog, entry, step));
       case CatalogChange.RenameTable(String from, String to) ->
           TableRenames.rename(catalog, entry, from, to);
+      case CatalogChange.PrepareNameChange step -> TableHistories.prepare(catalog, entry, step);
       case CatalogChange.OfRestore(RestoreStep step) -> TableRestores.apply(catalog, entry, step);
       case CatalogChange.CreateIndex(String table, IndexSpec index) ->
           create(catalog, version, table, index);

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 ///     deduplicate   return the recorded outcome if the change is a retry; no outcome is recorded
 ///                   for a change that is harmless to repeat
 ///     alter         compute the next [Catalog], or reject the change ([Alteration])
-///     track         record the new replicas that nodes must accept ([ReplicaAssignments])
+///     track         record the new replicas that nodes must accept ([ReplicaAssignments]),
+///                   and changed settings and names ([TableHistories])
 ///     save          rewrite the whole catalog, which is small, as one record in the store
 ///     publish       pass the new catalog to the listener, once it is in the store
 ///
@@ -123,6 +124,7 @@ public final class CatalogStateMachine implements StateMachine {
     Catalog next = made.catalog();
     next = next == null || dropped == null ? next : next.keeping(dropped);
     next = next == null ? null : ReplicaAssignments.track(before, next, command.tracksPending());
+    next = next == null ? null : TableHistories.track(before, next, change, entry.time().millis());
     if (next != null && next != before) {
       catalog = next;
       changed = true;

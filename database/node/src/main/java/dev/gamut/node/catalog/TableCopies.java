@@ -144,6 +144,7 @@ final class TableCopies {
           attempt != 0 && TableCopy.unlocking(spec) == attempt
               ? with(catalog, version, table, TableCopy.unlocked(spec))
               : catalog;
+      case UNLOCK_NAME -> TableHistories.unlock(catalog, version, table.id(), attempt);
       case CANCEL -> cancel(catalog, version, table);
       case TAKE_LATEST ->
           copy == null ? catalog : with(catalog, version, table, TableCopy.takingLatest(spec));

@@ -53,6 +53,13 @@ final class Audit {
 
   /// A request has been answered, or refused before anything was done for it.
   void answered(Connection connection, Access access, Request request, Result result) {
+    if (request.operation() instanceof CatalogChange.PrepareNameChange(var change, _)) {
+      // A preparation that succeeds is followed by the change itself.
+      if (result instanceof Result.Refused) {
+        answered(connection, access, request.with(change), result);
+      }
+      return;
+    }
     boolean isForbidden =
         result instanceof Result.Refused refused && refused.reason() == Result.Reason.FORBIDDEN;
     boolean isDone = !(result instanceof Result.Refused) && isAudited(request.operation());
@@ -158,6 +165,7 @@ final class Audit {
           when step.isOfOperator() ->
           table.toString();
       case CatalogChange.PreSplitTable _,
+          CatalogChange.PrepareNameChange _,
           BackupChange.Report _,
           CatalogChange.GrantClient _,
           CatalogChange.OfNodes _ ->

@@ -271,8 +271,7 @@ public final class Access {
       case ReadViewChanges of -> of(user, Right.READ, of.partition());
       case Operation.CloseView of -> of(user, Right.READ, of.partition());
       case Operation.OfCopy(CopyRequest step) -> ofLoad(user, partition, step);
-      case Operation.Put _, Operation.Delete _, Operation.Update _ ->
-          of(user, Right.WRITE, partition);
+      case Operation.Write _ -> of(user, Right.WRITE, partition);
       case Operation.GetConflicts conflicts -> of(user, Right.READ, conflicts.partition());
       case Operation.ChooseLeader choice -> of(user, Right.ADMINISTER, choice.partition());
       case Operation.OfLocks(LockRequest asked) -> ofLocks(user, asked);
@@ -284,6 +283,7 @@ public final class Access {
       case CatalogChange.ProceedCopy(TableId table, CatalogChange.CopyStep step, _) ->
           step.isOfOperator() ? of(user, Right.ADMINISTER, table) : NODES_ONLY;
       case CatalogChange.RenameTable(String from, String to) -> ofRename(user, from, to);
+      case CatalogChange.PrepareNameChange(var change, _) -> check(user, request.with(change));
       case CatalogChange.OfRestore(RestoreStep step) -> ofRestore(user, step);
       case CatalogChange.DropTable(String table) -> of(user, Right.ADMINISTER, table);
       case CatalogChange.AlterTable(String table, _) -> of(user, Right.ADMINISTER, table);

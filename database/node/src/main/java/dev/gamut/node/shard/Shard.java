@@ -11,6 +11,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableHistory;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.admission.Backpressure;
@@ -75,6 +76,7 @@ public final class Shard implements ConnectionHost {
   private Map<TableId, TableSpec> tables = Map.of();
   private Set<TableId> tracked = Set.of();
   private long trackingMillis;
+  private TableHistory history = TableHistory.EMPTY;
   private final ResourcePressure pressure;
   private final RecoveryMonitor recovery;
 
@@ -240,6 +242,7 @@ public final class Shard implements ConnectionHost {
     chain.access(access);
     releases.follow(catalog);
     tables = changed;
+    history = catalog.history();
     trackingMillis = catalog.backups().trackingMillis();
     tracked =
         trackingMillis == 0
@@ -248,6 +251,10 @@ public final class Shard implements ConnectionHost {
     counters.keep(changed);
     load.admission().apply(ofPartitions);
     load.degradations().apply(catalog);
+  }
+
+  public TableHistory history() {
+    return history;
   }
 
   long trackingMillis(TableId table) {

@@ -100,6 +100,9 @@ final class AccessSamples {
     return List.of(
         new Sample(new CatalogChange.RenameTable("carts", "baskets"), Need.CLUSTER),
         new Sample(new CatalogChange.RenameTable("baskets", "carts"), Need.CLUSTER),
+        new Sample(
+            new CatalogChange.PrepareNameChange(new CatalogChange.DropTable("carts"), 1),
+            Need.ADMINISTER),
         restore(new RestoreStep.Stage(carts(), null, "backup"), Need.ADMINISTER),
         restore(new RestoreStep.AddIndex(CARTS, IndexSpec.local("x", "x")), Need.ADMINISTER),
         restore(new RestoreStep.Publish(List.of(CARTS), true), Need.ADMINISTER),

@@ -1,11 +1,12 @@
 package dev.gamut.server.gateway;
 
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.gamut.base.NodeId;
 import dev.gamut.channel.ChannelStatus;
 import dev.gamut.client.ChangePages;
 import dev.gamut.client.ClientOptions;
-import dev.gamut.client.Flags;
 import dev.gamut.client.Gamut;
+import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.ReadTerms;
@@ -39,6 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The interfaces' own client of the cluster, in the node that has the interfaces: it follows
@@ -54,6 +56,9 @@ public final class GatewayClient implements AutoCloseable {
 
   private final PriorityClients clients;
   private final Supplier<Catalog> catalog;
+
+  /// The catalog version from which this node's own flags are current.
+  private volatile long firstVersion = Long.MAX_VALUE;
 
   private GatewayClient(PriorityClients clients, Supplier<Catalog> catalog) {
     this.clients = clients;
@@ -154,6 +159,13 @@ public final class GatewayClient implements AutoCloseable {
     CallerSession session = CallerSession.of(request, call);
     String principal = request.principal();
     CompletionStage<?> gone = call instanceof Call.Get ? null : request.whenGone();
+    if (call instanceof Call.OfCatalog of && !(call instanceof Call.GrantClient)) {
+      ServiceRequestContext context = ServiceRequestContext.currentOrNull();
+      return send(gamut, new AdminCall(of.change(), false, call.timeoutNanos()), gone, principal)
+          .thenApply(reply -> session == null ? reply : session.told(reply))
+          .thenCompose(
+              reply -> explained(gamut, principal, call, reportUnreachable(context, reply)));
+    }
     if (call instanceof Call.GetStatus) {
       // Nothing else tells an idle client that nodes have joined or left.
       return send(gamut, new Call.GetCatalog(CATALOG_NANOS_MAX), null, principal)
@@ -164,6 +176,19 @@ public final class GatewayClient implements AutoCloseable {
             ? send(gamut, call, gone, principal)
             : send(gamut, session.in(call), gone, principal).thenApply(session::told);
     return reply.thenCompose(answered -> explained(gamut, principal, call, named(call, answered)));
+  }
+
+  /// Moves the nodes that a catalog change has not reached from its reply to a response header.
+  private static Reply reportUnreachable(@Nullable ServiceRequestContext context, Reply reply) {
+    if (!(reply instanceof Reply.Confirmed confirmed)) {
+      return reply;
+    }
+    if (context != null && !confirmed.unreachable().isEmpty()) {
+      context.setAdditionalResponseHeader(
+          "gamut-unreachable-nodes",
+          confirmed.unreachable().stream().map(NodeId::toString).collect(Collectors.joining(",")));
+    }
+    return confirmed.withoutNodes();
   }
 
   /// A client on this thread starts a call immediately, which can complete other calls. Their
@@ -287,13 +312,18 @@ public final class GatewayClient implements AutoCloseable {
     return clients.current().changePages(table, from, partition, Principal.current());
   }
 
-  /// The flags as this node knows them, without asking others once it does.
+  /// Returns the flags of this node's catalog, which has every change that the node has confirmed.
+  /// While the node starts, its client can have a newer catalog.
   public CompletableFuture<Map<String, Flag>> flags() {
-    Flags flags = clients.current().flags();
-    return flags.isReady()
-        ? CompletableFuture.completedFuture(flags.byName())
+    Catalog own = catalog.get();
+    return own.version() >= firstVersion
+        ? CompletableFuture.completedFuture(own.flags())
         : ask(new Call.GetCatalog(TIMEOUT_NANOS_DEFAULT))
-            .thenApply(reply -> catalog(reply).flags());
+            .thenApply(
+                reply -> {
+                  firstVersion = catalog(reply).version();
+                  return catalog(reply).flags();
+                });
   }
 
   private static Catalog catalog(Reply reply) {

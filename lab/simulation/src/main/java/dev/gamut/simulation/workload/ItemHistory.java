@@ -63,6 +63,7 @@ final class ItemHistory {
           Reply.CatalogIs _,
           Reply.TableIs _,
           Reply.Granted _,
+          Reply.Confirmed _,
           Reply.Page _,
           Reply.Views _,
           Reply.MergedPage _,

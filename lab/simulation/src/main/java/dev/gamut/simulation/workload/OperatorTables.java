@@ -89,14 +89,23 @@ final class OperatorTables extends LogicalProcess {
     }
   }
 
-  /// Completes the restore of an empty table.
+  /// Completes the restore of an empty table, and sometimes undoes it.
   void publish(Table staged) {
     StagedTable loader = new StagedTable(staged, BackgroundWorkers.ENTRY_BYTES, SECOND);
     if (staged.partitions().stream()
         .flatMap(partition -> loader.open(partition).stream())
         .allMatch(open -> await(open) instanceof Reply.Part)) {
-      var publish = new RestoreStep.Publish(List.of(staged.id()), entropy.chance(0.8));
-      change(new CatalogChange.OfRestore(publish));
+      List<TableId> tables = List.of(staged.id());
+      RestoreStep step =
+          entropy.chance(0.6)
+              ? new RestoreStep.Swap(tables)
+              : new RestoreStep.Publish(tables, entropy.chance(0.5));
+      if (change(new CatalogChange.OfRestore(step)) instanceof Reply.Changed(long swap)
+          && entropy.chance(0.5)) {
+        write();
+        List<String> names = List.of(TableRestore.target(staged.spec()));
+        change(new CatalogChange.OfRestore(new RestoreStep.Undo(swap, names)));
+      }
     }
   }
 

@@ -6,9 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.gamut.base.NodeId;
-import dev.gamut.client.core.Call;
+import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.TableSpec;
+import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +27,9 @@ final class DropAfterRestartTest {
     nodes.subList(0, 2).forEach(node -> cluster.machine(node).restart());
     cluster.world.runFor(10 * SECOND);
 
-    assertInstanceOf(Reply.Changed.class, cluster.call(new Call.DropTable("t", TIMEOUT_NANOS)));
+    assertInstanceOf(
+        Reply.Confirmed.class,
+        cluster.call(new AdminCall(new CatalogChange.DropTable("t"), true, TIMEOUT_NANOS)));
     cluster.world.runFor(5 * SECOND);
     assertEquals(1, cluster.cluster.latest().dropped().size());
 

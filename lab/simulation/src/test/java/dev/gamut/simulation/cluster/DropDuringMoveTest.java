@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
+import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.PartitionBy;
@@ -18,6 +19,7 @@ import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -101,7 +103,9 @@ final class DropDuringMoveTest {
     target.pause(SECOND);
     NodeId to = requireNonNull(target.id());
     change(client, new Call.MoveReplica(partition.id(), from, to, false, SECOND));
-    change(client, new Call.DropTable("t", SECOND));
+    client.await(
+        new AdminCall(new CatalogChange.DropTable("t"), true, SECOND),
+        reply -> reply instanceof Reply.Confirmed);
     world.runFor(5 * SECOND);
     PartitionDescriptor dropped = cluster.latest().partitionsWithReplicas().get(partition.id());
     assertNotNull(requireNonNull(dropped).peers().move(), "the move completed before the drop");

@@ -2,11 +2,13 @@ package dev.gamut.simulation.cluster;
 
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
+import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Member;
@@ -86,7 +88,9 @@ final class LossAfterDropTest {
 
   private void moveAndDrop() {
     Reply _ = cluster.call(new Call.MoveReplica(partition.id(), replica(0), target, false, SECOND));
-    cluster.change(new CatalogChange.DropTable("t"));
+    assertInstanceOf(
+        Reply.Confirmed.class,
+        cluster.call(new AdminCall(new CatalogChange.DropTable("t"), true, 10 * SECOND)));
     cluster.world.runFor(5 * SECOND);
     PartitionDescriptor dropped =
         cluster.cluster.latest().partitionsWithReplicas().get(partition.id());

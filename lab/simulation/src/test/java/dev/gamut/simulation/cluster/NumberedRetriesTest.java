@@ -193,6 +193,34 @@ final class NumberedRetriesTest {
   }
 
   @Test
+  void withoutAnAgeOnlyANewWriteIsAppliedToTheNextTableOfAName() {
+    assertInstanceOf(Outcome.Changed.class, outcome(send(add("b"), 1)));
+    assertInstanceOf(Outcome.Applied.class, outcome(send(TRANSFER, 2)));
+    rename("b", "c");
+    cluster.create(spec("b"));
+
+    assertInstanceOf(Outcome.Unknown.class, outcome(send(add("b"), 1, AttemptAge.UNKNOWN)));
+    assertInstanceOf(Outcome.Unknown.class, outcome(send(TRANSFER, 2, AttemptAge.UNKNOWN)));
+    Outcome next = outcome(send(add("b"), 3, AttemptAge.UNKNOWN));
+    assertEquals(next, outcome(send(add("b"), 3, AttemptAge.UNKNOWN)));
+    assertEquals("1", cluster.read("b", "k"));
+    assertEquals("2", cluster.read("c", "k"));
+  }
+
+  @Test
+  void aRetryIsUnknownAfterTheRenamedTableIsDropped() {
+    assertInstanceOf(Outcome.Changed.class, outcome(send(add("b"), 1)));
+    rename("b", "c");
+    cluster.change(new CatalogChange.DropTable("c"));
+    cluster.create(spec("b"));
+
+    assertInstanceOf(Outcome.Unknown.class, outcome(retry(add("b"), 1)));
+    assertEquals(
+        new Outcome.Unknown(Outcome.Cause.EXPIRED), outcome(send(add("b"), 1, AttemptAge.UNKNOWN)));
+    assertNull(cluster.read("b", "k"));
+  }
+
+  @Test
   void aRetryReturnsItsOutcomeIfTheTableHasItsNameBack() {
     Outcome first = outcome(send(add("b"), 1));
     rename("b", "c");

@@ -158,8 +158,16 @@ public final class RestoreCommand extends DataCommand {
       description = "Remove the unfinished restores of these tables, or of all tables.")
   private @Nullable List<String> abandoned;
 
+  @Option(
+      names = "--force",
+      description =
+          "Replace or undo even if unreachable nodes could continue to serve the previous tables.")
+  private boolean force;
+
   @Override
   public ExitCode run(TcpClient client) throws IOException, InterruptedException {
+    client.forceNameChanges(force);
+
     checkUsage();
     RestoreCalls calls = new RestoreCalls(new CommandClient(client, connection));
     if (undone != null) {
@@ -216,11 +224,12 @@ public final class RestoreCommand extends DataCommand {
     if (undone != null) {
       if (hasOptions || lists || abandoned != null) {
         throw CommandException.usage(
-            "--undo takes only table names, --dry-run, --again and --skip-fences",
+            "--undo takes only table names, --dry-run, --again, --force and --skip-fences",
             "For example: gamut restore --undo orders");
       }
-    } else if (again && !replaces) {
-      throw CommandException.usage("--again applies to --replace and --undo", "Omit it.");
+    } else if ((again || force) && !replaces) {
+      throw CommandException.usage(
+          (again ? "--again" : "--force") + " applies to --replace and --undo", "Omit it.");
     } else if (lists || abandoned != null) {
       if (hasOptions || skipsFences || isDryRun || (lists && abandoned != null)) {
         throw CommandException.usage(

@@ -27,6 +27,7 @@ public abstract class DataCommand implements Callable<Integer> {
   @Override
   public final Integer call() throws IOException, InterruptedException {
     try (TcpClient client = connection.open()) {
+      client.onUnreachable(output::reportUnreachable);
       return runExplaining(client).code();
     }
   }

@@ -40,8 +40,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Change a table's settings, replication or partitioning online.",
       "",
-      "--ttl, the quorums of a leaderless table and --acknowledge apply to new requests, and"
-          + " running applications pick them up within seconds. A write can override the TTL."
+      "--ttl, the quorums of a leaderless table and --acknowledge apply to every request"
+          + " that starts after the command has returned. A write can override the TTL."
           + " Existing items are unchanged.",
       "",
       "Changing --strategy, --conflict, --partitions, --partition-by or --split-at, or changing"
@@ -343,7 +343,8 @@ final class AlterCommand extends DataCommand.OfTable {
                 .catalog(connection.timeoutNanos())
                 .clusterVersion()
                 .isAtLeast(ClusterVersion.V0_6);
-    run.begin(isMarked ? TableCopy.reverting(plan.wanted(), table.id()) : plan.wanted());
+    TableSpec target = isMarked ? TableCopy.reverting(plan.wanted(), table.id()) : plan.wanted();
+    run.begin(CopyRules.plannedFor(table, target, client.catalog(connection.timeoutNanos())));
     adjust(run, table);
     return run.finish(table, waitSeconds, fields);
   }

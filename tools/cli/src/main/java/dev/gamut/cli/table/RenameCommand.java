@@ -17,6 +17,7 @@ import dev.gamut.model.User;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `gamut table rename`.
@@ -40,8 +41,16 @@ public final class RenameCommand extends DataCommand.OfTable {
   @Parameters(index = "1", paramLabel = "NAME", description = "The new name: a-z, 0-9, - and _.")
   private String newName = "";
 
+  @Option(
+      names = "--force",
+      description =
+          "Rename the table even if unreachable nodes could continue to serve it by its old name.")
+  private boolean force;
+
   @Override
   public ExitCode run(TcpClient client) throws InterruptedException {
+    client.forceNameChanges(force);
+
     try {
       var _ = TableSpec.local(newName);
     } catch (IllegalArgumentException e) {

@@ -258,8 +258,14 @@ public final class TableCommand implements Runnable {
             + " applied."
       })
   public static final class DropCommand extends DataCommand.OfTable {
+    @Option(
+        names = "--force",
+        description = "Drop the table even if unreachable nodes could continue to serve it.")
+    private boolean force;
+
     @Override
     public ExitCode run(TcpClient client) throws InterruptedException {
+      client.forceNameChanges(force);
       Reply reply = client.ask(new Call.DropTable(tableName, connection.timeoutNanos()));
       if (reply instanceof Reply.Failed(Failure failure)
           && failure.reason() == Failure.Reason.NO_SUCH_TABLE) {

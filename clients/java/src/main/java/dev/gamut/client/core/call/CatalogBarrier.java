@@ -4,96 +4,161 @@ import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.channel.TimedTask;
+import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Member;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 
-/// Delays the acknowledgment of a catalog change, such as a drop, until all nodes know of it. No
-/// node then serves the old table or index, so requests need not check with the catalog leader.
+/// Waits until every reachable node has applied a catalog version, and reports the other nodes.
+/// Requests then need not check with the catalog leader.
 ///
-/// The nodes hear of it within milliseconds. One that cannot be reached is not waited for, and one
-/// that is silent no longer than an attempt may take: until they hear of it, they may serve what
-/// they had.
-final class CatalogBarrier extends TimedTask {
-  private static final long PAUSE_NANOS = 2_000_000;
+/// A node counts as unreachable if it cannot be connected to, or makes no progress for a few
+/// attempt timeouts. This includes a node that responds but is cut off from the catalog leader.
+final class CatalogBarrier {
+  private static final long PAUSE_NANOS_MIN = 2_000_000;
+  private static final long PAUSE_NANOS_MAX = 8_000_000;
+  private static final int ATTEMPT_TIMEOUTS = 3;
 
   private final OperationDispatcher dispatcher;
   private final long version;
-  private final long endNanos;
-  private final Runnable done;
-  private final Set<String> askedAddresses = new HashSet<>();
-  private List<RequestChannel> behind = new ArrayList<>();
-  private int unanswered;
+  private final long deadlineNanos;
+  private final Consumer<List<NodeId>> done;
+  private final Set<NodeId> asked = new TreeSet<>();
+  private final Set<NodeId> confirmed = new TreeSet<>();
+  private int waiting;
+  private boolean mayRevokeCaller;
 
-  /// @param version of the catalog that has the change
-  CatalogBarrier(OperationDispatcher dispatcher, long version, Runnable done) {
+  /// @param done receives the members that have not confirmed the version
+  CatalogBarrier(
+      OperationDispatcher dispatcher,
+      long version,
+      long deadlineNanos,
+      Consumer<List<NodeId>> done) {
     this.dispatcher = dispatcher;
     this.version = version;
+    this.deadlineNanos = deadlineNanos;
     this.done = done;
-    endNanos = dispatcher.now() + dispatcher.config().attemptTimeoutNanos();
   }
 
-  void await(List<RequestChannel> nodes) {
-    unanswered = nodes.size();
-    Operation.NodeRead question = new Operation.GetCatalog(version - 1);
-    for (RequestChannel node : nodes) {
-      askedAddresses.add(node.address());
-      dispatcher.askNode(node, question, endNanos, reply -> answered(node, reply));
-    }
+  /// Takes the rejection of this client's credentials as proof that a node has the change.
+  CatalogBarrier revokingCaller() {
+    mayRevokeCaller = true;
+    return this;
   }
 
-  private void answered(RequestChannel node, Reply reply) {
-    boolean knows = reply instanceof Reply.Part(Result.CatalogResult(var encoded)) && take(encoded);
-    boolean isAway = reply instanceof Reply.Failed && !node.isInReach(dispatcher.now());
-    if (!knows && !isAway) {
-      behind.add(node);
-    }
-    unanswered--;
-    if (unanswered > 0) {
+  /// @param unreachable nodes that are reported without being asked again
+  void await(List<NodeId> unreachable) {
+    asked.addAll(unreachable);
+    askNewMembers();
+  }
+
+  /// The responses can bring a catalog with other members.
+  private void askNewMembers() {
+    CatalogView view = requireNonNull(dispatcher.catalog().view());
+    List<NodeId> members =
+        view.catalog().members().stream()
+            .filter(member -> member.state() != Member.State.LOST)
+            .map(Member::id)
+            .toList();
+    List<NodeId> added = members.stream().filter(node -> !asked.contains(node)).toList();
+    if (added.isEmpty()) {
+      done.accept(members.stream().filter(node -> !confirmed.contains(node)).toList());
       return;
     }
-    // The responses may have brought a catalog with more members.
-    requireNonNull(dispatcher.catalog().view()).members().stream()
-        .filter(member -> !askedAddresses.contains(member.address()))
-        .forEach(behind::add);
-    long now = dispatcher.now();
-    if (behind.isEmpty() || now + PAUSE_NANOS >= endNanos) {
-      done.run();
-    } else {
-      dispatcher.queue().set(this, now + PAUSE_NANOS);
-    }
+    asked.addAll(added);
+    waiting = added.size();
+    added.forEach(
+        node -> new Poll(node, requireNonNull(view.nodeOrNull(node))).fire(dispatcher.now()));
   }
 
-  /// Returns whether a node has the change. A node that is behind sends its catalog too, unless
-  /// that happens to have the version that was asked about.
-  private boolean take(Bytes encoded) {
-    if (!encoded.isEmpty() && !dispatcher.catalog().isAsNewAsWanted()) {
-      dispatcher.catalog().take(encoded);
-    }
-    try {
-      return !encoded.isEmpty() && Catalog.decode(encoded).version() >= version;
-    } catch (MalformedException unused) {
-      return false;
-    }
-  }
+  /// Polls the catalog of one node.
+  private final class Poll extends TimedTask {
+    private final NodeId node;
+    private final RequestChannel channel;
+    private long knownVersion = version - 1;
+    private long pauseNanos = PAUSE_NANOS_MIN;
+    private long endNanos;
+    private boolean hasConnected;
+    private int failures;
 
-  @Override
-  public void fire(long nowNanos) {
-    List<RequestChannel> again = behind;
-    behind = new ArrayList<>();
-    await(again);
-  }
+    Poll(NodeId node, RequestChannel channel) {
+      this.node = node;
+      this.channel = channel;
+      hasConnected = channel.isOpen();
+      extend(channel.isInReach(dispatcher.now()) ? ATTEMPT_TIMEOUTS : 1);
+    }
 
-  @Override
-  public void abandon() {
-    done.run();
+    private void extend(int timeouts) {
+      long nanos = timeouts * dispatcher.config().attemptTimeoutNanos();
+      endNanos = Math.min(deadlineNanos, dispatcher.now() + nanos);
+    }
+
+    @Override
+    public void fire(long nowNanos) {
+      dispatcher.askNode(channel, new Operation.GetCatalog(knownVersion), endNanos, this::answered);
+    }
+
+    private void answered(Reply reply) {
+      if (hasVersion(reply)) {
+        confirmed.add(node);
+        finish();
+        return;
+      }
+      if (!hasConnected && channel.isOpen()) {
+        // Connecting to a distant node takes several round trips.
+        hasConnected = true;
+        extend(ATTEMPT_TIMEOUTS);
+      }
+      long now = dispatcher.now();
+      // The first failure may be that of a connection from before the node's restart.
+      failures += channel.isInReach(now) ? 0 : 1;
+      if (failures > 1 || now + pauseNanos >= endNanos || dispatcher.isClosed()) {
+        finish();
+      } else {
+        dispatcher.queue().set(this, now + pauseNanos);
+        pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+      }
+    }
+
+    private boolean hasVersion(Reply reply) {
+      if (reply instanceof Reply.Failed(Failure failure)) {
+        return mayRevokeCaller && failure.reason() == Failure.Reason.FORBIDDEN;
+      }
+      if (!(reply instanceof Reply.Part(Result.CatalogResult(Bytes encoded)))
+          || encoded.isEmpty()) {
+        return false;
+      }
+      if (!dispatcher.catalog().isAsNewAsWanted()) {
+        dispatcher.catalog().take(encoded);
+      }
+      try {
+        knownVersion = Catalog.decode(encoded).version();
+        return knownVersion >= version;
+      } catch (MalformedException unused) {
+        return false;
+      }
+    }
+
+    private void finish() {
+      if (--waiting == 0) {
+        askNewMembers();
+      }
+    }
+
+    @Override
+    public void abandon() {
+      finish();
+    }
   }
 }

@@ -2,6 +2,8 @@ package dev.gamut.client.core.call;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.ClientCore.Asked;
@@ -13,7 +15,9 @@ import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /// Changes the catalog, and says so once those know of it who must.
 final class CatalogCalls {
@@ -25,8 +29,51 @@ final class CatalogCalls {
     this.newerCatalog = newerCatalog;
   }
 
-  /// When an answer was lost, the catalog itself may tell that it is as was wanted.
-  void make(Asked asked, CatalogChange change) {
+  void make(Asked call, CatalogChange change) {
+    Asked asked =
+        call.call() instanceof AdminCall
+            ? call
+            : call.with(
+                reply ->
+                    call.answer(reply instanceof Reply.Confirmed all ? all.withoutNodes() : reply));
+    if (!change.removesName() || (call.call() instanceof AdminCall admin && admin.isForced())) {
+      commit(asked, change, version -> acknowledge(asked, change, version));
+      return;
+    }
+    NameChange names = new NameChange(dispatcher, this, asked, change);
+    if (names.canLock()) {
+      names.start();
+    } else {
+      // The upgrade may have finished since the catalog was cached.
+      newerCatalog.find(asked, unused -> names.start());
+    }
+  }
+
+  /// Passes on the catalog version that has a change, or ends the call with any other reply. If the
+  /// response was lost, the catalog itself may show that the change was made.
+  void commit(Asked asked, CatalogChange change, LongConsumer made) {
+    Consumer<Reply> done =
+        reply -> {
+          if (reply instanceof Reply.Changed(long version)) {
+            made.accept(version);
+          } else {
+            asked.answer(reply);
+          }
+        };
+    submit(
+        asked,
+        change,
+        reply -> {
+          if (reply instanceof Reply.Written && dispatcher.now() < asked.deadlineNanos()) {
+            newerCatalog.await(
+                asked, () -> done.accept(found(change, reply)), unused -> asked.answer(reply));
+          } else {
+            done.accept(reply);
+          }
+        });
+  }
+
+  void submit(Asked asked, CatalogChange change, Consumer<Reply> done) {
     dispatcher.submit(
         new PendingOperation.Spec(change, ReadTerms.NONE, asked.deadlineNanos(), null)
             .until(asked.cancellation()),
@@ -34,14 +81,7 @@ final class CatalogCalls {
           if (reply instanceof Reply.Changed(long version)) {
             dispatcher.catalog().wantVersion(version);
           }
-          if (reply instanceof Reply.Written && dispatcher.now() < asked.deadlineNanos()) {
-            newerCatalog.await(
-                asked,
-                () -> acknowledge(asked, change, found(change, reply)),
-                unused -> asked.answer(reply));
-          } else {
-            acknowledge(asked, change, reply);
-          }
+          done.accept(reply);
         });
   }
 
@@ -74,16 +114,12 @@ final class CatalogCalls {
 
   /// Replies once the change is known wherever later calls depend on it: to all nodes, to this
   /// client, or both.
-  private void acknowledge(Asked asked, CatalogChange change, Reply reply) {
-    Consumer<Reply> done = asked.done();
-    CatalogView view = dispatcher.catalog().view();
-    if (!(reply instanceof Reply.Changed(long version)) || view == null) {
-      done.accept(reply);
-      return;
-    }
-    Runnable atOnce = () -> done.accept(reply);
-    Runnable afterAllNodes =
-        () -> new CatalogBarrier(dispatcher, version, atOnce).await(view.members());
+  private void acknowledge(Asked asked, CatalogChange change, long version) {
+    Consumer<List<NodeId>> done = nodes -> asked.answer(new Reply.Confirmed(version, nodes, true));
+    CatalogBarrier barrier = new CatalogBarrier(dispatcher, version, asked.deadlineNanos(), done);
+    Runnable atOnce = () -> done.accept(List.of());
+    Runnable afterAllNodes = () -> barrier.await(List.of());
+    Runnable afterRevocation = () -> barrier.revokingCaller().await(List.of());
     Runnable afterRefresh =
         () -> {
           if (dispatcher.catalog().isAsNewAsWanted() || dispatcher.isClosed()) {
@@ -92,22 +128,24 @@ final class CatalogCalls {
             newerCatalog.await(asked, atOnce, unused -> atOnce.run());
           }
         };
+    // Locks, Redis and backups also make these changes, and must not wait for unresponsive nodes.
+    boolean isCommand = asked.call() instanceof AdminCall;
     switch (change) {
       case CatalogChange.DropTable unused -> afterAllNodes.run();
       case CatalogChange.DropIndex unused -> afterAllNodes.run();
-      case CatalogChange.AlterTable unused ->
-          new CatalogBarrier(dispatcher, version, afterRefresh).await(view.members());
+      case CatalogChange.AlterTable unused -> afterAllNodes.run();
       case CatalogChange.RenameTable unused -> afterAllNodes.run();
       case CatalogChange.OfRestore unused -> afterAllNodes.run();
-      case CatalogChange.SetUser unused -> afterAllNodes.run();
+      case CatalogChange.SetUser unused -> afterRevocation.run();
       case CatalogChange.ChangeRights unused -> afterAllNodes.run();
-      case CatalogChange.RemoveUser unused -> afterAllNodes.run();
+      case CatalogChange.RemoveUser unused -> afterRevocation.run();
       case CatalogChange.CopyTable unused -> afterRefresh.run();
-      case CatalogChange.SetFlag unused -> afterRefresh.run();
-      case CatalogChange.RemoveFlag unused -> afterRefresh.run();
-      case CatalogChange.CreateTable unused -> atOnce.run();
-      case CatalogChange.CreateIndex unused -> atOnce.run();
+      case CatalogChange.SetFlag unused -> (isCommand ? afterAllNodes : afterRefresh).run();
+      case CatalogChange.RemoveFlag unused -> (isCommand ? afterAllNodes : afterRefresh).run();
+      case CatalogChange.CreateTable unused -> (isCommand ? afterAllNodes : atOnce).run();
+      case CatalogChange.CreateIndex unused -> afterAllNodes.run();
       case CatalogChange.PreSplitTable unused -> atOnce.run();
+      case CatalogChange.PrepareNameChange unused -> atOnce.run();
       case CatalogChange.GrantClient unused -> atOnce.run();
       case CatalogChange.CountFrom unused -> atOnce.run();
       case BackupChange unused -> atOnce.run();

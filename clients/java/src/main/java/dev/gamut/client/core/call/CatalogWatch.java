@@ -5,7 +5,6 @@ import dev.gamut.channel.RequestChannel;
 import dev.gamut.channel.TimedTask;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
-import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -15,7 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the client's catalog as new as the nodes', for what must be known without being asked for:
-/// flags, and how a table keeps what is written to it.
+/// flags, members and the settings of tables.
 ///
 /// It asks one node after the other, and does not wait for an answer before it asks the next: a
 /// node that is frozen, or cut off from the others and unaware of what they have decided, delays
@@ -91,16 +90,6 @@ final class CatalogWatch extends TimedTask {
     List<Runnable> calls = List.copyOf(awaitingRefresh);
     awaitingRefresh.clear();
     calls.forEach(Runnable::run);
-  }
-
-  /// Returns whether a table is known to have another TTL by now, which is possible after a failed
-  /// [#refresh]. Nodes do not check the TTL of a write, so the item could expire early.
-  boolean hasOldTtl(@Nullable TableView table) {
-    if (table == null || followed == null || !isBehind()) {
-      return false;
-    }
-    TableView newer = followed.table(table.table().name());
-    return newer != null && newer.table().spec().ttlMillis() != table.table().spec().ttlMillis();
   }
 
   private boolean isBehind() {

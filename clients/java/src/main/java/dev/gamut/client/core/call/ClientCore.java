@@ -27,8 +27,10 @@ import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
+import dev.gamut.model.TableSpec;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.resilience.CircuitBreaker;
 import dev.gamut.wire.ClientApi;
@@ -184,10 +186,14 @@ public final class ClientCore {
       return;
     }
     long deadline = channels.now() + call.timeoutNanos();
+    Consumer<Reply> answer =
+        call instanceof Call.Named named
+            ? new RepeatedWrite(dispatcher).reporting(named, done)
+            : done;
     start(
         call instanceof TableBoundCall(TableId id, Call.OfTable of)
-            ? new Asked(of, id, deadline, cancellation, done)
-            : new Asked(call, null, deadline, cancellation, done));
+            ? new Asked(of, id, deadline, cancellation, answer)
+            : new Asked(call, null, deadline, cancellation, answer));
   }
 
   /// Keeps the catalog as new as the nodes', from now on.
@@ -214,7 +220,7 @@ public final class ClientCore {
   }
 
   /// Finds a node and gets the catalog from it, so that the first call need not. From then on that
-  /// is renewed every two seconds: writes are kept for as long as it says of their table.
+  /// is renewed every two seconds.
   public void prepare() {
     assert loop.isCurrent();
     if (!isClosed) {
@@ -316,9 +322,8 @@ public final class ClientCore {
     CatalogView view = dispatcher.catalog().view();
     Call call = asked.call();
     TableView table = view == null ? null : asked.in(view);
-    boolean hasOldTtl = !(call instanceof Call.ItemRead) && watch.hasOldTtl(table);
-    if (view == null
-        || (knowledge == Knowledge.OLD && (hasOldTtl || !suffices(view, call, table)))) {
+
+    if (view == null || (knowledge == Knowledge.OLD && !suffices(view, call, table))) {
       startAnew(asked);
       return;
     }
@@ -330,7 +335,7 @@ public final class ClientCore {
     }
     for (String other : otherTablesOf(call)) {
       TableView found = view.table(other);
-      if ((found == null || watch.hasOldTtl(found)) && knowledge == Knowledge.OLD) {
+      if (found == null && knowledge == Knowledge.OLD) {
         startAnew(asked);
         return;
       }
@@ -372,8 +377,8 @@ public final class ClientCore {
     }
   }
 
-  /// Passes a reply on. A rejection may come from a table that was converted since the catalog was
-  /// fetched, so the call then starts again if the newest catalog has another table of that name.
+  /// Passes a reply on. A rejection may come from a table that was changed since the catalog was
+  /// fetched, so the call then starts again if the newest catalog defines the table differently.
   private void confirm(Asked asked, CatalogView used, Reply reply) {
     if (isClosed || !isRejectedByTable(reply)) {
       asked.answer(reply);
@@ -383,7 +388,7 @@ public final class ClientCore {
         asked.with(unused -> asked.answer(reply)),
         knowledge -> {
           CatalogView newest = requireNonNull(dispatcher.catalog().view());
-          if (tableIds(asked.call(), newest).equals(tableIds(asked.call(), used))) {
+          if (definitions(asked.call(), newest).equals(definitions(asked.call(), used))) {
             asked.answer(reply);
           } else {
             steps.run(asked.done(), () -> start(asked, knowledge));
@@ -403,10 +408,13 @@ public final class ClientCore {
     };
   }
 
-  private static List<TableId> tableIds(Call call, CatalogView view) {
+  private record Definition(TableId id, TableSpec spec, List<IndexSpec> indexes) {}
+
+  private static List<Definition> definitions(Call call, CatalogView view) {
     return Stream.concat(Stream.ofNullable(tableOf(call)), otherTablesOf(call).stream())
         .flatMap(name -> Stream.ofNullable(view.table(name)))
-        .map(table -> table.table().id())
+        .map(TableView::table)
+        .map(table -> new Definition(table.id(), table.spec(), table.indexes()))
         .toList();
   }
 

@@ -6,6 +6,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Move;
+import dev.gamut.model.NameGeneration;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import java.util.function.Consumer;
@@ -35,7 +36,12 @@ record EpochCheck(OperationDispatcher dispatcher, PartitionDescriptor partition)
   }
 
   boolean hasChanged() {
-    return latest().epoch() != partition.epoch();
+    return !isAt(partition.epoch());
+  }
+
+  /// Ignores the generation, which also changes when another table is altered or renamed.
+  boolean isAt(long epoch) {
+    return NameGeneration.partitionEpoch(latest().epoch()) == NameGeneration.partitionEpoch(epoch);
   }
 
   /// Asks the catalog leader, and then runs exactly one of the actions.

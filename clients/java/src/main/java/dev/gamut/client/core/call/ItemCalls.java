@@ -1,5 +1,7 @@
 package dev.gamut.client.core.call;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
@@ -26,6 +28,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
 import dev.gamut.model.OperationId;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
@@ -69,13 +72,14 @@ final class ItemCalls {
         Bytes place = table.place(key);
         read(
             asked,
+            table,
             ofTable(terms.resolvedFor(table.table().spec(), true), table),
             (given, once) -> {
               Operation get = new Operation.Get(place);
               dispatcher.submit(table.spec(place, get, given, once.deadlineNanos()), once.done());
             });
       }
-      case Call.Named named -> write(asked, named.write(), table, named);
+      case Call.Named named -> writeNamed(asked, named, table);
       case Call.GetMany(String name, List<Key> keys, ReadTerms terms) ->
           each(asked, table, keys.stream().<Call>map(k -> new Call.Get(name, k, terms)).toList());
       case Call.Scan scan -> scan(asked, new SliceScan(scan, SliceScan.Slice.ALL, false), table);
@@ -98,13 +102,31 @@ final class ItemCalls {
   }
 
   /// Reads once, or as often as the level that is asked for needs.
-  private void read(Asked asked, ReadTerms terms, LevelChain.Rung rung) {
-    Asked once = asked.with(reply -> answered(asked, reply));
+  private void read(Asked asked, TableView table, ReadTerms terms, LevelChain.Rung rung) {
+    Asked once = asked.with(reply -> readAnswered(asked, table, reply));
     if (LevelChain.isNeeded(terms.level())) {
       new LevelChain(once, terms, dispatcher::now, rung).readNext();
     } else {
       rung.read(terms, once);
     }
+  }
+
+  /// Repeats a read whose level or quorum came from outdated settings. No node serves a read before
+  /// the client has fetched the last alteration, so the cached catalog shows this by now.
+  private void readAnswered(Asked asked, TableView planned, Reply reply) {
+    TableView current = asked.in(requireNonNull(dispatcher.catalog().view()));
+    boolean isOver = reply instanceof Reply.Failed && dispatcher.now() >= asked.deadlineNanos();
+    if (current != null && !isOver && readsDifferently(planned.table(), current.table())) {
+      dispatcher.steps().run(asked.done(), () -> begin(asked, current));
+    } else {
+      answered(asked, reply);
+    }
+  }
+
+  private static boolean readsDifferently(Table before, Table after) {
+    return before.id().equals(after.id())
+        && !(before.defaultLevel().equals(after.defaultLevel())
+            && before.spec().quorums().equals(after.spec().quorums()));
   }
 
   private void submit(Asked asked, PendingOperation.Spec spec) {
@@ -129,12 +151,23 @@ final class ItemCalls {
     }
   }
 
+  /// Each item of a batch comes here again, and has its own reply.
+  private void writeNamed(Asked asked, Call.Named named, TableView table) {
+    CatalogView checked = dispatcher.catalog().view();
+    repeated.unlessInFormerTable(
+        asked,
+        named,
+        () -> {
+          if (dispatcher.catalog().view() == checked) {
+            write(asked, named.write(), table, named);
+          } else {
+            beginAgain.accept(asked);
+          }
+        });
+  }
+
   private void write(Asked asked, Call write, TableView table, Call.@Nullable Named name) {
-    // Each item of a batch comes here again, and has its own reply.
-    if (name != null && !(write instanceof Call.PutMany) && repeated.predatesTable(asked, name)) {
-      asked.answer(RepeatedWrite.UNKNOWN);
-      return;
-    }
+
     switch (write) {
       case Call.Transact transact ->
           transactions.begin(asked, transact, name == null ? null : name.operation());
@@ -157,15 +190,11 @@ final class ItemCalls {
     }
   }
 
-  /// A write of one item as the nodes take it.
+  /// Returns the operation for a write of one item. The dispatcher adds the table's TTL.
   static Operation.Write operation(Call.ItemWrite write, TableView table) {
     return switch (write) {
       case Call.Put(var unused, Key key, Value value, Condition condition, WriteTerms terms) ->
-          new Operation.Put(
-              table.place(key),
-              condition,
-              value.withTtl(ttlOf(value, table)),
-              terms.expiresAtMillis());
+          new Operation.Put(table.place(key), condition, value, terms.expiresAtMillis());
       case Call.Delete(var unused, Key key, Condition condition, var unused2) ->
           new Operation.Delete(table.place(key), condition);
       case Call.Update(
@@ -177,10 +206,7 @@ final class ItemCalls {
         TableSpec spec = table.table().spec();
         Integer sizeMax = TableOptions.MAX_VALUE_SIZE.of(spec);
         yield new Operation.Update(
-            table.place(key),
-            condition,
-            change.createdFor(spec.ttlMillis()),
-            sizeMax == null ? Limits.VALUE_SIZE_MAX : sizeMax);
+            table.place(key), condition, change, sizeMax == null ? Limits.VALUE_SIZE_MAX : sizeMax);
       }
       case Call.PutMany unused -> throw Invariant.unreachable("not of one item: " + write);
       case Call.Transact unused -> throw Invariant.unreachable("not of one item: " + write);
@@ -232,12 +258,6 @@ final class ItemCalls {
 
     Integer sizeMax = TableOptions.MAX_VALUE_SIZE.of(table.table().spec());
     return sizeMax != null && value.bytes().length() > sizeMax;
-  }
-
-  /// How long a value is kept: as its write says, or else its table.
-  private static long ttlOf(Value value, TableView table) {
-    long ttl = value.ttlMillis() == 0 ? table.table().spec().ttlMillis() : value.ttlMillis();
-    return ttl == Value.FOREVER ? 0 : ttl;
   }
 
   private void write(
@@ -308,6 +328,7 @@ final class ItemCalls {
       Bytes start = plan.resume(query.page().resume());
       read(
           asked,
+          table,
           query.terms().resolvedFor(table.table().spec(), false),
           (given, once) -> {
             Call.Query part = new Call.Query(query.table(), range, query.page(), given);
@@ -328,6 +349,7 @@ final class ItemCalls {
           ScanPlan.Position position = plan.resume(scan.page().resume());
           read(
               asked,
+              table,
               scan.terms().resolvedFor(table.table().spec(), false),
               (given, once) -> {
                 Call.Scan part = new Call.Scan(scan.table(), scan.range(), scan.page(), given);

@@ -1,7 +1,5 @@
 package dev.gamut.client.core.call;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
@@ -9,20 +7,19 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
-import dev.gamut.model.Catalog;
-import dev.gamut.model.FormerNames;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
-import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.Operation;
-import java.util.stream.Stream;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// Handles a write that its caller sends again after another table has taken the name.
 ///
-/// After a rename or a restore, the table does not know the operation ids of the previous one, so
-/// the outcome is unknown.
+/// [FormerTables] handles renames, drops and restores.
 ///
 /// The copy of a leaderless table was told what the replicas remembered, but only they know whether
 /// that was all. They are asked first, and report that the write was applied, that it was not, or
@@ -49,33 +46,61 @@ final class RepeatedWrite {
     return named.age().plus(Math.max(0, dispatcher.now() - submittedNanos));
   }
 
-  /// Returns whether an earlier attempt may have reached another table with the name of one of the
-  /// write's tables: one that was renamed since, or whose backup was restored.
-  boolean predatesTable(ClientCore.Asked asked, Call.Named named) {
+  /// Continues with a write, unless another table with the name of one of its tables may have
+  /// applied an earlier attempt.
+  void unlessInFormerTable(ClientCore.Asked asked, Call.Named named, Runnable proceed) {
     AttemptAge age = age(asked, named);
-    if (!isRetry(age)) {
-      return false;
+    FormerTables former = new FormerTables(dispatcher);
+    if (age.equals(AttemptAge.UNKNOWN)) {
+      former.requireNew(asked, named, proceed);
+    } else if (isRetry(age) && former.haveChangedSince(named, earliestMillis(age))) {
+      asked.answer(UNKNOWN);
+    } else {
+      proceed.run();
     }
-    Catalog catalog = requireNonNull(dispatcher.catalog().view()).catalog();
-    long earliestMillis = Math.max(0, sentMillis(age) - MARGIN_MILLIS);
-    Stream<String> names =
-        named.write() instanceof Call.Transact transact
-            ? transact.parts().stream().map(Call.Part::table).distinct()
-            : Stream.of(named.table());
-    return names.anyMatch(name -> reassignedMillis(catalog, name) > earliestMillis);
   }
 
-  /// Returns when a name last passed to a restored table or was given up by another; 0 for never.
-  private static long reassignedMillis(Catalog catalog, String name) {
-    return catalog.tables().values().stream()
-        .map(Table::spec)
-        .mapToLong(
-            each ->
-                each.name().equals(name)
-                    ? TableRestore.restoredMillis(each)
-                    : FormerNames.leftMillis(each, name))
-        .max()
-        .orElse(0);
+  /// Returns a receiver for the reply to a write. If a table rejects a retry and was altered or
+  /// migrated since the first attempt, it may have applied that attempt, so the outcome is unknown.
+  Consumer<Reply> reporting(Call.Named named, Consumer<Reply> done) {
+    if (!isRetry(named.age())) {
+      return done;
+    }
+    long sinceMillis = earliestMillis(named.age());
+    Set<String> names = new TreeSet<>(FormerTables.keys(named).keySet());
+    names.add(named.table());
+    return reply ->
+        done.accept(
+            names.stream().anyMatch(name -> isAlteredSince(name, sinceMillis))
+                ? withoutRejection(reply)
+                : reply);
+  }
+
+  private boolean isAlteredSince(String name, long millis) {
+    CatalogView view = dispatcher.catalog().view();
+    Table table = view == null ? null : view.catalog().table(name);
+    return view != null
+        && table != null
+        && (TableCopy.switchedMillis(table.spec()) > millis
+            || view.catalog().history().events().stream()
+                .anyMatch(event -> event.name().equals(name) && event.millis() > millis));
+  }
+
+  private static Reply withoutRejection(Reply reply) {
+    return switch (reply) {
+      case Reply.Many(List<Reply> each) ->
+          new Reply.Many(each.stream().map(RepeatedWrite::withoutRejection).toList());
+      case Reply.Failed(Failure why) ->
+          switch (why.reason()) {
+            case BAD_REQUEST, LIMIT, CONDITION_REQUIRED -> UNKNOWN;
+            default -> reply;
+          };
+      default -> reply;
+    };
+  }
+
+  private long earliestMillis(AttemptAge age) {
+    return Math.max(0, sentMillis(age) - MARGIN_MILLIS);
   }
 
   private static boolean isRetry(AttemptAge age) {

@@ -120,8 +120,7 @@ final class ReplicaMerge {
     dispatcher.submit(
         table.spec(call.from(), call.read(), terms, asked.deadlineNanos()).at(call.node()),
         reply -> {
-          Runnable answer =
-              () -> asked.answer(epoch.latest().epoch() == call.epoch() ? reply : moved);
+          Runnable answer = () -> asked.answer(epoch.isAt(call.epoch()) ? reply : moved);
           if (reply instanceof Reply.Part && call.node().equals(epoch.replaced())) {
             epoch.confirm(asked.deadlineNanos(), answer, answer, asked::answer);
           } else {

@@ -36,6 +36,7 @@ public final class CatalogCache extends TimedTask {
   private boolean isAsking;
   private @Nullable PendingOperation question;
   private long versionWanted;
+  private @Nullable RequestChannel informed;
 
   /// Since when all nodes refuse connections.
   private long refusedSinceNanos;
@@ -98,6 +99,11 @@ public final class CatalogCache extends TimedTask {
     versionWanted = Math.max(versionWanted, version);
   }
 
+  /// Notes a node that has a newer catalog. The catalog leader may be distant or unreachable.
+  void askFirst(RequestChannel node) {
+    informed = node;
+  }
+
   public void await(CatalogWaiter waiter, long nowNanos) {
     if (isAsking && isUnsent(question)) {
       asked.add(waiter);
@@ -133,6 +139,12 @@ public final class CatalogCache extends TimedTask {
       return;
     }
     isAsking = true;
+    RequestChannel first = informed;
+    informed = null;
+    if (first != null && first.isOpen()) {
+      ask(first, nowNanos);
+      return;
+    }
     List<RequestChannel> sources = sources(nowNanos);
     for (int i = 0; i < sources.size(); i++) {
       RequestChannel source = sources.get((failures + i) % sources.size());

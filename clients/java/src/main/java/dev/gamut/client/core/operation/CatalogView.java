@@ -1,5 +1,7 @@
 package dev.gamut.client.core.operation;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.MalformedException;
@@ -10,12 +12,14 @@ import dev.gamut.channel.RequestChannels;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.FormerNames;
 import dev.gamut.model.Key;
 import dev.gamut.model.Member;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableHistory;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.wire.Operation;
@@ -46,6 +50,8 @@ public final class CatalogView {
   /// By table name, the target of its migration or the staged table of its restore.
   private final Map<String, Table> successors = new HashMap<>();
 
+  private final Map<TableId, Table> byId = new HashMap<>();
+  private final Map<String, List<TableHistory.Event>> departures = new HashMap<>();
   private final Route catalogRoute;
 
   /// A table with the routes to its partitions, in their order.
@@ -87,6 +93,7 @@ public final class CatalogView {
       Table shown = catalog.withGlobalIndexes(table);
       tables.put(table.name(), new TableView(shown, routes(table, members, older)));
       generations.put(table.id(), NameGeneration.of(table.spec()));
+      byId.put(table.id(), table);
       Table copy = catalog.copyOf(table);
       if (copy != null) {
         successors.put(table.name(), copy);
@@ -95,10 +102,30 @@ public final class CatalogView {
         successors.putIfAbsent(TableRestore.target(table.spec()), table);
       }
     }
+    catalog.history().events().forEach(this::addDeparture);
+    // Renames before catalog format 12 are recorded only in their tables.
+    catalog.tables().values().stream().flatMap(FormerNames::events).forEach(this::addDeparture);
     catalogRoute = new Route(null, members, members, new Route.Nearness(near, false));
     if (older != null) {
       catalogRoute.learnFrom(older.catalogRoute);
     }
+  }
+
+  private void addDeparture(TableHistory.Event event) {
+    Table holder = catalog.table(event.name());
+    if (event.kind() != TableHistory.Kind.ALTERED
+        && holder != null
+        && !holder.id().equals(event.table())) {
+      List<TableHistory.Event> all =
+          departures.computeIfAbsent(event.name(), unused -> new ArrayList<>());
+      all.removeIf(each -> each.table().equals(event.table()) && each.millis() <= event.millis());
+      all.add(event);
+    }
+  }
+
+  /// Returns the events by which other tables have lost the name of an existing table.
+  public List<TableHistory.Event> departures(String name) {
+    return departures.getOrDefault(name, List.of());
   }
 
   private List<Route> routes(
@@ -138,6 +165,11 @@ public final class CatalogView {
   @Nullable
   public TableView table(String name) {
     return tables.get(name);
+  }
+
+  /// Returns a table of an operation that this catalog can [#locate].
+  Table table(TableId id) {
+    return requireNonNull(byId.get(id));
   }
 
   /// Returns whether a session may have used a table that has replaced `table` in a later catalog.

@@ -74,7 +74,7 @@ final class OperationAttempt extends ChannelRequest {
   protected void write(MessageBatch out, long requestId, long nowNanos) {
     step(
         unused -> {
-          out.add(new Request(envelope(requestId, nowNanos), pending.operation)::write);
+          out.add(new Request(envelope(requestId, nowNanos), pending.resolved())::write);
           followsOwnAttempt = pending.isCallersFirst() && !pending.outcome.isCertain();
           pending.sent(nowNanos);
           SessionView session = pending.terms.session();

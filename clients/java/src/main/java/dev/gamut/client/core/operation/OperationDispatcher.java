@@ -211,6 +211,7 @@ public final class OperationDispatcher {
       queue.set(pending, pending.deadlineNanos);
       return;
     }
+    pending.adoptTtls(view);
     NodeId only = pending.replica;
     RequestChannel replica = only == null ? null : view.nodeOrNull(only);
     boolean isUsable = replica != null && replica.isUsable(nowNanos);

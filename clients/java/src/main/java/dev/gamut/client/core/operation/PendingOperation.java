@@ -68,6 +68,9 @@ public final class PendingOperation extends CatalogWaiter {
   /// Of a transaction: the catalog's name generation when it was submitted; -1 before that.
   long generation = -1;
 
+  /// The TTLs of the next attempt; null unless this is a write that has been routed.
+  private @Nullable TableTtls ttls;
+
   /// The partition that answered, for those who must know where it ends.
   @Nullable public Route answeredBy;
 
@@ -184,6 +187,32 @@ public final class PendingOperation extends CatalogWaiter {
   /// The same operation elsewhere.
   Spec spec(Operation other, Where there) {
     return new Spec(other, terms, deadlineNanos, there, name, age, null, cancellation, shape);
+  }
+
+  /// Adopts the TTLs of the catalog that routes the next attempt. A write that may have been
+  /// applied adopts only recorded changes, because [#revertTtls] could not undo others.
+  void adoptTtls(CatalogView view) {
+    TableTtls known = ttls;
+    if (where == null || !operation.changes() || (known != null && known.view() == view)) {
+      return;
+    }
+    if (known == null
+        || outcome.isCertain()
+        || !known.view().catalog().history().equals(view.catalog().history())) {
+      ttls = new TableTtls(view, 0);
+    }
+  }
+
+  /// Changes to the TTLs that an earlier attempt may have had, and returns whether there are any.
+  boolean revertTtls() {
+    TableTtls earlier = ttls == null ? null : ttls.earlier(operation, table());
+    ttls = earlier == null ? ttls : earlier;
+    return earlier != null;
+  }
+
+  /// Returns the operation as the next attempt sends it.
+  Operation resolved() {
+    return ttls == null ? operation : ttls.resolve(operation, table());
   }
 
   /// Describes the call to the node that serves it.

@@ -49,7 +49,12 @@ final class RetryHandler {
       dispatcher.finish(pending, OperationDispatcher.TABLE_GONE);
       return;
     }
-    switch (pending.outcome.answered(result)) {
+    OutcomeTracker.Verdict verdict = pending.outcome.answered(result);
+    if (isIdReused(result) && isCurrent(attempt) && pending.revertTtls()) {
+      dispatcher.send(pending, attempt.peer, attempt.route, dispatcher.now());
+      return;
+    }
+    switch (verdict) {
       case SETTLED -> settled(attempt, answer);
       case FAILED -> {
         if (isForNow(pending, result) && isCurrent(attempt)) {
@@ -62,6 +67,11 @@ final class RetryHandler {
       case TRY_AGAIN -> tryAgain(attempt, result);
       case WAIT -> dispatcher.endWithoutRetry(pending);
     }
+  }
+
+  private static boolean isIdReused(Result result) {
+    return result instanceof Result.Refused refused
+        && refused.reason() == Result.Reason.OPERATION_ID_REUSED;
   }
 
   /// A node that was away may not know a new user yet: others are asked before that is believed.
@@ -187,6 +197,9 @@ final class RetryHandler {
       case NOT_LEADER -> followLeader(attempt, refused, now);
       case STALE_EPOCH, NOT_FOUND -> {
         DefensiveBranch.STALE_ROUTE_REFRESHED.taken();
+        if (refused.equals(Result.Refused.ALTERED)) {
+          catalog.askFirst(attempt.peer);
+        }
         dispatcher.awaitCatalog(pending, now);
       }
       case OVERLOADED, TOO_LATE -> {

@@ -87,14 +87,6 @@ final class CatalogWatchTest {
     assertEquals(List.of(3_600_000L, 3_600_000L), putTwiceAsUser());
   }
 
-  @Test
-  void aUserOfAGatewayDoesNotGetTheOldTtlIfARefreshFails() {
-    changeTtlAndIgnore(Operation.GetCatalog.class);
-    assertEquals(List.of(), putTwiceAsUser());
-    cluster.world.runMillis(300);
-    assertEquals(List.of(3_600_000L, 3_600_000L), answerPuts());
-  }
-
   /// Sets a TTL while the user is idle. Afterward, the nodes do not respond to one kind of request.
   private void changeTtlAndIgnore(Class<? extends Operation> ignored) {
     cluster.world.turn(cluster.core::prepare);

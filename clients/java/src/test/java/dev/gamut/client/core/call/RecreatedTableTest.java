@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
@@ -14,6 +16,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Value;
+import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Result;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -82,7 +85,8 @@ final class RecreatedTableTest {
   /// Has the catalog's leader drop the table, while the other nodes have not heard of it.
   private Catalog drop() {
     Catalog without = cluster.catalog.without(cluster.catalog.version() + 1, "carts");
-    cluster.submit(new Call.DropTable("carts", 5 * ToyCluster.SECOND));
+    cluster.submit(
+        new AdminCall(new CatalogChange.DropTable("carts"), true, 5 * ToyCluster.SECOND));
     cluster.world.runMillis(1);
     cluster.node(1).next().answer(new Result.Changed(without.version()));
     return without;
@@ -96,28 +100,32 @@ final class RecreatedTableTest {
     assertEquals(List.of(), cluster.replies);
     cluster.catalog = without;
     cluster.world.runMillis(10);
-    assertEquals(new Reply.Changed(without.version()), cluster.onlyReply());
+    assertConfirmedWithout();
   }
 
   @Test
   void aDropDoesNotWaitForANodeThatCannotBeReached() {
     cluster.warm();
     cluster.node(3).isAccepting = false;
-    Catalog without = drop();
-    cluster.catalog = without;
+    cluster.catalog = drop();
     cluster.world.runMillis(10);
-    assertEquals(new Reply.Changed(without.version()), cluster.onlyReply());
+    assertConfirmedWithout(new NodeId(3));
+  }
+
+  private void assertConfirmedWithout(NodeId... nodes) {
+    assertEquals(
+        new Reply.Confirmed(cluster.catalog.version(), List.of(nodes), true), cluster.onlyReply());
   }
 
   @Test
-  void aDropWaitsForASilentNodeNoLongerThanAnAttemptMayTake() {
+  void aDropWaitsForASilentNodeForThreeAttemptTimeouts() {
     cluster.warm();
     cluster.node(3).isSilent = true;
     Catalog without = drop();
     cluster.catalog = without;
-    cluster.world.runMillis(900);
+    cluster.world.runMillis(2_900);
     assertTrue(cluster.replies.isEmpty());
     cluster.world.runMillis(110);
-    assertEquals(new Reply.Changed(without.version()), cluster.onlyReply());
+    assertConfirmedWithout(new NodeId(3));
   }
 }

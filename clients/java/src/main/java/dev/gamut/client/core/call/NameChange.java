@@ -1,0 +1,194 @@
+package dev.gamut.client.core.call;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.Invariant;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.Text;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.call.ClientCore.Asked;
+import dev.gamut.client.core.operation.ErrorMessages;
+import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.NameSafety;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableId;
+import dev.gamut.model.TableRestore;
+import dev.gamut.model.TableSwap;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.CatalogChange.PrepareNameChange;
+import dev.gamut.wire.RestoreStep;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Drops, renames or replaces tables so that no quorum continues to serve them by their old names.
+/// Each step is a catalog entry followed by a [CatalogBarrier]:
+///
+///     probe    validate the change, and find the nodes that do not receive catalog entries
+///     lock     stop serving the tables, where [NameSafety#isLockable]
+///     commit   apply the change, which releases the locks
+///
+/// The change fails before its commit if the unreachable nodes could form a quorum of a table. The
+/// locks ensure that no client sees the old table after another has seen the new one. If the client
+/// stops, the catalog leader releases them, but only after the commit request has expired.
+///
+/// A table without a lock can lose a quorum between the probe and the commit. The change is then
+/// reported as not in force. Before [ClusterVersion#V0_6], no table is locked.
+final class NameChange {
+  /// A lock lasts for this many attempt timeouts and durations of a catalog change.
+  private static final int LOCK_STEPS = 5;
+
+  private final OperationDispatcher dispatcher;
+  private final CatalogCalls calls;
+  private final Asked asked;
+  private final CatalogChange change;
+  private List<NodeId> unreachable = List.of();
+
+  /// The tables that lose their names and are not locked.
+  private List<Table> serving = List.of();
+
+  private long changeNanos;
+
+  NameChange(
+      OperationDispatcher dispatcher, CatalogCalls calls, Asked asked, CatalogChange change) {
+    this.dispatcher = dispatcher;
+    this.calls = calls;
+    this.asked = asked;
+    this.change = change;
+  }
+
+  boolean canLock() {
+    return catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6);
+  }
+
+  void start() {
+    if (canLock()) {
+      prepare(asked, 0, this::lock);
+    } else {
+      requireQuorums(asked, catalog().version(), () -> commit(asked));
+    }
+  }
+
+  private void lock() {
+    if (serving.stream().noneMatch(table -> NameSafety.isLockable(table.spec()))) {
+      commit(asked);
+      return;
+    }
+    long now = dispatcher.now();
+    long wanted = LOCK_STEPS * (dispatcher.config().attemptTimeoutNanos() + changeNanos);
+    long nanos = Math.min(wanted, asked.deadlineNanos() - now);
+    long millis = Math.clamp(nanos / 1_000_000, 1L, PrepareNameChange.LOCK_MILLIS_MAX);
+    Asked locked = asked.with(now + millis * 1_000_000, asked.done());
+    prepare(
+        locked,
+        millis,
+        () -> {
+          serving = serving.stream().filter(table -> !NameSafety.isLockable(table.spec())).toList();
+          commit(locked);
+        });
+  }
+
+  private void prepare(Asked step, long lockMillis, Runnable next) {
+    long startNanos = dispatcher.now();
+    calls.submit(
+        step,
+        new PrepareNameChange(change, lockMillis),
+        reply -> {
+          changeNanos = dispatcher.now() - startNanos;
+          switch (reply) {
+            case Reply.Changed(long version) -> requireQuorums(step, version, next);
+            case Reply.Written unused -> fail("the catalog leader did not respond in time");
+            default -> asked.answer(reply);
+          }
+        });
+  }
+
+  private void requireQuorums(Asked step, long version, Runnable next) {
+    long now = dispatcher.now();
+    await(
+        version,
+        now + (step.deadlineNanos() - now) / 2,
+        () -> {
+          serving = losingNames(catalog()).filter(catalog().userTables()::contains).toList();
+          Table exposed = exposed();
+          if (catalog().version() < version) {
+            fail("no node sent its catalog in time");
+          } else if (exposed == null) {
+            next.run();
+          } else {
+            fail(
+                Text.format(
+                    "the unreachable nodes %s could continue to serve table %s under that name;"
+                        + " retry when they are reachable, or run the `gamut` command with --force",
+                    unreachable, exposed.name()));
+          }
+        });
+  }
+
+  private void commit(Asked step) {
+    calls.commit(
+        step,
+        change,
+        version ->
+            await(
+                version,
+                asked.deadlineNanos(),
+                () -> asked.answer(new Reply.Confirmed(version, unreachable, exposed() == null))));
+  }
+
+  private void await(long version, long deadlineNanos, Runnable next) {
+    Consumer<List<NodeId>> done =
+        nodes -> {
+          unreachable = nodes;
+          dispatcher.steps().run(asked.done(), next);
+        };
+    new CatalogBarrier(dispatcher, version, deadlineNanos, done).await(unreachable);
+  }
+
+  /// Returns a table that the unreachable nodes could serve by themselves, or null.
+  private @Nullable Table exposed() {
+    return serving.stream()
+        .filter(table -> NameSafety.canFormQuorum(table, unreachable))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private Stream<Table> losingNames(Catalog catalog) {
+    Stream<String> names =
+        switch (change) {
+          case CatalogChange.DropTable(String name) -> Stream.of(name);
+          case CatalogChange.RenameTable rename -> Stream.of(rename.from());
+          case CatalogChange.OfRestore(RestoreStep.Publish step) -> targets(catalog, step.tables());
+          case CatalogChange.OfRestore(RestoreStep.Swap step) -> targets(catalog, step.tables());
+          case CatalogChange.OfRestore(RestoreStep.Undo step) ->
+              TableSwap.numbered(catalog, step.number()).stream()
+                  .filter(swap -> !swap.isUndone(catalog))
+                  .flatMap(swap -> Stream.of(swap.name(), swap.kept()));
+          default -> throw Invariant.unreachable("no table loses its name by " + change);
+        };
+    return names.flatMap(name -> Stream.ofNullable(catalog.table(name)));
+  }
+
+  private static Stream<String> targets(Catalog catalog, List<TableId> staged) {
+    return staged.stream()
+        .flatMap(id -> Stream.ofNullable(catalog.table(id)))
+        .map(Table::spec)
+        .filter(TableRestore::isStaged)
+        .map(TableRestore::target);
+  }
+
+  private Catalog catalog() {
+    return requireNonNull(dispatcher.catalog().view()).catalog();
+  }
+
+  private void fail(String cause) {
+    asked.answer(
+        dispatcher.isClosed()
+            ? ErrorMessages.closed()
+            : Reply.Failed.of(Failure.Reason.UNAVAILABLE, "not applied: " + cause));
+  }
+}

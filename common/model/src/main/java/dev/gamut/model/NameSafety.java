@@ -1,0 +1,45 @@
+package dev.gamut.model;
+
+import dev.gamut.base.NodeId;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+
+/// Determines what a table needs before it can lose its name by a drop, rename or restore.
+public final class NameSafety {
+  private NameSafety() {}
+
+  /// Returns whether a table is locked while its name changes. A node that is cut off at that
+  /// moment stops serving the table, so tables that remain available in isolation are not locked.
+  public static boolean isLockable(TableSpec table) {
+    return table.strategy().ordersWrites()
+        || !(table.strategy().isOfSites()
+            || table.quorums().sloppy()
+            || smallestQuorum(table) == 1);
+  }
+
+  /// Returns whether the given nodes alone could form a read or write quorum of any partition.
+  public static boolean canFormQuorum(Table table, Collection<NodeId> nodes) {
+    return table.partitions().stream().anyMatch(each -> canFormQuorum(table.spec(), each, nodes));
+  }
+
+  private static boolean canFormQuorum(
+      TableSpec table, PartitionDescriptor partition, Collection<NodeId> nodes) {
+    List<NodeId> present = partition.participants().stream().filter(nodes::contains).toList();
+    if (!partition.isLeaderless()) {
+      return present.size() > partition.replicas().size() / 2;
+    }
+    List<List<NodeId>> sites = present.stream().map(node -> partition.siteOf(node, table)).toList();
+    return sites.stream()
+        .anyMatch(site -> Collections.frequency(sites, site) >= smallestQuorum(table));
+  }
+
+  /// Conditional writes need a majority, whatever R and W are.
+  private static int smallestQuorum(TableSpec table) {
+    Quorums quorums = table.quorums();
+    int majority = table.replicaCount() / 2 + 1;
+    return quorums.conditionalOnly()
+        ? majority
+        : Math.min(majority, Math.min(quorums.read(), quorums.write()));
+  }
+}

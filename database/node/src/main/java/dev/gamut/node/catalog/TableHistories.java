@@ -1,0 +1,101 @@
+package dev.gamut.node.catalog;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.NameSafety;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableHistory;
+import dev.gamut.model.TableHistory.Event;
+import dev.gamut.model.TableHistory.Fence;
+import dev.gamut.model.TableHistory.Kind;
+import dev.gamut.model.TableId;
+import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.wire.CatalogChange;
+import java.util.List;
+
+/// Maintains the catalog's [TableHistory].
+final class TableHistories {
+  private TableHistories() {}
+
+  /// Returns the catalog after a change, with that change in its history.
+  static Catalog track(Catalog before, Catalog after, CatalogChange change, long millis) {
+    if (!before.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      return after;
+    }
+    if (change instanceof CatalogChange.AlterTable(String name, _)) {
+      return altered(after, requireNonNull(before.table(name)), millis);
+    }
+    if (!change.removesName()) {
+      return after;
+    }
+    TableHistory history = withoutDropped(after);
+    for (Table table : losingNames(before, after)) {
+      Kind kind = after.table(table.id()) == null ? Kind.DROPPED : Kind.RENAMED;
+      history = history.with(Event.of(kind, millis, table));
+      history = history.with(table.id(), history.fence(table.id()).unlocked());
+    }
+    return after.with(after.version(), history);
+  }
+
+  private static Catalog altered(Catalog catalog, Table before, long millis) {
+    if (before.equals(catalog.table(before.name()))) {
+      return catalog;
+    }
+    int generation = catalog.counters().table();
+    Fence fence = catalog.history().fence(before.id());
+    TableHistory history =
+        withoutDropped(catalog)
+            .with(Event.of(Kind.ALTERED, millis, before))
+            .with(before.id(), new Fence(generation, fence.lock(), fence.lockMillis()));
+    return catalog
+        .withCounters(catalog.counters().withTable(generation + 1))
+        .with(catalog.version(), history);
+  }
+
+  private static TableHistory withoutDropped(Catalog catalog) {
+    TableHistory history = catalog.history();
+    for (TableId table : catalog.history().fences().keySet()) {
+      history = catalog.table(table) == null ? history.with(table, Fence.NONE) : history;
+    }
+    return history;
+  }
+
+  private static List<Table> losingNames(Catalog before, Catalog after) {
+    return before.userTables().stream()
+        .filter(
+            table -> {
+              Table named = after.table(table.name());
+              return named == null || !named.id().equals(table.id());
+            })
+        .toList();
+  }
+
+  /// Validates a change without applying it, and locks the tables that would lose their names.
+  static Alteration prepare(Catalog catalog, LogEntry entry, CatalogChange.PrepareNameChange step) {
+    Alteration trial = Alteration.of(catalog, entry, step.change());
+    Catalog after = trial.catalog();
+    if (after == null) {
+      return trial;
+    }
+    TableHistory history = catalog.history();
+    for (Table table : losingNames(catalog, after)) {
+      if (step.lockMillis() > 0 && NameSafety.isLockable(table.spec())) {
+        Fence fence = history.fence(table.id());
+        // A concurrent command relies on the duration of the lock that this one replaces.
+        long millis = Math.max(fence.lockMillis(), step.lockMillis());
+        history = history.with(table.id(), new Fence(fence.generation(), entry.index(), millis));
+      }
+    }
+    return Alteration.made(catalog.with(entry.index(), history));
+  }
+
+  /// Releases a lock, unless a later one has replaced it.
+  static Catalog unlock(Catalog catalog, long version, TableId table, long lock) {
+    Fence fence = catalog.history().fence(table);
+    return lock != 0 && fence.lock() == lock
+        ? catalog.with(version, catalog.history().with(table, fence.unlocked()))
+        : catalog;
+  }
+}

@@ -1,0 +1,137 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.AdminCall;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Member;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableId;
+import dev.gamut.model.TableOptions;
+import dev.gamut.model.TableRestore;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.TableSwap;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.RestoreStep;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Drops, renames, replacements and their reversal, with unreachable and distant nodes.
+final class NameChangesTest {
+  private static final TableSpec TABLE = TableSpec.consensus("t").withPartitions(1).withReplicas(3);
+
+  private final ConvertingCluster cluster = new ConvertingCluster(5);
+
+  private CatalogChange prepare(String command) {
+    return switch (command) {
+      case "drop" -> new CatalogChange.DropTable("t");
+      case "rename" -> new CatalogChange.RenameTable("t", "u");
+      case "replace" -> {
+        cluster.change(new CatalogChange.OfRestore(new RestoreStep.Stage(TABLE, null, "backup")));
+        TableId staged = requireNonNull(TableRestore.stagedFor(cluster.catalog(), "t")).id();
+        yield new CatalogChange.OfRestore(new RestoreStep.Swap(List.of(staged)));
+      }
+      default -> {
+        cluster.change(prepare("replace"));
+        long number = requireNonNull(TableSwap.thatPublished(cluster.table("t"))).number();
+        yield new CatalogChange.OfRestore(new RestoreStep.Undo(number, List.of("t")));
+      }
+    };
+  }
+
+  /// Separates replicas of the table from the other nodes. The client reaches both sides.
+  private List<NodeId> isolate(int count) {
+    List<NodeId> nodes =
+        cluster.table("t").partitions().getFirst().replicas().stream()
+            .sorted()
+            .limit(count)
+            .toList();
+    var others =
+        cluster.catalog().members().stream().map(Member::id).filter(node -> !nodes.contains(node));
+    var _ =
+        cluster
+            .world
+            .network()
+            .partition(
+                nodes.stream().map(cluster::machine).toList(),
+                others.map(cluster::machine).toList());
+    cluster.world.runFor(5 * SECOND);
+    return nodes;
+  }
+
+  private List<NodeId> unreachableBy(CatalogChange change, boolean isForced) {
+    Reply reply = cluster.call(new AdminCall(change, isForced, 15 * SECOND));
+    Reply.Confirmed confirmed = assertInstanceOf(Reply.Confirmed.class, reply, reply::toString);
+    assertTrue(confirmed.isInForce());
+    return confirmed.unreachable();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"drop", "rename", "replace", "undo"})
+  void aChangeFailsUnlessForcedWhileAQuorumIsCutOff(String command) {
+    cluster.create(TABLE);
+    CatalogChange change = prepare(command);
+    TableId before = cluster.table("t").id();
+    List<NodeId> isolated = isolate(2);
+
+    String message =
+        assertInstanceOf(Reply.Failed.class, cluster.tryChange(change)).failure().message();
+    assertTrue(message.contains(isolated.toString()), message);
+    assertEquals(before, cluster.table("t").id());
+    assertEquals(isolated, unreachableBy(change, true));
+  }
+
+  @Test
+  void aMinorityIsNamedAndPreventsNothing() {
+    cluster.create(TABLE);
+    assertEquals(isolate(1), unreachableBy(prepare("rename"), false));
+    assertNull(cluster.read("u", "k"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"readQuorum", "writeQuorum"})
+  void oneNodeIsAQuorumOfOne(String option) {
+    cluster.create(
+        TableOptions.create("t", Map.of("strategy", "leaderless", "partitions", "1", option, "1"))
+            .forNodes(3));
+    var _ = isolate(1);
+    assertInstanceOf(Reply.Failed.class, cluster.tryChange(prepare("drop")));
+  }
+
+  @Test
+  void aReplacementRetainsTheMigrationHistoryOfItsBackup() {
+    cluster.create(TABLE.withPartitions(2));
+    TableSpec original = TABLE.withPartitions(3);
+    cluster.change(new CatalogChange.OfRestore(new RestoreStep.Stage(TABLE, original, "backup")));
+    cluster.change(prepare("replace"));
+    assertEquals(original, TableCopy.before(cluster.table("t").spec()));
+  }
+
+  @Test
+  void distantNodesAreWaitedFor() {
+    cluster.create(TABLE);
+    cluster.setRoundTrip(SECOND * 8 / 10);
+    cluster.world.runFor(10 * SECOND);
+    assertEquals(List.of(), unreachableBy(prepare("rename"), false));
+  }
+
+  @Test
+  void theLockOfAnAbandonedChangeDelaysRequestsUntilItExpires() {
+    cluster.create(TABLE);
+    long startNanos = cluster.world.nowNanos();
+    cluster.change(new CatalogChange.PrepareNameChange(prepare("drop"), 3_000));
+    cluster.world.runFor(SECOND);
+
+    assertNull(cluster.read("t", "k"));
+    assertTrue(cluster.world.nowNanos() - startNanos >= 3 * SECOND);
+  }
+}
