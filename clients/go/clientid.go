@@ -20,7 +20,7 @@ const (
 	// one client.
 	spreadMax    = 32_768
 	pollInterval = 5 * time.Millisecond
-	noClientID   = "writes need a client ID, which only a majority of the catalog's replicas can grant"
+	noClientID   = "writes need a client ID, and no node granted one"
 )
 
 // clientID is a client ID with the numbers of its writes that may still be retried.

@@ -255,7 +255,7 @@ class SharedTest(unittest.TestCase):
         self.cluster.script = lambda _: error(503, "unavailable", "the partition has no leader")
         response = self.driver(timeout_ms=500).call("put", **ITEM, value=1)
         self.assertEqual((response["outcome"], response["code"]), ("rejected", "unavailable"))
-        self.assertIn("client ID, which only a majority of the catalog's", response["message"])
+        self.assertIn("client ID, and no node granted one", response["message"])
         self.assertRegex(response["message"], "not sent: (the partition has no leader|no response)")
 
     @each_client()

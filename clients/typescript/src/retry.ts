@@ -22,8 +22,7 @@ const SPREAD_RENEWED = 16_384;
 // Further writes wait for the next ID. This is half of what a partition keeps for one client.
 const SPREAD_MAX = 32_768;
 const POLL_MS = 5;
-const NO_CLIENT_ID =
-  "writes need a client ID, which only a majority of the catalog's replicas can grant";
+const NO_CLIENT_ID = "writes need a client ID, and no node granted one";
 // A pause between attempts notices within this time that the client was closed.
 const PAUSE_SLICE_MS = 500;
 // The time for a node's own timeout response to arrive.

@@ -45,7 +45,7 @@ _SPREAD_RENEWED = 16_384
 # Further writes wait for the next ID. This is half of what a partition keeps for one client.
 _SPREAD_MAX = 32_768
 _POLL_SECONDS = 0.005
-_NO_CLIENT_ID = "writes need a client ID, which only a majority of the catalog's replicas can grant"
+_NO_CLIENT_ID = "writes need a client ID, and no node granted one"
 _UNTRANSFORMED = "Accept-Encoding: identity\r\nCache-Control: no-transform\r\n"
 # A pause between attempts notices within this time that the client was closed.
 _PAUSE_SLICE_SECONDS = 0.5

@@ -2,6 +2,7 @@ package dev.gamut.world;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
+import org.jspecify.annotations.Nullable;
 
 /// The interface to the other nodes. It promises nothing: a frame may be lost, doubled, late or out
 /// of order, and a link may fail one way only. What it does promise: a frame that arrives is whole,
@@ -13,6 +14,10 @@ public interface Network {
 
   /// Whether a frame sent now would be queued: a hint for bulk traffic to wait.
   boolean isWritable(NodeId to);
+
+  /// Reports that the link to a peer is down, so that the node's client connections to that peer
+  /// should be relayed by `via`; null when that is no longer needed. On the first loop.
+  default void relayConnections(NodeId peer, @Nullable NodeId via) {}
 
   /// Whoever listens to the peers' frames; called on the node's first loop.
   interface Receiver {

@@ -9,8 +9,8 @@ import dev.gamut.base.MalformedException;
 /// The identifier of one write of one client. Every retry carries the same id, so the write is
 /// applied at most once.
 ///
-/// @param client the client id, which the catalog grants and never reuses, or a random id for
-///   leaderless tables; 0 for reads, which need no id
+/// @param client the client id, which the catalog grants and never reuses, or a random id that a
+///   node or the client has drawn; 0 for reads, which need no id
 /// @param sequence the number of the write, starting at 1 and increasing by one per write
 /// @param lowestUnfinished the lowest sequence number whose outcome the client may still request
 /// @param expires when the client id expires by the catalog's clock, and its lifetime (see
@@ -35,6 +35,12 @@ public record OperationId(long client, long sequence, long lowestUnfinished, Hyb
   public static long grantedMillis(HybridTime expires) {
     int units = expires.counter();
     return units == 0 ? 0 : Math.max(0, expires.millis() - units * LIFETIME_UNIT_MILLIS);
+  }
+
+  /// Returns [#grantedMillis] if the catalog granted the id, and 0 if a node did by its own clock.
+  public static long catalogMillis(long client, HybridTime expires) {
+    boolean isOfNode = client >= WriteName.NODE_CLIENT_MIN && client < WriteName.OWN_CLIENT_MIN;
+    return isOfNode ? 0 : grantedMillis(expires);
   }
 
   public void write(ByteWriter out) {

@@ -14,6 +14,10 @@ public record WriteName(long client, long sequence) {
   /// The smallest client id that a client can choose itself. The catalog grants smaller ids.
   public static final long OWN_CLIENT_MIN = 1L << 55;
 
+  /// The smallest client id that a node grants without the catalog. Such ids are random, and below
+  /// [#OWN_CLIENT_MIN].
+  public static final long NODE_CLIENT_MIN = 1L << 54;
+
   public static WriteName of(OperationId id) {
     return id.client() == 0 ? NONE : new WriteName(id.client(), id.sequence());
   }

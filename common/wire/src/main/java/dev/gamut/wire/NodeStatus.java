@@ -146,6 +146,11 @@ public record NodeStatus(
     return "too_few_" + partition + "_reached";
   }
 
+  /// Returns the name of the figure that is present while nothing arrives directly from a peer.
+  public static String linkDownFigure(NodeId peer) {
+    return "link_down_" + peer;
+  }
+
   /// The figure that is 1 while a table gives something up here, as it declared.
   public static String degradedFigure(TableId table) {
     return "table_" + table.value() + "_degraded";

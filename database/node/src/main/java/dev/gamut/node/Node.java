@@ -1,6 +1,7 @@
 package dev.gamut.node;
 
 import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.channel.ChannelStatus;
@@ -9,6 +10,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.node.admission.LoopLoad;
 import dev.gamut.node.admission.StorePressure;
+import dev.gamut.node.catalog.ClientGrants;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.environment.NodeWorld;
 import dev.gamut.node.forwarding.RequestForwarder;
@@ -17,6 +19,7 @@ import dev.gamut.node.metrics.NodeMetrics;
 import dev.gamut.node.metrics.ShardMetrics;
 import dev.gamut.node.peer.FailureDetector;
 import dev.gamut.node.peer.PeerBreakers;
+import dev.gamut.node.peer.PeerRelay;
 import dev.gamut.node.peer.PeerReleases;
 import dev.gamut.node.request.Access;
 import dev.gamut.node.request.Mode;
@@ -31,11 +34,14 @@ import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.QuarantinedReplica;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.storage.journal.Journal;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.NodeStatus;
 import dev.gamut.world.Connection;
 import dev.gamut.world.Loop;
 import dev.gamut.world.Network;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// A Gamut node: its shards (event loops with their replicas and connections), the catalog that it
@@ -68,6 +74,7 @@ public final class Node {
   private final ReplicaRegistry registry;
   private final RequestForwarder forwarder;
   private final PeerBreakers breakers;
+  private final PeerRelay relay;
   private final Router router;
   private final ClockMonitor clocks;
   private final FailureDetector detector;
@@ -77,15 +84,16 @@ public final class Node {
   private HostFigures hostFigures = _ -> Map.of();
   private final long startedNanos;
 
-  public Node(NodeSettings settings, NodeWorld world) {
+  public Node(NodeSettings settings, NodeWorld outside) {
     this.self = settings.self();
     this.supported = settings.supported();
-    this.world = world;
+    this.catalog = new AppliedCatalog(settings.firstCatalog(), settings.isOpen());
+    this.relay = new PeerRelay(self, outside, catalog, this::detourStarted);
+    this.world = outside.with(relay);
     this.journal = world.recovered().journal();
     this.startedNanos = world.clock().monotonicNanos();
     this.mode = new NodeMode(world.events(), this::modeChanged, this::isCatalogQuarantined);
     this.shards = new Shards(settings, world, new Owner());
-    this.catalog = new AppliedCatalog(settings.firstCatalog(), settings.isOpen());
     this.proposals = new CatalogProposals(self, catalog, shards.first());
     this.catalogLatch = new CatalogLatch(catalog, proposals, shards.first());
     NodeContext context = new NodeContext(settings, world, shards, catalog);
@@ -116,7 +124,14 @@ public final class Node {
   private final class Owner implements ShardOwner {
     @Override
     public void route(NodeCall call, Shard from) {
-      router.route(call, from);
+      boolean mayGrant =
+          call.request().operation() instanceof CatalogChange.GrantClient
+              && from.clusterVersion().isAtLeast(ClusterVersion.V0_6);
+      router.route(
+          mayGrant
+              ? ClientGrants.withFallback(call, from.time().wallMillis(), world.entropy())
+              : call,
+          from);
     }
 
     @Override
@@ -152,6 +167,11 @@ public final class Node {
         first.post(task);
       }
     }
+  }
+
+  private void detourStarted(NodeId peer) {
+    world.events().accept(LogLine.of("peer-relayed", "peer", peer));
+    forwarder.reconnect(peer);
   }
 
   private void modeChanged(Mode next) {
@@ -230,6 +250,7 @@ public final class Node {
     housekeeping.start();
     shards.forEach(shard -> shard.load().start());
     detector.start();
+    relay.start();
   }
 
   /// Finds out whether this node can reach a catalog leader that has a quorum; on the first loop.
@@ -275,6 +296,7 @@ public final class Node {
     housekeeping.close();
     catalogLatch.close();
     detector.close();
+    relay.close();
     registry.close();
     forwarder.close();
     shards.forEach(
@@ -287,7 +309,8 @@ public final class Node {
 
   /// The receiver of other nodes' frames; on the first loop.
   public Network.Receiver peers() {
-    return new PeerMessageDispatcher(shards, detector, clocks, proposals, registry, gateways);
+    return relay.receiver(
+        new PeerMessageDispatcher(shards, detector, clocks, proposals, registry, gateways));
   }
 
   /// Returns the channel between the Redis services of the nodes; from any thread.
@@ -317,6 +340,14 @@ public final class Node {
   /// The state of the request chain, in words; on the first loop.
   public String mode() {
     return mode.current().label();
+  }
+
+  /// Returns the [#mode], or `disk stalled` for a serving node whose journal has completed no write
+  /// for five seconds; on the first loop.
+  public String health() {
+    boolean isStalled =
+        shards.all().stream().anyMatch(shard -> shard.load().monitor().disk().isHanging());
+    return isStalled && mode.current() == Mode.NORMAL ? "disk stalled" : mode();
   }
 
   /// The last catalog that this node has applied; on the first loop.
@@ -354,6 +385,8 @@ public final class Node {
 
   private NodeMetrics metricsOf(List<ShardMetrics> figures) {
     long uptimeMillis = (world.clock().monotonicNanos() - startedNanos) / 1_000_000;
+    Map<String, Long> named = new TreeMap<>(hostFigures.get(clockAheadMillis()));
+    relay.silentPeers().forEach(peer -> named.put(NodeStatus.linkDownFigure(peer), 1L));
     return new NodeMetrics(
         self,
         uptimeMillis,
@@ -363,7 +396,7 @@ public final class Node {
         world.freeDiskBytes().getAsLong(),
         figures,
         breakers.metrics(),
-        hostFigures.get(clockAheadMillis()));
+        named);
   }
 
   /// Moves leadership away from a node that is about to stop, so that writers need not wait for an

@@ -267,7 +267,7 @@ public final class ServerNode implements AutoCloseable {
 
   /// The same without waiting; completes on the node's loop, which must not be kept.
   public CompletableFuture<String> modeSoon() {
-    return askSoon(world.loops().getFirst(), node::mode);
+    return askSoon(world.loops().getFirst(), node::health);
   }
 
   public NodeConfig config() {

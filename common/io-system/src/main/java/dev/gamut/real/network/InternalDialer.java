@@ -3,9 +3,9 @@ package dev.gamut.real.network;
 import dev.gamut.world.Connection;
 import java.util.Map;
 
-/// The dialer of the clients inside a node. Their second route to a peer is not a relay, but the IP
-/// address of the peer's own connection: DNS servers can return the previous address of a restarted
-/// node for half a minute.
+/// The dialer of the clients inside a node. Their second route to a peer is the IP address of the
+/// peer's own connection, because DNS servers can return the previous address of a restarted node
+/// for half a minute. While the link to the peer is down, it is a relay.
 ///
 /// @param aliases the address to dial instead of another, such as loopback for the node's own name
 public record InternalDialer(
@@ -24,7 +24,7 @@ public record InternalDialer(
   public void dial(String address, Connection.Destination to, Connection.Handler handler) {
     dialer.dial(
         aliases.getOrDefault(address, address),
-        new Connection.Destination(to.cluster(), to.node(), () -> peers.observedAddress(to.node())),
+        new Connection.Destination(to.cluster(), to.node(), () -> peers.secondRoute(to.node())),
         handler);
   }
 }

@@ -32,8 +32,7 @@ public final class NettyDialer implements Connection.Dialer {
   private final @Nullable TlsEndpoint tls;
   private final SocketOpener opener;
 
-  /// A relay would bypass the simulated latency and partitions between sites.
-  private final boolean usesRelays;
+  private final SiteLinks links;
 
   public NettyDialer(NettyLoop loop, ClientIdentity self) {
     this(loop, self, SiteLinks.NONE, null);
@@ -47,7 +46,7 @@ public final class NettyDialer implements Connection.Dialer {
     this.self = self;
     this.tls = tls;
     opener = new SocketOpener(loop, UNACKNOWLEDGED_MILLIS_MAX, links, tls);
-    usesRelays = !links.isSimulated();
+    this.links = links;
   }
 
   /// From any thread; the handler is called on this dialer's loop.
@@ -58,7 +57,8 @@ public final class NettyDialer implements Connection.Dialer {
 
   @Override
   public void dial(String address, Connection.Destination to, Connection.Handler handler) {
-    start(new Race(address, self.hello(to), usesRelays ? to.relay() : () -> null, handler));
+    Supplier<@Nullable String> relay = () -> links.allowsRelay(address) ? to.relay().get() : null;
+    start(new Race(address, self.hello(to), relay, handler));
   }
 
   private void start(Race race) {

@@ -15,6 +15,7 @@ import dev.gamut.world.Network;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,8 @@ public final class PeerNetwork implements Network {
 
   /// Replaced as a whole on the first loop, read from any.
   private volatile Map<NodeId, PeerLink> links = Map.of();
+
+  private final Map<NodeId, NodeId> relays = new ConcurrentHashMap<>();
 
   /// The services that all links of a node to its peers share.
   public record PeerContext(
@@ -126,6 +129,16 @@ public final class PeerNetwork implements Network {
   public boolean isReachable(NodeId peer) {
     PeerLink link = links.get(peer);
     return link != null && link.isReachable();
+  }
+
+  @Override
+  public void relayConnections(NodeId peer, @Nullable NodeId via) {
+    relays.compute(peer, (id, old) -> via);
+  }
+
+  /// Returns the address to dial if a peer's own fails: its relay's, or the observed one.
+  @Nullable String secondRoute(NodeId peer) {
+    return observedAddress(relays.getOrDefault(peer, peer));
   }
 
   /// Returns the `ip:port` of a connected peer without using DNS, or null; from any thread.

@@ -60,8 +60,11 @@ public final class SiteLinks {
     return cut;
   }
 
-  boolean isSimulated() {
-    return !byAddress.isEmpty();
+  /// Returns false if a relay could bypass the simulated latency to a node. It may bypass a cut, as
+  /// in a real network, because the relay's own links apply.
+  boolean allowsRelay(String address) {
+    SiteLink link = to(address);
+    return byAddress.isEmpty() || (link != null && link.condition.isCut());
   }
 
   /// Null for a node whose connections are left alone.

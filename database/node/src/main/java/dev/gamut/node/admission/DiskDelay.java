@@ -19,6 +19,7 @@ public final class DiskDelay {
   /// A journal that completes no batch for this long is considered to hang.
   private static final long HANG_NANOS = 5_000_000_000L;
 
+  private volatile boolean isHanging;
   private int pendingBatches;
   private boolean hasProgressed = true;
   private long progressNanos;
@@ -62,7 +63,13 @@ public final class DiskDelay {
       progressNanos = nowNanos;
       hasProgressed = false;
     }
-    return nowNanos - progressNanos >= HANG_NANOS;
+    isHanging = nowNanos - progressNanos >= HANG_NANOS;
+    return isHanging;
+  }
+
+  /// Returns the last result of [#checkHanging]. Thread-safe.
+  public boolean isHanging() {
+    return isHanging;
   }
 
   /// @param turnNanos which the answer of the disk may have waited for the loop

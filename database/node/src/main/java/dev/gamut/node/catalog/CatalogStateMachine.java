@@ -51,10 +51,7 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogStateMachine implements StateMachine {
   private static final String RECORD = "catalog";
 
-  /// Longest and shortest life of a client id.
-  private static final long LIFETIME_MILLIS_MIN = 10_000;
-
-  private static final long LIFETIME_MILLIS_MAX = 24 * 3_600_000L;
+  
 
   /// Client ids stay below 2^53, so that they are exact in every language. See [#clientId].
   private static final long CLIENT_MILLIS_MAX = 1L << 42;
@@ -130,10 +127,7 @@ public final class CatalogStateMachine implements StateMachine {
       changed = true;
     }
     if (change instanceof CatalogChange.GrantClient(long lifetimeMillis)) {
-      long lifetime = Math.clamp(lifetimeMillis, LIFETIME_MILLIS_MIN, LIFETIME_MILLIS_MAX);
-      return new Result.ClientGranted(
-          clientId(before.counters().client(), entry.time()),
-          OperationId.expiry(entry.time().millis(), lifetime));
+      return ClientGrants.grant(clientId(before.counters().client(), entry.time()), entry.time().millis(), lifetimeMillis);
     }
     if (!change.kind().isNamed()) {
       return new Result.Changed(catalog.version());

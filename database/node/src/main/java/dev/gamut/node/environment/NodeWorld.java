@@ -42,4 +42,20 @@ public record NodeWorld(
     stores = List.copyOf(stores);
     Invariant.require(loops.size() == stores.size(), "%d loops", loops.size());
   }
+
+  /// Returns a copy that sends frames through another network.
+  public NodeWorld with(Network other) {
+    return new NodeWorld(
+        loops,
+        clock,
+        other,
+        dialer,
+        entropy,
+        stores,
+        recovered,
+        events,
+        fatal,
+        freeDiskBytes,
+        probe);
+  }
 }

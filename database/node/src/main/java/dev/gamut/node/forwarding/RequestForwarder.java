@@ -108,6 +108,14 @@ public final class RequestForwarder {
     return channels.statuses();
   }
 
+  /// Closes the connection to a node whose link has failed, so that no request waits on it.
+  public void reconnect(NodeId peer) {
+    RequestChannel channel = channel(peer);
+    if (channel != null) {
+      channel.close("the link is down");
+    }
+  }
+
   /// Passes a request on, from any loop.
   ///
   /// @param to the only one who may carry it out; null for any replica
@@ -131,6 +139,7 @@ public final class RequestForwarder {
       call.end(FULL, null);
       return;
     }
+    followCatalog();
     NodeId receiver = to == null ? choose(partition(call), now) : to;
     RequestChannel channel = receiver == null || isClosed ? null : channel(receiver);
     if (receiver == null || channel == null || !channel.isUsable(now)) {
@@ -184,7 +193,7 @@ public final class RequestForwarder {
     return null;
   }
 
-  private List<NodeId> replicas(PartitionId partition) {
+  private void followCatalog() {
     Catalog catalog = dependencies.catalog().get();
     if (catalog != known) {
       known = catalog;
@@ -194,6 +203,10 @@ public final class RequestForwarder {
       channels.follow(catalog, List.of());
       channels.retain(catalog.members().stream().map(Member::address).collect(Collectors.toSet()));
     }
+  }
+
+  private List<NodeId> replicas(PartitionId partition) {
+    followCatalog();
     PartitionDescriptor descriptor = partitions.get(partition);
     if (descriptor == null) {
       return List.of();

@@ -3,6 +3,7 @@ package dev.gamut.node.recovery;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
@@ -18,6 +19,7 @@ import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.StateLoader;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.Replica;
+import dev.gamut.node.strategy.replica.SilentReplica;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.world.Loop;
@@ -36,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 ///     mark     after a disk loss, record that all replicas created so far are lost on this node,
 ///              so that they are not mistaken for new ones ([RecoveredReplicas]); pending replicas
 ///              are exempt, because the node never started them
+///
+/// The catalog's commit index is durable before an entry is applied. A node with an intact disk
+/// therefore regains the catalog that it had without any other node, and serves nothing before.
 ///
 /// A node with an empty disk starts no replica of a table until it has the catalog. The record of
 /// the empty start is written before anything else and remains until then. Without it, a restart
@@ -56,6 +61,9 @@ public final class CatalogRecovery {
   /// turns where it was before.
   private static final long LISTEN_NANOS = 8_000_000_000L;
 
+  /// How long a node withholds its catalog from clients while a leader may still send a newer one.
+  private static final long LEADER_WAIT_NANOS = 2_000_000_000L;
+
   private final NodeId self;
   private final List<Member> members;
   private final Bootstrap bootstrap;
@@ -68,6 +76,10 @@ public final class CatalogRecovery {
   /// -1 while it recovers.
   private long knownIndex = -1;
 
+  /// The commit index with which the catalog's replica started; -1 before that.
+  private long startCommit = -1;
+
+  private long startedNanos;
   private boolean there;
 
   /// Whether the disk has all that it had, if only of an earlier time.
@@ -109,7 +121,7 @@ public final class CatalogRecovery {
       found.lostBelow(originOf(lost));
     }
     whole = !found.isEmpty() && (!isNoted || Defect.FORGET_EMPTY_DISK.isPlanted());
-    there = whole && !found.isOlder();
+
     if (whole) {
       done.run();
     } else if (members.size() > FEW_FOUNDERS || Defect.BEGIN_IN_EMPTY_FOLDER.isPlanted()) {
@@ -224,10 +236,13 @@ public final class CatalogRecovery {
     return there;
   }
 
-  /// @param recovered called once the node knows the catalog as it did when it stopped, and so
-  ///   which replicas it had
+  /// @param recovered called when [#isThere] or [#isCurrent] becomes true
   public void await(Runnable recovered) {
     if (!isCurrent()) {
+      if (!there && whole && !found.isOlder() && hasReapplied()) {
+        there = true;
+        recovered.run();
+      }
       awaitLater(recovered);
     } else if (found.isOlder()) {
       StateLoader.position(
@@ -301,9 +316,21 @@ public final class CatalogRecovery {
     }
   }
 
-  /// Whether this node has applied again what it knew of the catalog when it stopped. Until it
-  /// hears how much of its log is committed it knows only what its store had flushed, and would
-  /// deny tables that exist.
+  /// Returns whether the entries that were known to be committed at the start are applied.
+  private boolean hasReapplied() {
+    Replica replica = first.replicas().get(PartitionId.CATALOG);
+    if (replica == null) {
+      return false;
+    }
+    NodeStatus.ReplicaStatus status = replica.status();
+    if (startCommit < 0) {
+      startCommit = status.committed();
+      startedNanos = first.monotonicNanos();
+    }
+    return status.applied() >= startCommit;
+  }
+
+  /// Returns whether this node's catalog is at least as new as it was when the node stopped.
   public boolean isCurrent() {
     Replica replica = first.replicas().get(PartitionId.CATALOG);
     if (!current && replica != null && !replica.isRecovering()) {
@@ -312,7 +339,15 @@ public final class CatalogRecovery {
         knownIndex = status.last();
       }
       // A tail that was not committed may have been taken away: nothing there is waited for.
-      current = status.applied() >= Math.min(knownIndex, status.last());
+      boolean hasAppliedLog = status.applied() >= Math.min(knownIndex, status.last());
+      if (!whole || found.isOlder()) {
+        current = hasAppliedLog;
+      } else if (hasReapplied() && first.monotonicNanos() - startedNanos >= LEADER_WAIT_NANOS) {
+        // Release 0.5.0 applied entries beyond its durable commit index.
+        current = hasAppliedLog || catalog.get().clusterVersion().isAtLeast(ClusterVersion.V0_6);
+      } else {
+        current = hasAppliedLog && (status.leader() != null || replica instanceof SilentReplica);
+      }
     }
     return current;
   }

@@ -243,7 +243,7 @@ public final class DeduplicationTable {
   public void remember(OperationId id, Outcome outcome) {
     if (id.client() != 0 && !isForgotten(id)) {
       remember(client(id.client()), id, outcome);
-      granted(OperationId.grantedMillis(id.expires()));
+      granted(OperationId.catalogMillis(id.client(), id.expires()));
     }
   }
 
@@ -353,7 +353,7 @@ public final class DeduplicationTable {
         }
       }
       if (adopted.count() > 0 || lowest > (client == null ? 0 : client.lowestUnfinished())) {
-        granted(OperationId.grantedMillis(expires));
+        granted(OperationId.catalogMillis(id, expires));
         long kept = Math.max(lowest, merge(adopted, expires).lowestOfNewest(perClientMax / 2));
         forgetBelow(client(id), kept);
         if (RequestFingerprints.areKept(id)) {

@@ -129,7 +129,8 @@ final class CommittedEntries {
         Defect.APPLY_BEFORE_DURABLE.isPlanted()
             ? state.log.lastIndex()
             : state.durability.durableIndex();
-    return Math.min(state.commit, durable);
+    long commit = state.config.persistsCommit() ? state.durableCommit.index() : state.commit;
+    return Math.min(commit, durable);
   }
 
   private void load(long from, long limit) {

@@ -172,6 +172,7 @@ public final class Raft {
 
   private void persisted(long sequence) {
     state.durability.persisted(sequence);
+    state.durableCommit.persisted(sequence);
     candidate.persisted();
     recovery.persisted();
     if (isLeader()) {

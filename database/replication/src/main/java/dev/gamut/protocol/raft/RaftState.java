@@ -6,6 +6,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
 import dev.gamut.base.RandomSource;
 import dev.gamut.protocol.raft.log.Durability;
+import dev.gamut.protocol.raft.log.DurableCommit;
 import dev.gamut.protocol.raft.log.Entries;
 import dev.gamut.protocol.raft.log.Entry;
 import dev.gamut.protocol.raft.log.SnapshotPoint;
@@ -43,6 +44,7 @@ final class RaftState {
 
   final Log log;
   final Durability durability;
+  final DurableCommit durableCommit = new DurableCommit();
 
   /// When each timer fires, as the node knows it; [#NEVER] for one that is not set.
   private final long[] setFor = new long[RaftTimer.values().length];
@@ -132,6 +134,7 @@ final class RaftState {
     long known = Math.min(start.hardState().commit(), start.lastIndex());
     commit = Math.max(known, start.appliedIndex());
     emittedCommit = commit;
+    durableCommit.reset(commit);
     members = membersAtStart(start);
     quorum = new Quorum(members, self);
     this.now = now;
@@ -217,12 +220,15 @@ final class RaftState {
   /// commit index alone is not worth a write an entry: a restarted replica learns it anew.
   void persist(List<Entry> entries) {
     HardState state = null;
-    if (hardStateDirty || commit - emittedCommit >= COMMITS_PER_WRITE) {
+    if (isDirty() || commit - emittedCommit >= COMMITS_PER_WRITE) {
       state = new HardState(term, vote, commit, members.haveChanged() ? members : null);
       hardStateDirty = false;
       emittedCommit = commit;
     }
     long sequence = durability.next(log.lastIndex());
+    if (state != null) {
+      durableCommit.writing(sequence, commit);
+    }
     effects.add(new RaftEffect.Persist(sequence, state, entries));
   }
 
@@ -232,8 +238,12 @@ final class RaftState {
     persist(Entries.NONE);
   }
 
+  private boolean isDirty() {
+    return hardStateDirty || (config.persistsCommit() && commit > emittedCommit && !installing);
+  }
+
   void persistIfDirty() {
-    if (hardStateDirty) {
+    if (isDirty()) {
       persist(Entries.NONE);
     }
   }
@@ -249,6 +259,7 @@ final class RaftState {
   void restartCommitAt(long index) {
     commit = index;
     emittedCommit = Math.min(emittedCommit, index);
+    durableCommit.reset(index);
   }
 
   void send(NodeId to, RaftMessage message) {

@@ -66,6 +66,7 @@ record RaftWeather(
         3,
         400,
         2,
+        false,
         false);
   }
 }

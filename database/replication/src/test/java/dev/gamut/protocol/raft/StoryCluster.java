@@ -166,7 +166,8 @@ final class StoryCluster implements TestScript.Player, TestReplica.Surroundings 
         (int) command.number("gather", 1),
         (int) command.number("apply", standard.applyBytesMax()),
         (int) command.number("chunks", 1),
-        command.number("tails", 0) != 0);
+        command.number("tails", 0) != 0,
+        false);
   }
 
   private static List<NodeId> nodes(long first, long count) {

@@ -201,6 +201,7 @@ public record ClusterHealth(
           troubles.add(node.id() + " is overloaded and is rejecting some requests");
         }
         addClock(node.id(), status.figures(), troubles);
+        addLinks(facts, status, troubles);
       }
     }
     Catalog catalog = facts.catalog();
@@ -270,6 +271,18 @@ public record ClusterHealth(
                     + " %1$s --cancel`",
                 member.id()));
       }
+    }
+  }
+
+  private static void addLinks(ObservedCluster facts, NodeStatus status, List<String> troubles) {
+    List<String> peers =
+        facts.nodes().stream()
+            .map(NodeReach::id)
+            .filter(peer -> status.figures().containsKey(NodeStatus.linkDownFigure(peer)))
+            .map(NodeId::toString)
+            .toList();
+    if (!peers.isEmpty()) {
+      troubles.add(status.node() + " has no connection to " + String.join(", ", peers));
     }
   }
 

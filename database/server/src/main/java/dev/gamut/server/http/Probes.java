@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 /// also requires that it has reached a quorum and caught up since it started, so that a rolling
 /// restart waits until the node can replace the next one in majorities. A later loss of the quorum
 /// does not affect it. A drained node is not ready, because it is about to be removed.
+/// [IsolatedReadiness] covers a node that starts without a quorum.
 final class Probes {
   static final String LIVENESS = "/livez";
   private static final String READINESS = "/readyz";
@@ -66,7 +67,7 @@ final class Probes {
   private CompletableFuture<Boolean> checkReplicas(boolean hasQuorum) {
     hasReachedQuorum = hasQuorum;
     if (!hasQuorum) {
-      return CompletableFuture.completedFuture(false);
+      return node.metrics().thenApply(metrics -> IsolatedReadiness.isReady(metrics.node()));
     }
     return node.metrics()
         .thenApply(

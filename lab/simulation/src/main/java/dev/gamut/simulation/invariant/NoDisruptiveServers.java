@@ -54,9 +54,17 @@ final class NoDisruptiveServers {
   }
 
   private boolean reaches(SimulatedMachine one, SimulatedMachine other) {
-    return one == other
-        || (world.network().cutNanos(one, other) < SLACK_NANOS
-            && world.network().cutNanos(other, one) < SLACK_NANOS);
+    return hasPath(one, other) && hasPath(other, one);
+  }
+
+  /// Nodes route around a cut link through one other node.
+  private boolean hasPath(SimulatedMachine from, SimulatedMachine to) {
+    return world.machines().stream()
+        .anyMatch(via -> via.id() != null && hasLink(from, via) && hasLink(via, to));
+  }
+
+  private boolean hasLink(SimulatedMachine from, SimulatedMachine to) {
+    return from == to || world.network().cutNanos(from, to) < SLACK_NANOS;
   }
 
   private SimulatedMachine machine(NodeId node) {

@@ -40,17 +40,15 @@ final class ConnectionAttempt {
   void reach(List<SimulatedProcess.Listener> listeners, SeededRandom draws) {
     SimulatedMachine from = caller.machine();
     SimulatedMachine to = listeners.getFirst().process().machine();
-    SimulatedLink out = world.network().link(from, to);
-    SimulatedLink back = world.network().link(to, from);
+    clientEnd.relay = caller.relayTo(to);
+    ConnectionPath out = new ConnectionPath(from, clientEnd.relay, to);
+    ConnectionPath back = new ConnectionPath(to, clientEnd.relay, from);
     long timeout = draws.between(TIMEOUT_NANOS_MIN, TIMEOUT_NANOS_MAX);
     long pick = draws.nextLong() >>> 1;
     later(
         world.nowNanos() + out.delay(REQUEST_BYTES, draws),
         () -> {
-          if (out.isCut() || back.isCut()) {
-            (out.isCut() ? out : back).blocked();
-            failAfter(timeout, "connecting to " + address + " timed out");
-          } else if (!to.isPowered()) {
+          if (out.checkBlocked() || back.checkBlocked() || !to.isPowered()) {
             failAfter(timeout, "connecting to " + address + " timed out");
           } else {
             arrive(listeners, back.delay(REQUEST_BYTES, draws), pick);

@@ -16,6 +16,7 @@ public final class SimulatedConnection implements Connection {
   private final String remote;
   private @Nullable SimulatedStream outgoing;
   private @Nullable SimulatedStream incoming;
+  @Nullable SimulatedMachine relay;
   private long number;
   private long acceptedAtNanos = UNKNOWN;
   private Caller caller = Caller.ANYBODY;
@@ -35,6 +36,7 @@ public final class SimulatedConnection implements Connection {
   ///
   /// @param openedAt when the client will know that it is connected
   void join(SimulatedConnection server, long newNumber, long openedAt) {
+    server.relay = relay;
     MessageFaults.OfConnection faults = world.messageFaults().new OfConnection(this, server);
     SimulatedStream out = new SimulatedStream(world, this, server, openedAt, faults);
     SimulatedStream back = new SimulatedStream(world, server, this, openedAt, faults);

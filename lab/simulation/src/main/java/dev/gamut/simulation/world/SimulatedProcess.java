@@ -18,7 +18,9 @@ import dev.gamut.world.Worker;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a process on a machine, and the interfaces that it is given. All of them go dead with
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedProcess implements Network {
   private final SimulatedMachine machine;
   private final SimulatedWorld world;
+  private final Map<NodeId, NodeId> relays = new TreeMap<>();
   private final SeededRandom draws;
   private final List<SimulatedLoop> loops = new ArrayList<>();
   private final List<SimulatedWorker> workers = new ArrayList<>();
@@ -137,6 +140,17 @@ public final class SimulatedProcess implements Network {
           Objects.requireNonNull(world.currentLoop(), "dialled outside of any loop");
       world.network().dial(new SimulatedConnection(this, loop, handler, address), proven);
     };
+  }
+
+  @Override
+  public void relayConnections(NodeId peer, @Nullable NodeId via) {
+    relays.compute(peer, (_, _) -> via);
+  }
+
+  /// Returns the machine that relays new connections to another, or null if they are direct.
+  @Nullable SimulatedMachine relayTo(SimulatedMachine target) {
+    NodeId via = target.id() == null ? null : relays.get(target.id());
+    return via == null ? null : world.node(via);
   }
 
   /// Ends this process from within, as a node does that must not go on.

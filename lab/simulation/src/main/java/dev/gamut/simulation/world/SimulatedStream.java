@@ -24,7 +24,7 @@ public final class SimulatedStream implements Event {
   final SimulatedConnection source;
   private final SimulatedConnection target;
   private final MessageFaults.OfConnection faults;
-  private final SimulatedLink link;
+  private final ConnectionPath path;
   private final SeededRandom draws;
   private final ArrayDeque<Segment> segments = new ArrayDeque<>();
   private long queuedBytes;
@@ -46,7 +46,7 @@ public final class SimulatedStream implements Event {
     this.source = source;
     this.target = target;
     this.faults = faults;
-    this.link = world.network().link(source.owner.machine(), target.owner.machine());
+    this.path = new ConnectionPath(source.owner.machine(), source.relay, target.owner.machine());
     this.draws = source.owner.machine().draws;
     this.lastArrival = from;
   }
@@ -109,7 +109,7 @@ public final class SimulatedStream implements Event {
   private void add(Segment segment) {
     int length = segment.bytes.length();
     if (lastSentAt != world.nowNanos() || length > SMALL_BYTES) {
-      lastArrival = Math.max(lastArrival, world.nowNanos() + link.delay(length, draws));
+      lastArrival = Math.max(lastArrival, world.nowNanos() + path.delay(length, draws));
       lastSentAt = world.nowNanos();
     }
     segment.arrivesAt = lastArrival;
@@ -155,8 +155,7 @@ public final class SimulatedStream implements Event {
 
   /// Whether nothing gets through just now.
   private boolean isStopped() {
-    if (link.isCut()) {
-      link.blocked();
+    if (path.checkBlocked()) {
       return true;
     }
     if (held != null) {

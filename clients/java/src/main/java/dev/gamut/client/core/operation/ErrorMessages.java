@@ -167,9 +167,7 @@ public final class ErrorMessages {
               catalogTrouble.isEmpty()
                   ? "no node returned the catalog in time"
                   : "no node returned the catalog: " + catalogTrouble;
-          case CLIENT_ID ->
-              "a client's first write requires a majority of the catalog nodes, which"
-                  + " did not respond in time";
+          case CLIENT_ID -> "writes need a client ID, and no node granted one in time";
           case ANSWER, RETRY, DONE ->
               pending.lastError.isEmpty() ? "no response arrived in time" : pending.lastError;
         };

@@ -205,7 +205,8 @@ public final class Route {
     if (members.get(relay) == peer) {
       relay = (relay + 1) % members.size();
     }
-    if (preferred == peer) {
+    // An unreachable preferred replica is skipped, so the request went to another one.
+    if (preferred == peer || (!preferred.isInReach(nowNanos) && home.contains(peer))) {
       preferred = home.get((home.indexOf(peer) + 1) % home.size());
     }
   }
@@ -225,6 +226,13 @@ public final class Route {
     RequestChannel only = pending.leader;
     if (only != null && only.isInReach(nowNanos) && only.isUsable(nowNanos)) {
       return only;
+    }
+    if (descriptor == null && pending.latest == null) {
+      // Any node names the catalog leader, and dialing across a network partition takes seconds.
+      RequestChannel open = next(nowNanos, peer -> peer.isOpen() && peer.isInReach(nowNanos));
+      if (open != null) {
+        return open;
+      }
     }
     RequestChannel nearest = pending.isForNearest() ? nearest(nowNanos) : null;
     if (nearest != null) {

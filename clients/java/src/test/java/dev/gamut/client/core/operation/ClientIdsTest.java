@@ -150,8 +150,7 @@ final class ClientIdsTest {
     Reply.Failed failed = assertInstanceOf(Reply.Failed.class, cluster.onlyReply());
     assertEquals(Failure.Reason.UNAVAILABLE, failed.failure().reason());
     assertTrue(
-        failed.failure().message().contains("majority of the catalog nodes"),
-        failed.failure().message());
+        failed.failure().message().contains("no node granted one"), failed.failure().message());
   }
 
   @Test

@@ -147,7 +147,7 @@ final class EventualReadTest {
 
   /// Its data may go before the store has read them.
   private Result readWhileClosing() throws MalformedException {
-    Replica replica = start(RaftConfig.defaults().appliedAtOnce());
+    Replica replica = start(RaftConfig.defaults().forCatalog());
     receive(replica, 0, 1, List.of(put(1, "new")));
     store.readsLate(true);
     // Every second late answer holds what was written meanwhile.
@@ -181,7 +181,7 @@ final class EventualReadTest {
 
   @Test
   void aFollowerThatIsToKnowSoonLetsNothingGather() throws MalformedException {
-    Replica replica = start(RaftConfig.defaults().appliedAtOnce());
+    Replica replica = start(RaftConfig.defaults().forCatalog());
     receive(replica, 0, 1, List.of(put(1, "new")));
     assertTrue(isStored());
   }

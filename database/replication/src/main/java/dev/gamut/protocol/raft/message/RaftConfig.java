@@ -29,6 +29,8 @@ import dev.gamut.base.Invariant;
 /// @param snapshotChunksMax chunks of a snapshot read or sent but not yet installed, a follower
 /// @param reportsTails whether writes may be acknowledged before they are committed: what a replica
 ///   has beyond the log of a new leader is then told to that one before it is given up
+/// @param persistsCommit whether the commit index is durable before entries are applied, so that a
+///   restarted replica regains its state without a leader; costs one more sync per commit
 public record RaftConfig(
     long electionTimeoutMinNanos,
     long electionTimeoutMaxNanos,
@@ -43,7 +45,8 @@ public record RaftConfig(
     int gatheredEntriesMax,
     int applyBytesMax,
     int snapshotChunksMax,
-    boolean reportsTails) {
+    boolean reportsTails,
+    boolean persistsCommit) {
   private static final long MILLISECOND = 1_000_000;
   private static final int MEBIBYTE = 1 << 20;
   private static final int SNAPSHOT_TIMEOUTS = 75;
@@ -116,6 +119,7 @@ public record RaftConfig(
         tight ? 2 : 8,
         tight ? 512 : 16 << 10,
         tight ? 1 : 2,
+        false,
         false);
   }
 
@@ -123,27 +127,35 @@ public record RaftConfig(
   public RaftConfig withTimes(
       long electionMinNanos, long electionMaxNanos, long beatNanos, long noticeNanos) {
     return withTimes(
-        electionMinNanos, electionMaxNanos, beatNanos, noticeNanos, gatheringNanos, reportsTails);
+        electionMinNanos,
+        electionMaxNanos,
+        beatNanos,
+        noticeNanos,
+        gatheringNanos,
+        reportsTails,
+        persistsCommit);
   }
 
-  /// The same for a group whose followers are to know soon what was decided.
-  public RaftConfig appliedAtOnce() {
-    return with(0, reportsTails);
+  /// Returns the settings of the catalog's group, whose replicas apply each entry without delay and
+  /// never return to an earlier state.
+  public RaftConfig forCatalog() {
+    return with(0, reportsTails, true);
   }
 
   /// The same for a group whose leader may acknowledge writes before they are committed.
   public RaftConfig reportingTails() {
-    return with(gatheringNanos, true);
+    return with(gatheringNanos, true, persistsCommit);
   }
 
-  private RaftConfig with(long gatherNanos, boolean reports) {
+  private RaftConfig with(long gatherNanos, boolean reports, boolean persists) {
     return withTimes(
         electionTimeoutMinNanos,
         electionTimeoutMaxNanos,
         heartbeatNanos,
         commitNoticeNanos,
         gatherNanos,
-        reports);
+        reports,
+        persists);
   }
 
   private RaftConfig withTimes(
@@ -152,7 +164,8 @@ public record RaftConfig(
       long beatNanos,
       long noticeNanos,
       long gatherNanos,
-      boolean reports) {
+      boolean reports,
+      boolean persists) {
     return new RaftConfig(
         electionMinNanos,
         electionMaxNanos,
@@ -167,7 +180,8 @@ public record RaftConfig(
         gatheredEntriesMax,
         applyBytesMax,
         snapshotChunksMax,
-        reports);
+        reports,
+        persists);
   }
 
   /// For members in one region: a write outage of less than three seconds when a leader dies.
@@ -186,6 +200,7 @@ public record RaftConfig(
         64,
         8 * MEBIBYTE,
         4,
+        false,
         false);
   }
 }

@@ -1,0 +1,213 @@
+package dev.gamut.node.peer;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Member;
+import dev.gamut.node.environment.NodeWorld;
+import dev.gamut.wire.MessageBatch;
+import dev.gamut.world.Clock;
+import dev.gamut.world.Loop;
+import dev.gamut.world.Network;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Routes frames around a failed link through a third node, so that no protocol has to.
+///
+///     request   a node that receives nothing directly from a member sends it an empty frame
+///               through every peer that it does hear
+///     detour    the member sends its frames through the first of those relays, for as long as
+///               requests keep arriving through it; the requester answers the same way
+///     probe     both keep sending probes over the direct link; when they arrive, the requests
+///               stop and the detour expires
+///
+/// A frame is relayed at most once, and may be lost or reordered like any other. Release 0.5.0
+/// ignores these messages, so a detour forms only among nodes that support it.
+///
+/// [#send] and [#isWritable] are thread-safe; everything else runs on the first loop. See
+/// `docs/internals/formats/frames.md` for the format.
+public final class PeerRelay implements Network {
+  /// The partition id of relay messages, each of which has a frame of its own.
+  static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 16);
+
+  private static final int PROBE = 0;
+  private static final int FORWARD = 1;
+  private static final int FORWARDED = 2;
+
+  /// Time is counted in ticks, so that a pause of this node does not look like a failed link.
+  private static final long TICK_NANOS = 250_000_000L;
+
+  private static final int SILENT_TICKS = 8;
+  private static final int DETOUR_TICKS = 6;
+
+  private final NodeId self;
+  private final Network direct;
+  private final Loop loop;
+  private final Clock clock;
+  private final Supplier<Catalog> catalog;
+  private final Consumer<NodeId> onDetour;
+  private final Map<NodeId, Link> links = new TreeMap<>();
+
+  /// The relay of each peer that has one. Replaced as a whole.
+  private volatile Map<NodeId, NodeId> detours = Map.of();
+
+  private Loop.Timer timer = () -> {};
+
+  private static final class Link {
+    long silentTicks;
+    int detourTicksLeft;
+  }
+
+  /// @param onDetour called with a peer whose frames start to take a detour
+  public PeerRelay(
+      NodeId self, NodeWorld world, Supplier<Catalog> catalog, Consumer<NodeId> onDetour) {
+    this.self = self;
+    this.direct = world.network();
+    this.loop = world.loops().getFirst();
+    this.clock = world.clock();
+    this.catalog = catalog;
+    this.onDetour = onDetour;
+  }
+
+  @Override
+  public void send(NodeId to, Bytes frame) {
+    NodeId via = detours.get(to);
+    if (via == null) {
+      direct.send(to, frame);
+    } else {
+      sendMessage(via, FORWARD, to, frame);
+    }
+  }
+
+  @Override
+  public boolean isWritable(NodeId to) {
+    return direct.isWritable(detours.getOrDefault(to, to));
+  }
+
+  /// Returns the members from which nothing has arrived directly for two seconds.
+  public List<NodeId> silentPeers() {
+    return others().stream().filter(this::isSilent).toList();
+  }
+
+  /// Returns a receiver that handles relay messages, and passes all frames for this node on.
+  public Receiver receiver(Receiver node) {
+    return new Receiver() {
+      @Override
+      public void receive(NodeId from, Bytes frame) {
+        link(from).silentTicks = 0;
+        if (!receiveMessage(from, frame, node)) {
+          node.receive(from, frame);
+        }
+      }
+
+      @Override
+      public void ended(NodeId peer) {
+        // A firewall that refuses connections looks like a process that has exited.
+        if (!detours.containsKey(peer)) {
+          node.ended(peer);
+        }
+      }
+    };
+  }
+
+  public void start() {
+    timer = loop.schedule(clock.monotonicNanos() + TICK_NANOS, this::tick);
+  }
+
+  public void close() {
+    timer.cancel();
+  }
+
+  private void tick() {
+    List<NodeId> others = others();
+    for (NodeId peer : others) {
+      link(peer).silentTicks++;
+      if (isSilent(peer)) {
+        others.stream()
+            .filter(via -> !isSilent(via))
+            .forEach(via -> sendMessage(via, FORWARD, peer, Bytes.EMPTY));
+      }
+    }
+    for (NodeId peer : detours.keySet()) {
+      sendMessage(peer, PROBE, self, Bytes.EMPTY);
+      if (--link(peer).detourTicksLeft == 0) {
+        setDetour(peer, null);
+      }
+    }
+    start();
+  }
+
+  /// Returns false if the frame is not a well-formed relay message.
+  private boolean receiveMessage(NodeId from, Bytes frame, Receiver node) {
+    try {
+      ByteReader in = new ByteReader(MessageBatch.next(new ByteReader(frame)));
+      if (in.varint() != CHANNEL.value() || in.varint() != 0) {
+        return false;
+      }
+      int kind = in.u8();
+      long number = in.varint();
+      if (number < 1 || number > Integer.MAX_VALUE) {
+        return false;
+      }
+      NodeId other = new NodeId((int) number);
+      if (kind == FORWARD && !isSilent(other)) {
+        sendMessage(other, FORWARDED, from, in.rest());
+      } else if (kind == FORWARDED) {
+        deliver(other, from, in.rest(), node);
+      }
+      return true;
+    } catch (MalformedException _) {
+      return false;
+    }
+  }
+
+  private void deliver(NodeId origin, NodeId via, Bytes frame, Receiver node) {
+    if (catalog.get().member(origin) == null && origin.compareTo(catalog.get().nextNode()) < 0) {
+      // It was removed from the cluster, and a direct connection would be refused.
+      return;
+    }
+    if ((frame.isEmpty() || isSilent(origin)) && detours.getOrDefault(origin, via).equals(via)) {
+      link(origin).detourTicksLeft = DETOUR_TICKS;
+      if (!detours.containsKey(origin)) {
+        setDetour(origin, via);
+        onDetour.accept(origin);
+      }
+    }
+    if (!frame.isEmpty()) {
+      node.receive(origin, frame);
+    }
+  }
+
+  private void setDetour(NodeId peer, @Nullable NodeId via) {
+    Map<NodeId, NodeId> next = new TreeMap<>(detours);
+    next.compute(peer, (_, _) -> via);
+    detours = next;
+    direct.relayConnections(peer, via);
+  }
+
+  private void sendMessage(NodeId to, int kind, NodeId other, Bytes frame) {
+    MessageBatch batch = new MessageBatch();
+    batch.add(
+        out -> out.varint(CHANNEL.value()).varint(0).u8(kind).varint(other.value()).raw(frame));
+    batch.lend(bytes -> direct.send(to, bytes));
+  }
+
+  private boolean isSilent(NodeId peer) {
+    return link(peer).silentTicks >= SILENT_TICKS;
+  }
+
+  private Link link(NodeId peer) {
+    return links.computeIfAbsent(peer, _ -> new Link());
+  }
+
+  private List<NodeId> others() {
+    return catalog.get().members().stream().map(Member::id).filter(id -> !id.equals(self)).toList();
+  }
+}

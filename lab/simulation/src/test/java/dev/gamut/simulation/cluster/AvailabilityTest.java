@@ -1,0 +1,258 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Key;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.PartitionBy;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
+import dev.gamut.node.Node;
+import dev.gamut.simulation.workload.RunParameters;
+import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.simulation.world.SimulatedMachine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Requests succeed wherever the quorum that they need is connected.
+final class AvailabilityTest {
+  private static final long LIMIT_NANOS = 5 * SECOND;
+  private static final long DAY_MILLIS = 86_400_000;
+
+  private final ConvertingCluster cluster =
+      new ConvertingCluster(
+          new RunParameters(
+              3,
+              1,
+              1,
+              1,
+              1,
+              1,
+              1,
+              1,
+              StrategyKind.MULTI_LEADER,
+              PartitionBy.HASH,
+              Quorums.majorities(1),
+              false,
+              true));
+  private int clients;
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void anIsolatedSiteServesNewClientsForDaysAndAcrossRestarts(int number) {
+    NodeId node = new NodeId(number);
+    cluster.create(
+        TableSpec.multiLeader("carts").lastWriterWins().withPartitions(1).withReplicas(1));
+    cluster.create(
+        TableSpec.leaderless("likes")
+            .withPartitions(1)
+            .withReplicas(3)
+            .with(new Quorums(1, 1, false, ConflictPolicy.LAST_WRITER_WINS)));
+    String local = createOn(node, TableSpec.local("local"));
+    cluster.world.runFor(SECOND);
+    NetworkPartition cut = cut(cluster.machine(node), node);
+    // A catalog leader is left with an uncommitted entry.
+    cluster.client.submit(new Call.GrantClient(60_000, SECOND), _ -> {});
+    cluster.world.runFor(SECOND);
+    List<String> tables = List.of("carts", "likes", local);
+    for (int day = 1; day <= 3; day++) {
+      for (SimulatedMachine machine : cluster.cluster.machines()) {
+        machine.setClock(day * DAY_MILLIS);
+      }
+      restart(node);
+      cluster.world.runFor(5 * SECOND);
+      for (String table : tables) {
+        write(clientOf(node), put(table, "plain" + day));
+        ProgramClient client = clientOf(node);
+        Reply.Granted id =
+            expect(Reply.Granted.class, client, new Call.GrantClient(60_000, LIMIT_NANOS));
+        Call named =
+            new Call.Named(
+                put(table, "named" + day), new OperationId(id.client(), 1, 1, id.expires()));
+        assertEquals(write(client, named), write(client, named));
+        assertNotNull(expect(Reply.Read.class, client, get(table, "plain1")).item());
+      }
+    }
+    cluster.world.network().mend(cut);
+    cluster.world.runFor(15 * SECOND);
+    tables.forEach(table -> assertEquals("v", cluster.read(table, "named3")));
+  }
+
+  @Test
+  void aWrongClockInAnIsolatedSiteDoesNotExpireTheIdsOfOtherClients() {
+    NodeId node = new NodeId(2);
+    String local = createOn(node, TableSpec.local("local"));
+    write(cluster.client, put(local, "before"));
+    NetworkPartition _ = cut(cluster.machine(node), node);
+    cluster.machine(node).setClock(DAY_MILLIS);
+    restart(node);
+    cluster.world.runFor(5 * SECOND);
+    write(clientOf(node), put(local, "isolated"));
+    write(cluster.client, put(local, "after"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void aNodeNeverServesWithAnOlderCatalogThanBeforeItsCrash(int number) {
+    NodeId node = new NodeId(number);
+    cluster.create(
+        TableSpec.multiLeader("carts").lastWriterWins().withPartitions(1).withReplicas(1));
+    cluster.world.runFor(SECOND);
+    Node before = running(node);
+    cluster.client.submit(new Call.DropTable("carts", LIMIT_NANOS), _ -> {});
+    await(() -> before.catalog().table("carts") == null);
+    NetworkPartition _ = cut(cluster.machine(node), node);
+    restart(node);
+    await(
+        () ->
+            cluster.cluster.node(node) != null && !running(node).equals(before) && running(node).mode().equals("serving"));
+    assertEquals(before.catalog().version(), running(node).catalog().version());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2, true", "1, 3, true", "2, 3, true", "1, 2, false", "2, 1, false"})
+  void everyNodeServesEverythingWhileOneLinkIsCut(int from, int to, boolean isBothWays) {
+    List<String> tables = new ArrayList<>();
+    for (NodeId node : nodes()) {
+      tables.add(createOn(node, TableSpec.consensus("three").withReplicas(3)));
+      tables.add(createOn(node, TableSpec.consensus("one").withReplicas(1)));
+    }
+    cluster.world.runFor(3 * SECOND);
+    write(cluster.client, transaction(tables, "before"));
+    SimulatedMachine left = cluster.machine(new NodeId(from));
+    SimulatedMachine right = cluster.machine(new NodeId(to));
+    NetworkPartition cut =
+        isBothWays
+            ? cluster.world.network().partition(List.of(left), List.of(right))
+            : cluster.world.network().cutOneWay(left, right);
+    cluster.world.runFor(10 * SECOND);
+    assertTrue(reportsCutLink());
+    for (NodeId node : nodes()) {
+      ProgramClient client = clientOf(node);
+      for (String table : tables) {
+        write(client, put(table, "k" + node));
+        assertNotNull(expect(Reply.Read.class, client, get(table, "k" + node)).item());
+        write(
+            client,
+            transaction(
+                List.of(table, table.equals(tables.get(1)) ? tables.get(3) : tables.get(1)),
+                "t" + node));
+      }
+      client.submit(
+          new Call.CreateTable(TableSpec.local("by" + node).withPartitions(1), LIMIT_NANOS),
+          _ -> {});
+      await(
+          () ->
+              nodes().stream()
+                  .allMatch(each -> running(each).catalog().table("by" + node) != null));
+    }
+    cluster.world.network().mend(cut);
+    cluster.world.runFor(3 * SECOND);
+    assertFalse(reportsCutLink());
+  }
+
+  private boolean reportsCutLink() {
+    return expect(Reply.Statuses.class, cluster.client, new Call.GetStatus(LIMIT_NANOS))
+        .members()
+        .stream()
+        .flatMap(member -> requireNonNull(member.status()).figures().keySet().stream())
+        .anyMatch(figure -> figure.startsWith("link_down_"));
+  }
+
+  private void await(BooleanSupplier condition) {
+    assertTrue(cluster.world.runUntil(condition, cluster.world.nowNanos() + LIMIT_NANOS));
+  }
+
+  private Node running(NodeId node) {
+    return requireNonNull(cluster.cluster.node(node));
+  }
+
+  private static List<NodeId> nodes() {
+    return List.of(new NodeId(1), new NodeId(2), new NodeId(3));
+  }
+
+  private void restart(NodeId node) {
+    cluster.machine(node).supervise(false);
+    cluster.machine(node).crash();
+    cluster.machine(node).restart();
+  }
+
+  /// Separates a machine from all nodes but one.
+  private NetworkPartition cut(SimulatedMachine machine, NodeId except) {
+    return cluster
+        .world
+        .network()
+        .partition(
+            List.of(machine),
+            nodes().stream().filter(node -> !node.equals(except)).map(cluster::machine).toList());
+  }
+
+  /// Starts a client that reaches only one node.
+  private ProgramClient clientOf(NodeId node) {
+    ProgramClient client =
+        new ProgramClient(
+            cluster.world, "c" + clients++, ClientConfig.of(List.of(node + ":1")), _ -> {});
+    NetworkPartition _ = cut(client.machine(), node);
+    return client;
+  }
+
+  /// Creates a table whose preferred leader is `node`, and returns its name.
+  private String createOn(NodeId node, TableSpec spec) {
+    for (int i = 0; i < 10; i++) {
+      String name = spec.name() + node + i;
+      cluster.create(spec.named(name).withPartitions(1));
+      if (cluster.table(name).partitions().getFirst().replicas().getFirst().equals(node)) {
+        return name;
+      }
+    }
+    throw new AssertionError("no table was placed on " + node);
+  }
+
+  private static Call.Put put(String table, String key) {
+    return new Call.Put(table, Key.of(key), Value.text("v"), new Condition.Always(), LIMIT_NANOS);
+  }
+
+  private static Call get(String table, String key) {
+    return new Call.Get(table, Key.of(key), ReadTerms.within(LIMIT_NANOS));
+  }
+
+  private static Call transaction(List<String> tables, String key) {
+    return new Call.Transact(
+        tables.stream().map(table -> Call.Part.of(put(table, key))).toList(),
+        WriteTerms.within(LIMIT_NANOS));
+  }
+
+  @CanIgnoreReturnValue
+  private static Outcome write(ProgramClient client, Call call) {
+    Outcome outcome = expect(Reply.Written.class, client, call).outcome();
+    return assertInstanceOf(Outcome.Applied.class, outcome, () -> call + ": " + outcome);
+  }
+
+  private static <T> T expect(Class<T> type, ProgramClient client, Call call) {
+    Reply reply = client.await(call);
+    return assertInstanceOf(type, reply, () -> call + ": " + reply);
+  }
+}
