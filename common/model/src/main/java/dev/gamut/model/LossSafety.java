@@ -9,16 +9,13 @@ import org.jspecify.annotations.Nullable;
 /// Checks whether the replicas of a lost node can be replaced. A Raft group needs a majority to
 /// change its membership, so in a group of two, the surviving replica can never replace the other.
 public final class LossSafety {
-  /// The nodes that vote on the catalog, at most.
-  private static final int CATALOG_VOTERS_MAX = 5;
 
   private LossSafety() {}
 
   /// Returns the reason why a permanently lost node can never be replaced, with the remedy, or null
   /// if it can be replaced.
   public static @Nullable String problem(Catalog catalog, NodeId lost) {
-    List<NodeId> voters =
-        catalog.replicaNodes().stream().map(Member::id).limit(CATALOG_VOTERS_MAX).toList();
+    List<NodeId> voters = SiteTolerance.catalogVoters(catalog, catalog.replicaNodes());
     if (isStuck(catalog, voters, lost)) {
       return Text.format(
           "the catalog is replicated on %d nodes and needs a majority of them for any"

@@ -2,16 +2,20 @@ package dev.gamut.node;
 
 import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.LossSafety;
 import dev.gamut.model.Member;
+import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.catalog.Rebalancing;
 import dev.gamut.node.peer.FailureDetector;
 import dev.gamut.node.shard.Shards;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Result;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +34,10 @@ final class MemberLiveness {
   /// A replica does not go to a node any more that is silent for so long.
   private static final long AWAY_NANOS = 60 * SECOND;
 
+  /// How long a replica stays where an operator has moved it, even if that crowds a site.
+  private static final long PINNED_NANOS = 60 * SECOND;
+
+  private final Map<PartitionId, Long> movedAtNanos = new TreeMap<>();
   private final NodeId self;
   private final FailureDetector detector;
   private final Shards shards;
@@ -78,11 +86,22 @@ final class MemberLiveness {
         gone.add(node);
       }
     }
-    return new Rebalancing.Silence(silent, gone);
+    long now = shards.first().monotonicNanos();
+    movedAtNanos.replaceAll((id, at) -> isMoving(catalog.partitions().get(id)) ? now : at);
+    movedAtNanos.values().removeIf(at -> now - at > PINNED_NANOS);
+    return new Rebalancing.Silence(silent, gone, new TreeSet<>(movedAtNanos.keySet()));
   }
 
-  /// Why a node cannot be given up for lost; null when it can, or for another change.
+  private static boolean isMoving(@Nullable PartitionDescriptor partition) {
+    return partition != null && partition.peers().move() != null;
+  }
+
+  /// Why a node cannot be given up for lost; null when it can, or for another change. Also records
+  /// the moves that operators request.
   Result.@Nullable Refused check(CatalogChange change, Catalog catalog) {
+    if (change instanceof CatalogChange.MoveReplica move) {
+      movedAtNanos.put(move.partition(), shards.first().monotonicNanos());
+    }
     if (!(change instanceof CatalogChange.SetMemberState(NodeId node, Member.State state))
         || state != Member.State.LOST) {
       return null;

@@ -113,6 +113,10 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
   }
 
   private static Alteration move(Catalog catalog, long version, CatalogChange.MoveReplica move) {
+    Catalog reassigned = UnstartedReplicas.reassign(catalog, version, move);
+    if (reassigned != null) {
+      return made(reassigned);
+    }
     Catalog anew = TableCopies.withoutReplica(catalog, version, move.partition());
     return anew != null
         ? made(anew)

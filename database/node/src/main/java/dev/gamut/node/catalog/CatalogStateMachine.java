@@ -11,7 +11,6 @@ import dev.gamut.base.Version;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Member;
-import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
@@ -50,8 +49,6 @@ import org.jspecify.annotations.Nullable;
 /// See `docs/internals/formats/store.md` for the record format.
 public final class CatalogStateMachine implements StateMachine {
   private static final String RECORD = "catalog";
-
-  
 
   /// Client ids stay below 2^53, so that they are exact in every language. See [#clientId].
   private static final long CLIENT_MILLIS_MAX = 1L << 42;
@@ -127,7 +124,10 @@ public final class CatalogStateMachine implements StateMachine {
       changed = true;
     }
     if (change instanceof CatalogChange.GrantClient(long lifetimeMillis)) {
-      return ClientGrants.grant(clientId(before.counters().client(), entry.time()), entry.time().millis(), lifetimeMillis);
+      return ClientGrants.grant(
+          clientId(before.counters().client(), entry.time()),
+          entry.time().millis(),
+          lifetimeMillis);
     }
     if (!change.kind().isNamed()) {
       return new Result.Changed(catalog.version());

@@ -6,6 +6,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.SiteTolerance;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Token;
@@ -23,13 +24,14 @@ import java.util.TreeMap;
 /// chosen, the one that is the preferred leader of fewest partitions comes first.
 ///
 /// Where every node has a site, replicas are spread over the sites as evenly as that load allows,
-/// and the preferred leader is in a site that has most: it finds a majority as near as can be. Of
-/// three sites of one size none has a majority alone. A multi-leader table has all its replicas in
+/// and the preferred leader is in a site that has most: it finds a majority as near as can be.
+/// [SiteTolerance] takes precedence over the load. A multi-leader table has all its replicas in
 /// each site, so there the share is that of the site's nodes.
 final class Placement {
   private static final double LOAD_MAX = 1.25;
 
   private final List<NodeId> nodes;
+  private final int perSiteMax;
   private final SortedMap<String, List<NodeId>> sites;
   private final Map<NodeId, String> siteOf = new TreeMap<>();
   private final Map<NodeId, Integer> replicas = new TreeMap<>();
@@ -40,6 +42,9 @@ final class Placement {
     List<Member> members = members(catalog, placing);
     nodes = members.stream().map(Member::id).sorted().toList();
     sites = Member.sites(members);
+    int count = placing.replicaCount();
+    perSiteMax =
+        SiteTolerance.isAchievable(catalog, count) ? SiteTolerance.perSiteMax(count) : count;
     sites.values().forEach(Collections::sort);
     catalog.members().forEach(member -> siteOf.put(member.id(), member.site()));
     for (NodeId node : nodes) {
@@ -102,7 +107,8 @@ final class Placement {
     List<NodeId> chosen = new ArrayList<>();
     Map<String, Integer> counts = new TreeMap<>();
     Comparator<NodeId> first =
-        Comparator.comparingInt((NodeId node) -> Math.max(bound - 1, held(node)))
+        Comparator.comparing((NodeId node) -> counts.getOrDefault(siteOf(node), 0) >= perSiteMax)
+            .thenComparingInt(node -> Math.max(bound - 1, held(node)))
             .thenComparingInt(node -> counts.getOrDefault(siteOf(node), 0));
     while (chosen.size() < replicaCount) {
       NodeId next = Collections.min(order, first);

@@ -11,6 +11,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,8 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Plans the next replica moves, so that a joining node receives its share, a leaving node retains
@@ -28,13 +29,14 @@ import org.jspecify.annotations.Nullable;
 ///     cancel   abandon a move whose destination has been unreachable for too long
 ///     resize   add or remove one replica of each partition that has too few or too many
 ///     leave    move replicas off draining and lost nodes, spreading them over the sites
+///     spread   move replicas out of a site whose failure would leave no majority
 ///     join     move one replica at a time from the node that has the most to a joining node, while
 ///              their counts differ by two or more: about its share moves, and nothing moves twice
 ///
 /// The plan is a function of the catalog and of which nodes are unresponsive ([Silence]), so a new
 /// catalog leader resumes where its predecessor stopped. A node receives at most one leaderless and
-/// one other replica at a time, which limits the disk and network load. Unless a node joins or
-/// leaves or a table is resized, no move starts, and replicas stay where an operator placed them.
+/// one other replica at a time, which limits the disk and network load. Apart from these steps,
+/// no move starts, and replicas stay where an operator placed them.
 ///
 /// See `docs/internals/architecture.md`.
 public final class Rebalancing {
@@ -63,9 +65,14 @@ public final class Rebalancing {
   /// @param silent get nothing at present, because they may not run, or never have: a partition
   ///   would count on them, and lose one replica less
   /// @param away are not waited for any more where a replica is on its way to them
-  public record Silence(Set<NodeId> silent, Set<NodeId> away) {
+  /// @param pinned partitions that an operator is moving, and that are not spread meanwhile
+  public record Silence(Set<NodeId> silent, Set<NodeId> away, Set<PartitionId> pinned) {
     /// All run.
     public static final Silence NONE = new Silence(Set.of(), Set.of());
+
+    public Silence(Set<NodeId> silent, Set<NodeId> away) {
+      this(silent, away, Set.of());
+    }
   }
 
   private Rebalancing(Catalog catalog, Silence silence) {
@@ -87,7 +94,8 @@ public final class Rebalancing {
         catalog.members().stream().allMatch(member -> member.state() == Member.State.ACTIVE)
             && catalog.tables().values().stream().allMatch(Rebalancing::hasItsSize)
             && silence.silent().isEmpty()
-            && silence.away().isEmpty();
+            && silence.away().isEmpty()
+            && CrowdedPartition.find(catalog, silence).isEmpty();
     return isSettled ? List.of() : new Rebalancing(catalog, silence).find();
   }
 
@@ -123,6 +131,8 @@ public final class Rebalancing {
         leave(member);
       }
     }
+    changes.addAll(UnstartedReplicas.plan(catalog, silence.silent()));
+    CrowdedPartition.find(catalog, silence).forEach(this::spread);
     for (Member member : catalog.members()) {
       if (member.state() == Member.State.JOINING && !silence.silent().contains(member.id())) {
         join(member);
@@ -196,9 +206,8 @@ public final class Rebalancing {
       return null;
     }
     return best(
-        catalog.replicaNodes().stream()
-            .filter(to -> !isReceiving(to.id(), partition))
-            .filter(to -> !partition.replicas().contains(to.id())),
+        partition,
+        to -> !partition.replicas().contains(to.id()),
         to -> crowding(partition, null, to));
   }
 
@@ -349,18 +358,21 @@ public final class Rebalancing {
   /// Null while all of them are busy.
   private @Nullable NodeId heir(Table table, PartitionDescriptor partition, Member from) {
     return best(
-        catalog.replicaNodes().stream()
-            .filter(to -> !isReceiving(to.id(), partition) && mayTake(table, partition, from, to)),
-        to -> crowding(partition, from, to));
+        partition, to -> mayTake(table, partition, from, to), to -> crowding(partition, from, to));
   }
 
-  private @Nullable NodeId best(Stream<Member> nodes, ToIntFunction<Member> crowding) {
-    return nodes
+  /// Waits for a busy node in the best site instead of choosing a worse site.
+  private @Nullable NodeId best(
+      PartitionDescriptor partition, Predicate<Member> isEligible, ToIntFunction<Member> crowding) {
+    return catalog.replicaNodes().stream()
+        .filter(to -> isEligible.test(to) && !silence.silent().contains(to.id()))
         .min(
             Comparator.comparingInt(crowding)
+                .thenComparing(to -> isReceiving(to.id(), partition))
                 .thenComparingInt(to -> replicas(to.id()))
                 .thenComparing(Member::id))
         .map(Member::id)
+        .filter(to -> !isReceiving(to, partition))
         .orElse(null);
   }
 
@@ -404,6 +416,17 @@ public final class Rebalancing {
 
   private static boolean isLost(@Nullable Member member) {
     return member == null || member.state() == Member.State.LOST;
+  }
+
+  private void spread(CrowdedPartition crowded) {
+    PartitionDescriptor partition = crowded.partition();
+    Member from =
+        Collections.max(crowded.replicas(), Comparator.comparingInt(each -> replicas(each.id())));
+    NodeId to = moving.contains(partition.id()) ? null : heir(crowded.table(), partition, from);
+    if (to != null
+        && crowding(partition, from, catalog.member(to)) < crowding(partition, from, from)) {
+      move(crowded.table(), partition, from, to);
+    }
   }
 
   // Nodes that join.

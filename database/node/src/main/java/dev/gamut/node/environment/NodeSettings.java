@@ -5,6 +5,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
+import dev.gamut.model.SiteTolerance;
 import dev.gamut.node.admission.AdmissionConfig;
 import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.protocol.leaderless.merkle.ConsistencyCheckConfig;
@@ -62,7 +63,7 @@ public record NodeSettings(
     Bootstrap bootstrap,
     ClusterVersion supported) {
   /// The catalog's log is kept by this many nodes; the others follow it without a vote.
-  public static final int CATALOG_VOTERS_MAX = 5;
+  public static final int CATALOG_VOTERS_MAX = SiteTolerance.CATALOG_VOTERS_MAX;
 
   /// Three nodes of the default memory on two cores stay responsive with more than this, and lose
   /// their leaders with twice as many.

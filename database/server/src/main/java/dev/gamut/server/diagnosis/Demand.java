@@ -7,6 +7,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
+import dev.gamut.model.SiteTolerance;
 import dev.gamut.model.Table;
 import dev.gamut.server.diagnosis.ObservedCluster.NodeReach;
 import java.util.Comparator;
@@ -20,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// @param access what the command does to it
 /// @param quorum that the command asks for; 0 for the table's
 public record Demand(@Nullable String table, Access access, int quorum) {
-  /// So many nodes, the first ones, hold the catalog of tables.
-  private static final int CATALOG_REPLICAS_MAX = 5;
 
   public enum Access {
     READ,
@@ -120,20 +119,10 @@ public record Demand(@Nullable String table, Access access, int quorum) {
     if (isChanging && led.contains(PartitionId.CATALOG)) {
       return null;
     }
-    List<NodeId> voters = catalogReplicas(catalog.members());
+    List<NodeId> voters = SiteTolerance.catalogVoters(catalog);
     int needed = majority(voters.size());
     long count = count(voters, answering);
     return count < needed ? new Shortage("the catalog", voters, count, needed) : null;
-  }
-
-  /// Nodes that leave come last, and one that is lost has no vote.
-  private static List<NodeId> catalogReplicas(List<Member> members) {
-    return members.stream()
-        .filter(member -> member.state() != Member.State.LOST)
-        .sorted(Comparator.comparing(member -> !member.takesReplicas()))
-        .map(Member::id)
-        .limit(CATALOG_REPLICAS_MAX)
-        .toList();
   }
 
   /// A table whose partitions all lie on the same nodes is named as a whole.

@@ -4,9 +4,8 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
+import dev.gamut.model.SiteTolerance;
 import dev.gamut.model.Table;
-import dev.gamut.node.catalog.CatalogStateMachine;
-import dev.gamut.node.environment.NodeSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,10 +23,7 @@ public final class SiteSpread {
     if (sites.size() < COUNT_MIN || sites.containsKey("")) {
       return List.of();
     }
-    List<NodeId> voters =
-        CatalogStateMachine.descriptor(catalog.members()).replicas().stream()
-            .limit(NodeSettings.CATALOG_VOTERS_MAX)
-            .toList();
+    List<NodeId> voters = SiteTolerance.catalogVoters(catalog);
     List<String> warnings = new ArrayList<>();
     sites.forEach(
         (site, nodes) -> {

@@ -128,7 +128,9 @@ final class AvailabilityTest {
     restart(node);
     await(
         () ->
-            cluster.cluster.node(node) != null && !running(node).equals(before) && running(node).mode().equals("serving"));
+            cluster.cluster.node(node) != null
+                && !running(node).equals(before)
+                && running(node).mode().equals("serving"));
     assertEquals(before.catalog().version(), running(node).catalog().version());
   }
 

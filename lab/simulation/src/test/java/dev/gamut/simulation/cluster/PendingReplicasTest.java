@@ -95,7 +95,7 @@ final class PendingReplicasTest {
           Member second = scenario.cluster.free();
           scenario.change(new CatalogChange.AddMember(second.id(), second.address(), "", ""));
           scenario.change(new CatalogChange.SetMemberState(second.id(), Member.State.ACTIVE));
-          scenario.create(TableSpec.local("t").withPartitions(PARTITIONS));
+          scenario.create(TableSpec.consensus("t").withReplicas(1).withPartitions(PARTITIONS));
           scenario.cluster.run(second);
           scenario.restartAll();
           scenario.assertAvailable();

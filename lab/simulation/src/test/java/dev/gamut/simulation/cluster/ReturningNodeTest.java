@@ -50,6 +50,8 @@ final class ReturningNodeTest {
         new TableSpec(
             "items", StrategyKind.LEADERLESS, PartitionBy.HASH, 1, 3, List.of(), MAJORITIES);
     client.await(new Call.CreateTable(table, SECOND), reply -> reply instanceof Reply.Changed);
+    // The client would turn away from a first replica that does not know the table yet.
+    world.runFor(SECOND);
     client.await(put(), reply -> reply instanceof Reply.Written);
   }
 

@@ -4,8 +4,11 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Member;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.SiteTolerance;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.StrategySettings;
 import dev.gamut.protocol.raft.Raft;
@@ -102,8 +105,26 @@ final class GroupMembers {
     }
     NodeId leaving = host.monotonicNanos() < releasedUntilNanos ? released : null;
     return leaving != null && replicas.size() > 1 && replicas.remove(leaving)
-        ? of(replicas, votersMax).with(leaving, MemberRole.LEARNER)
-        : of(replicas, votersMax);
+        ? assignRoles(replicas).with(leaving, MemberRole.LEARNER)
+        : assignRoles(replicas);
+  }
+
+  private Membership assignRoles(List<NodeId> replicas) {
+    if (!descriptor.id().equals(PartitionId.CATALOG)) {
+      return of(replicas, votersMax);
+    }
+    Catalog catalog = host.catalog();
+    List<Member> members =
+        catalog.members().stream()
+            .filter(member -> replicas.contains(member.id()) && member.state() != Member.State.LOST)
+            .toList();
+    if (members.size() < replicas.size()) {
+      // The descriptor does not follow the catalog yet.
+      return of(replicas, votersMax);
+    }
+    List<NodeId> voters = SiteTolerance.catalogVoters(catalog, members);
+    return new Membership(
+        voters, replicas.stream().filter(node -> !voters.contains(node)).toList());
   }
 
   /// Whether a move was given up only after the new replica had taken the place of one that is

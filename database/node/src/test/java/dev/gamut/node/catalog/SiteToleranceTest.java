@@ -1,0 +1,102 @@
+package dev.gamut.node.catalog;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.NodeId;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Member;
+import dev.gamut.model.SiteTolerance;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.wire.CatalogChange;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// No site gets half of the catalog's voters or of a partition's replicas. Each letter of a
+/// parameter is the site of one node, in the order of joining.
+final class SiteToleranceTest extends RebalancingScenario {
+  @ParameterizedTest
+  @ValueSource(strings = {"abc", "aabc", "aaabc", "aaaaaabc", "aaabbbccc", "aaaabbc", "abcd"})
+  void newTablesAndTheCatalogSurviveAnySite(String sites) {
+    found(sites);
+    upgrade();
+    createTables();
+    assertTolerant();
+    assertEquals(List.of(), Rebalancing.next(catalog));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"aaabc", "aaaaaabc", "aaaabbc"})
+  void existingTablesAreSpreadAfterTheUpgrade(String sites) {
+    found(sites);
+    createTables();
+    assertEquals(List.of(), Rebalancing.next(catalog));
+    upgrade();
+    settle();
+    assertTolerant();
+  }
+
+  @Test
+  void tablesAreSpreadWhenTheThirdSiteJoins() {
+    found("aaaa");
+    upgrade();
+    createTables();
+    for (String site : List.of("b", "c")) {
+      assertNull(make(CatalogChange.AddMember.to(catalog, site + ":1", "", site)));
+      settle();
+    }
+    assertTolerant();
+  }
+
+  @Test
+  void aDrainNeverCrowdsASite() {
+    found("aabbcc");
+    upgrade();
+    createTables();
+    NodeId drained = new NodeId(1);
+    assertNull(make(new CatalogChange.SetMemberState(drained, Member.State.DRAINING)));
+    for (int round = 0; round < 32; round++) {
+      Rebalancing.next(catalog).forEach(change -> assertNull(make(change)));
+      arrive();
+      assertTolerant();
+    }
+    assertEquals(0, replicasOf(drained));
+  }
+
+  private void found(String sites) {
+    catalog =
+        Catalog.first(
+            new UUID(1, 2),
+            IntStream.rangeClosed(1, sites.length())
+                .mapToObj(
+                    i -> new Member(new NodeId(i), "n" + i + ":1", "", sites.substring(i - 1, i)))
+                .toList());
+  }
+
+  private void upgrade() {
+    catalog = catalog.withClusterVersion(++version, ClusterVersion.V0_6);
+  }
+
+  private void createTables() {
+    create("a", StrategyKind.CONSENSUS, 16);
+    create("b", StrategyKind.LEADERLESS, 16);
+  }
+
+  private void assertTolerant() {
+    assertTolerant(SiteTolerance.catalogVoters(catalog));
+    catalog.partitions().values().forEach(partition -> assertTolerant(partition.replicas()));
+  }
+
+  private void assertTolerant(List<NodeId> group) {
+    for (List<NodeId> site : Member.sites(catalog.members()).values()) {
+      assertTrue(
+          2 * group.stream().filter(site::contains).count() < group.size(), group + " in " + site);
+    }
+  }
+}
