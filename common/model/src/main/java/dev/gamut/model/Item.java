@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Where writes can be concurrent, two states of a key merge as dotted version vectors (Preguiça et
 /// al. 2010): a sibling is retained unless the other state has seen it and no longer contains it.
-/// Merging is commutative, associative and idempotent.
+/// Merging is commutative, associative and idempotent. On replicas, the siblings can be followed by
+/// [Marker]s.
 ///
 /// Every write to a leaderless table is merged on each replica, and most items have one sibling, so
 /// loops over siblings use an index to avoid allocating an iterator.
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public record Item(List<Sibling> siblings, Frontier context) {
   private static final int ORDERED = 1;
   private static final int CONCURRENT = 2;
+  private static final int MARKED = 3;
   private static final Comparator<Sibling> BY_DOT = Comparator.comparing(Sibling::dot);
 
   /// The maximum number of siblings of a key. Beyond it, a write that replaces none is rejected.
@@ -135,7 +137,8 @@ public record Item(List<Sibling> siblings, Frontier context) {
   public long sizeBytes() {
     long size = 0;
     for (int i = 0; i < siblings.size(); i++) {
-      size += siblings.get(i).value().bytes().length();
+      Value value = siblings.get(i).value();
+      size += value.isTombstone() ? 0 : value.bytes().length();
     }
     return size;
   }
@@ -169,7 +172,7 @@ public record Item(List<Sibling> siblings, Frontier context) {
 
   public @Nullable Sibling sibling(Dot dot) {
     for (int i = 0; i < siblings.size(); i++) {
-      if (siblings.get(i).dot().equals(dot)) {
+      if (siblings.get(i).dot().equals(dot) && !Marker.isMarker(siblings.get(i))) {
         return siblings.get(i);
       }
     }
@@ -178,6 +181,9 @@ public record Item(List<Sibling> siblings, Frontier context) {
 
   /// Merges this state with another state of the same key.
   public Item merge(Item other) {
+    if (Markers.areIn(this) || Markers.areIn(other)) {
+      return Markers.merge(this, other);
+    }
     List<Sibling> kept = new ArrayList<>(siblings.size() + other.siblings.size());
     for (int i = 0; i < siblings.size(); i++) {
       Sibling sibling = siblings.get(i);
@@ -238,7 +244,7 @@ public record Item(List<Sibling> siblings, Frontier context) {
   }
 
   /// With some of the siblings only.
-  private Item with(Predicate<Sibling> kept) {
+  Item with(Predicate<Sibling> kept) {
     List<Sibling> left = new ArrayList<>(siblings.size());
     for (Sibling sibling : siblings) {
       if (kept.test(sibling)) {
@@ -248,9 +254,13 @@ public record Item(List<Sibling> siblings, Frontier context) {
     return left.size() == siblings.size() ? this : new Item(left, context);
   }
 
-  /// Returns this item without the tombstones whose dots are in `collected`.
+  /// Returns this item without the tombstones and unused markers whose dots are in `collected`.
   public Item withoutTombstones(Frontier collected) {
-    return with(sibling -> !sibling.value().isTombstone() || !collected.covers(sibling.dot()));
+    return with(
+        sibling ->
+            !sibling.value().isTombstone()
+                || !collected.covers(sibling.dot())
+                || Markers.isInUse(sibling, this));
   }
 
   /// Returns this item without the expired values whose dots are in `collected`.
@@ -277,10 +287,11 @@ public record Item(List<Sibling> siblings, Frontier context) {
   /// count varint · (version 24 bytes · value)*`.
   ///
   /// Format 2 is `format u8 = 2 · count varint · (version 24 bytes · name · value)* · context`,
-  /// where a value can be a tombstone and the context is a [Frontier].
+  /// where a value can be a tombstone and the context is a [Frontier]. Format 3 has the same
+  /// layout, and its last siblings are [Marker]s.
   public void write(ByteWriter out) {
     boolean ordered = isOrdered();
-    out.u8(ordered ? ORDERED : CONCURRENT).varint(siblings.size());
+    out.u8(ordered ? ORDERED : Markers.areIn(this) ? MARKED : CONCURRENT).varint(siblings.size());
     for (int i = 0; i < siblings.size(); i++) {
       Sibling sibling = siblings.get(i);
       sibling.version().write(out);
@@ -295,7 +306,7 @@ public record Item(List<Sibling> siblings, Frontier context) {
   }
 
   private boolean isOrdered() {
-    if (!context.isEmpty() || siblings.isEmpty()) {
+    if (!context.isEmpty() || siblings.isEmpty() || Markers.areIn(this)) {
       return false;
     }
     for (int i = 0; i < siblings.size(); i++) {
@@ -308,7 +319,7 @@ public record Item(List<Sibling> siblings, Frontier context) {
 
   public static Item read(ByteReader in) throws MalformedException {
     int format = in.u8();
-    if (format != ORDERED && format != CONCURRENT) {
+    if (format < ORDERED || format > MARKED) {
       throw new MalformedException("unsupported item format " + format);
     }
     int count = in.count(Version.SIZE);
@@ -318,10 +329,26 @@ public record Item(List<Sibling> siblings, Frontier context) {
     List<Sibling> siblings = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       Version version = Version.read(in);
-      WriteName name = format == CONCURRENT ? WriteName.read(in) : WriteName.NONE;
+      WriteName name = format == ORDERED ? WriteName.NONE : WriteName.read(in);
       siblings.add(new Sibling(version, Value.read(in), name));
     }
-    return new Item(siblings, format == CONCURRENT ? Frontier.read(in) : Frontier.EMPTY);
+    checkMarkers(siblings, format);
+    return new Item(siblings, format == ORDERED ? Frontier.EMPTY : Frontier.read(in));
+  }
+
+  private static void checkMarkers(List<Sibling> siblings, int format) throws MalformedException {
+    boolean hasMarkers = false;
+    for (int i = 0; i < siblings.size(); i++) {
+      if (Marker.isMarker(siblings.get(i))) {
+        Marker.decode(siblings.get(i));
+        hasMarkers = true;
+      } else if (hasMarkers) {
+        throw new MalformedException("a value follows the markers of an item");
+      }
+    }
+    if (hasMarkers != (format == MARKED)) {
+      throw new MalformedException("an item must have markers exactly if its format is 3");
+    }
   }
 
   public Bytes encode() {

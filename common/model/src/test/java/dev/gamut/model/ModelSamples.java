@@ -90,7 +90,8 @@ public final class ModelSamples {
   public static Value value(RandomSource entropy) {
     Value.Kind kind = Value.Kind.values()[entropy.below(Value.Kind.values().length)];
     boolean expires = kind != Value.Kind.TOMBSTONE && entropy.chance(0.2);
-    return new Value(kind, bytes(entropy, 20), expires ? ttl(entropy) : 0);
+    Value value = new Value(kind, bytes(entropy, 20), expires ? ttl(entropy) : 0);
+    return value.isTombstone() ? Value.TOMBSTONE : value;
   }
 
   public static Item item(RandomSource entropy) {

@@ -290,7 +290,9 @@ public sealed interface Operation
   /// @param from the first encoded key
   /// @param settles whether a replica first completes the conditional writes that it has accepted
   /// @param keys if not empty, only these are read, in ascending order
-  record ScanReplica(Bytes from, int countMax, int sizeMax, boolean settles, List<Bytes> keys)
+  /// @param withMarkers whether the client reads item format 3
+  record ScanReplica(
+      Bytes from, int countMax, int sizeMax, boolean settles, List<Bytes> keys, boolean withMarkers)
       implements PagedRead {
     public static final int NUMBER = 55;
     static final int KEYED_NUMBER = 63;
@@ -301,6 +303,10 @@ public sealed interface Operation
 
     public ScanReplica(Bytes from, int countMax, int sizeMax, boolean settles) {
       this(from, countMax, sizeMax, settles, List.of());
+    }
+
+    public ScanReplica(Bytes from, int countMax, int sizeMax, boolean settles, List<Bytes> keys) {
+      this(from, countMax, sizeMax, settles, keys, false);
     }
   }
 

@@ -14,6 +14,9 @@ import java.util.List;
 /// Encodes the operations with which backups and reports read tables.
 /// `docs/internals/formats/frames.md` has their layout.
 final class ViewCodec {
+  private static final int SETTLES = 1;
+  private static final int WITH_MARKERS = 2;
+
   private ViewCodec() {}
 
   /// Reads the fields of the operation with the given number.
@@ -69,7 +72,8 @@ final class ViewCodec {
   static void write(Operation.ScanReplica scan, ByteWriter out) {
     boolean isKeyed = !scan.keys().isEmpty();
     out.u8(isKeyed ? Operation.ScanReplica.KEYED_NUMBER : Operation.ScanReplica.NUMBER);
-    out.bytes(scan.from()).varint(scan.countMax()).varint(scan.sizeMax()).bool(scan.settles());
+    out.bytes(scan.from()).varint(scan.countMax()).varint(scan.sizeMax());
+    out.u8((scan.settles() ? SETTLES : 0) | (scan.withMarkers() ? WITH_MARKERS : 0));
     if (isKeyed) {
       out.list(scan.keys(), out::bytes);
     }
@@ -81,11 +85,20 @@ final class ViewCodec {
     long countMax = in.varint();
     long sizeMax = in.varint();
     checkPage(countMax, sizeMax);
-    boolean settles = in.bool();
+    int flags = in.u8();
+    if (flags > (SETTLES | WITH_MARKERS)) {
+      throw new MalformedException("unknown flags of a replica scan: " + flags);
+    }
     List<Bytes> keys = isKeyed ? in.list(1, ByteReader::bytes) : List.of();
     if (isKeyed && (keys.isEmpty() || keys.size() > Limits.PAGE_COUNT_MAX)) {
       throw new MalformedException("a read of " + keys.size() + " keys");
     }
-    return new Operation.ScanReplica(from, (int) countMax, (int) sizeMax, settles, keys);
+    return new Operation.ScanReplica(
+        from,
+        (int) countMax,
+        (int) sizeMax,
+        (flags & SETTLES) != 0,
+        keys,
+        (flags & WITH_MARKERS) != 0);
   }
 }

@@ -4,16 +4,21 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
+import dev.gamut.model.Marker;
+import dev.gamut.model.Markers;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.protocol.leaderless.message.Continuation;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
+import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.protocol.leaderless.message.Marking;
 import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.protocol.leaderless.state.LeaderlessState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
@@ -29,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A replica is in *doubt* of a dot that it gave when it does not know that enough others have it:
 /// its caller may have gone elsewhere. It asks them, until all have answered.
+///
+/// With item format 3, the replica stores what it knows as [Marker.Attempt]s instead, and merging
+/// removes the duplicate whenever it appears. The deletion remains for clusters on release 0.5.0.
 ///
 /// Where the last writer wins nothing comes back: the later stamp has won everywhere. What is added
 /// up is not carried out twice in the first place: a sum cannot be mended like that.
@@ -50,6 +58,7 @@ final class DuplicateWrites {
     final Bytes encodedKey;
     final WriteName name;
     final Dot dot;
+    final Version version;
 
     /// The fingerprint of what was written, if that is known: another value with that name is
     /// another write.
@@ -58,15 +67,19 @@ final class DuplicateWrites {
     final Set<NodeId> answered = new HashSet<>();
 
     /// The other dot, once it is known.
-    @Nullable Dot twin;
+    @Nullable Version twin;
+
+    /// The number of other replicas that have reported this dot.
+    int confirmations;
 
     int rounds;
 
-    Doubt(long id, Bytes encodedKey, WriteName name, Dot dot, int value) {
+    Doubt(long id, Bytes encodedKey, WriteName name, Version version, int value) {
       this.id = id;
       this.encodedKey = encodedKey;
       this.name = name;
-      this.dot = dot;
+      this.dot = version.dot();
+      this.version = version;
       this.value = value;
     }
 
@@ -97,9 +110,9 @@ final class DuplicateWrites {
         && known.dot().origin() == origin
         && !known.dot().equals(sibling.dot())
         && !recentWrites.isOfAnother(name, encodedKey, RecentWrites.fingerprint(sibling.value()))) {
-      Doubt doubt = add(encodedKey, name, known.dot(), RecentWrites.fingerprint(sibling.value()));
+      Doubt doubt = add(encodedKey, name, known, RecentWrites.fingerprint(sibling.value()));
       if (doubt != null) {
-        doubt.twin = sibling.dot();
+        doubt.twin = sibling.version();
         look(doubt);
       }
     }
@@ -110,7 +123,7 @@ final class DuplicateWrites {
   /// @param value the fingerprint of what was written, or [RecentWrites#ANY_VALUE]
   void doubt(Bytes encodedKey, Item.Sibling sibling, int value) {
     if (siblings && !sibling.name().isNone() && sibling.dot().origin() == origin) {
-      add(encodedKey, sibling.name(), sibling.dot(), value);
+      add(encodedKey, sibling.name(), sibling.version(), value);
     }
   }
 
@@ -119,16 +132,16 @@ final class DuplicateWrites {
     doubts.removeIf(doubt -> doubt.dot.equals(dot));
   }
 
-  private @Nullable Doubt add(Bytes encodedKey, WriteName name, Dot dot, int value) {
+  private @Nullable Doubt add(Bytes encodedKey, WriteName name, Version version, int value) {
     for (Doubt doubt : doubts) {
-      if (doubt.dot.equals(dot)) {
+      if (doubt.dot.equals(version.dot())) {
         return doubt;
       }
     }
     if (doubts.size() >= DOUBTS_MAX) {
       return null;
     }
-    Doubt added = new Doubt(state.nextId(), encodedKey, name, dot, value);
+    Doubt added = new Doubt(state.nextId(), encodedKey, name, version, value);
     doubts.add(added);
     return added;
   }
@@ -142,7 +155,7 @@ final class DuplicateWrites {
   void proceed() {
     doubts.removeIf(doubt -> doubt.rounds++ >= ROUNDS_MAX);
     for (Doubt doubt : doubts) {
-      if (doubt.twin != null) {
+      if (doubt.twin != null || isUnconfirmed(doubt)) {
         look(doubt);
         continue;
       }
@@ -156,6 +169,41 @@ final class DuplicateWrites {
     }
   }
 
+  /// Returns whether a dot needs a marker because the lookup of a retry may have missed it.
+  private boolean isUnconfirmed(Doubt doubt) {
+    return state.writesMarkers()
+        && doubt.rounds > 1
+        && (doubt.confirmations < replicaSet.count() / 2 || replicaSet.canHandOff());
+  }
+
+  /// Marks the attempt that a lookup found, because an unreachable node may have another one. The
+  /// retry is acknowledged when a quorum has the marker. Returns false if no marker is written.
+  boolean markFound(LeaderlessEvent.LookUpRetry retry, Version found) {
+    boolean isNeeded = siblings && state.writesMarkers() && !retry.value().isTombstone();
+    Version version = isNeeded ? state.nextOwnVersion(HybridTime.ZERO) : null;
+    if (version != null) {
+      Marker marker = new Marker.Attempt(found, retry.name(), Marker.Attempt.hash(retry.value()));
+      log(
+          retry.encodedKey(),
+          marker.carriedBy(version),
+          new Continuation.Write(
+              retry.call(),
+              retry.encodedKey(),
+              WriteName.NONE,
+              version.dot(),
+              retry.quorum(),
+              retry.deadlineNanos(),
+              found));
+    }
+    return version != null;
+  }
+
+  private void log(Bytes encodedKey, Item.Sibling marker, Continuation purpose) {
+    state.add(
+        new LeaderlessEffect.Log(
+            new LogRecord.CoordinatedWrite(encodedKey, marker, null, Marking.PLAIN), purpose));
+  }
+
   void answered(NodeId from, LeaderlessMessage.RetryLookupResponse answer) {
     Doubt doubt = find(answer.id());
     boolean mayComeToNothing =
@@ -164,10 +212,12 @@ final class DuplicateWrites {
     if (doubt == null || doubt.twin != null || mayComeToNothing) {
       return;
     }
-    doubt.answered.add(from);
     Dot dot = answer.version().dot();
+    if (doubt.answered.add(from) && dot.equals(doubt.dot)) {
+      doubt.confirmations++;
+    }
     if (!answer.version().equals(Version.NONE) && !dot.equals(doubt.dot)) {
-      doubt.twin = dot;
+      doubt.twin = answer.version();
       look(doubt);
     } else if (doubt.answered.containsAll(replicaSet.askedOfNames())) {
       doubts.remove(doubt);
@@ -190,10 +240,18 @@ final class DuplicateWrites {
   /// The item that two dots were written to, as it is here now.
   void itemRead(long id, Item item) {
     Doubt doubt = find(id);
-    if (doubt == null || doubt.twin == null || !item.seen().covers(doubt.twin)) {
+    if (doubt == null) {
       return;
     }
-    boolean superseded = isSuperseded(item, doubt.dot) || isSuperseded(item, doubt.twin);
+    Version twin = doubt.twin;
+    if (twin == null) {
+      mark(doubt, item, List.of(doubt.version));
+      return;
+    }
+    if (!item.seen().covers(twin.dot())) {
+      return;
+    }
+    boolean superseded = isSuperseded(item, doubt.dot) || isSuperseded(item, twin.dot());
     Frontier left = Frontier.EMPTY;
     for (Item.Sibling sibling : item.siblings()) {
       if (doubt.isOf(sibling) && !sibling.value().isTombstone()) {
@@ -202,9 +260,39 @@ final class DuplicateWrites {
     }
     if (left.isEmpty()) {
       doubts.remove(doubt);
+    } else if (state.writesMarkers()) {
+      mark(doubt, item, List.of(doubt.version, twin));
     } else if (superseded) {
       delete(doubt, item, left);
     }
+  }
+
+  /// Stores the attempts of a write. A dot that is not applied yet could still be rejected, and
+  /// would then appear superseded.
+  private void mark(Doubt doubt, Item item, List<Version> attempts) {
+    if (!item.seen().covers(doubt.dot)) {
+      return;
+    }
+    Item.Sibling own = item.sibling(doubt.dot);
+    Item.Sibling copy =
+        own != null ? own : item.live().stream().filter(doubt::isOf).findFirst().orElse(null);
+    int hash = copy == null ? RecentWrites.ANY_VALUE : Marker.Attempt.hash(copy.value());
+    for (Version attempt : attempts) {
+      Marker marker = new Marker.Attempt(attempt, doubt.name, hash);
+      Item.Sibling stored = item.sibling(attempt.dot());
+      boolean isOtherWrite =
+          stored != null
+              && (stored.value().isTombstone() || !marker.equals(Marker.Attempt.of(stored)));
+      if (isOtherWrite || Markers.of(item).contains(marker)) {
+        continue;
+      }
+      Version version = state.nextOwnVersion(item.time());
+      if (version == null) {
+        return;
+      }
+      log(doubt.encodedKey, marker.carriedBy(version), new Continuation.Housekeeping());
+    }
+    doubts.remove(doubt);
   }
 
   private static boolean isSuperseded(Item item, Dot dot) {
@@ -212,8 +300,7 @@ final class DuplicateWrites {
   }
 
   private void delete(Doubt doubt, Item item, Frontier left) {
-    // One that leaves writes nothing any more.
-    Version version = replicaSet.isLeaving() ? null : state.clock().next(item.time(), state.now());
+    Version version = state.nextOwnVersion(item.time());
     if (version != null) {
       doubts.remove(doubt);
       state.add(

@@ -12,6 +12,8 @@ import dev.gamut.model.CallerWrites;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
+import dev.gamut.model.Marker;
+import dev.gamut.model.Markers;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.protocol.leaderless.antientropy.AntiEntropy;
@@ -24,6 +26,7 @@ import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LeaderlessTimer;
 import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.protocol.leaderless.message.Marking;
 import dev.gamut.protocol.leaderless.message.TransferredItem;
 import dev.gamut.protocol.leaderless.message.Write;
 import dev.gamut.protocol.leaderless.state.HybridClock;
@@ -31,6 +34,7 @@ import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.LeaderlessState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
+import dev.gamut.protocol.leaderless.state.WritePermits;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +73,11 @@ public final class Leaderless {
     reading = new ReadCoordinator(state);
     antiEntropy = new AntiEntropy(state);
     consistencyCheck = new ConsistencyCheck(state, antiEntropy);
+  }
+
+  /// Sets what this replica may write. By default, it writes no markers.
+  public void setPermits(WritePermits permits) {
+    state.setPermits(permits);
   }
 
   /// To be called once, before any event.
@@ -197,8 +206,23 @@ public final class Leaderless {
     Item.Sibling sibling = new Item.Sibling(version, put.value(), put.name());
     deduplication.note(put.encodedKey(), sibling);
     LogRecord.CoordinatedWrite mint =
-        new LogRecord.CoordinatedWrite(put.encodedKey(), sibling, replaced(put));
+        new LogRecord.CoordinatedWrite(put.encodedKey(), sibling, replaced(put), marking(put));
     state.add(new LeaderlessEffect.Log(mint, new Continuation.Write(put, mint.dot())));
+  }
+
+  private @Nullable Marking marking(LeaderlessEvent.Put put) {
+    return state.writesMarkers() || Markers.areIn(put.view())
+        ? new Marking(put.isRetry(), put.past(), antiEntropy.common(), markersReplacing(put.view()))
+        : null;
+  }
+
+  /// Returns the markers of a write that replaces everything in an item.
+  public List<Marker> markersReplacing(Item view) {
+    if (view.siblings().isEmpty() || !(state.writesMarkers() || Markers.areIn(view))) {
+      return List.of();
+    }
+    return new Marking(false, Frontier.EMPTY, antiEntropy.common(), List.of())
+        .replacing(view, view.seen(), state.start().rules().counts());
   }
 
   /// What a caller's write takes the place of. Where adds win, who does not say so means what every
@@ -326,6 +350,7 @@ public final class Leaderless {
       return;
     }
     deduplication.arrived(write.encodedKey(), write.sibling());
+    deduplication.markersArrived(write.encodedKey(), write.item());
     state.add(
         new LeaderlessEffect.Log(
             new LogRecord.ReplicatedWrite(write), new Continuation.Stored(from, id)));

@@ -56,6 +56,7 @@ final class RetryLookup {
   private final LeaderlessConfig config;
   private final RecentWrites recentWrites;
   private final MergeRules rules;
+  private final DuplicateWrites duplicates;
 
   /// For writes that count again if they are carried out twice; null where that is mended.
   private final @Nullable RetryPromises promises;
@@ -95,7 +96,12 @@ final class RetryLookup {
     }
   }
 
-  RetryLookup(LeaderlessState state, RecentWrites recentWrites, @Nullable RetryPromises promises) {
+  RetryLookup(
+      LeaderlessState state,
+      RecentWrites recentWrites,
+      @Nullable RetryPromises promises,
+      DuplicateWrites duplicates) {
+    this.duplicates = duplicates;
     this.state = state;
     this.replicaSet = state.start().replicaSet();
     this.config = state.start().config();
@@ -228,6 +234,9 @@ final class RetryLookup {
       return false;
     }
     DefensiveBranch.RETRY_FOUND_ON_REPLICAS.takenIf(found);
+    if (found && !isOnlyCopy(one) && duplicates.markFound(one.of, stored(one, counted))) {
+      return true;
+    }
     boolean isForgotten = !found && one.of.ageNanos() >= UNKNOWN_AGE_NANOS;
     if (!found && !isForgotten) {
       recentWrites.isNew(one.of.name());
@@ -239,6 +248,12 @@ final class RetryLookup {
                 ? new LeaderlessEffect.WriteForgotten(one.of.call())
                 : new LeaderlessEffect.NotFound(one.of.call()));
     return true;
+  }
+
+  /// Returns whether every node has reported the same attempt.
+  private boolean isOnlyCopy(Pending one) {
+    return haveAllAnswered(one)
+        && one.answers.values().stream().map(RetryLookupResponse::version).distinct().count() == 1;
   }
 
   /// Whether another site may have carried it out.

@@ -3,6 +3,7 @@ package dev.gamut.protocol.leaderless;
 import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.NodeId;
+import dev.gamut.base.Version;
 import dev.gamut.protocol.leaderless.message.Continuation;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
@@ -129,7 +130,9 @@ final class WriteCoordinator {
       return false;
     }
     List<NodeId> counted = replicaSet.counted(one.stored, one.handoffNodes);
-    state.add(new LeaderlessEffect.Written(one.of.call(), one.write.sibling().version(), counted));
+    Version found = one.of.found();
+    Version version = found.equals(Version.NONE) ? one.write.sibling().version() : found;
+    state.add(new LeaderlessEffect.Written(one.of.call(), version, counted));
     return true;
   }
 

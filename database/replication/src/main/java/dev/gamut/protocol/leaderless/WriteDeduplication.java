@@ -8,6 +8,8 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
 import dev.gamut.model.CallerWrites;
 import dev.gamut.model.Item;
+import dev.gamut.model.Marker;
+import dev.gamut.model.Markers;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.protocol.leaderless.message.Continuation;
@@ -47,8 +49,8 @@ final class WriteDeduplication {
     this.promises = rules.counts() ? new RetryPromises() : null;
     this.recentWrites =
         new RecentWrites(RecentWrites.CAPACITY_MAX, state.start().config().namesKeptNanos());
-    this.retryLookup = new RetryLookup(state, recentWrites, promises);
     this.duplicates = new DuplicateWrites(state, recentWrites);
+    this.retryLookup = new RetryLookup(state, recentWrites, promises, duplicates);
   }
 
   void start(Frontier seen, List<LeaderlessInitialState.Left> left) {
@@ -204,11 +206,25 @@ final class WriteDeduplication {
   /// States of keys are about to be merged.
   void transferred(List<TransferredItem> items) {
     for (TransferredItem item : items) {
+      markersArrived(item.encodedKey(), item.item());
       for (Item.Sibling sibling : item.item().siblings()) {
         if (recentWrites.isRecent(sibling.version(), state.now())
             && item.dots().covers(sibling.dot())) {
           arrived(item.encodedKey(), sibling);
         }
+      }
+    }
+  }
+
+  /// Remembers the puts that an item identifies only by markers, so that none is executed again
+  /// after this replica has collected them.
+  void markersArrived(Bytes encodedKey, Item item) {
+    for (Marker marker : Markers.of(item)) {
+      if (marker instanceof Marker.Attempt attempt
+          && attempt.isSupersededIn(item)
+          && known(encodedKey, attempt.name()) == null) {
+        Item.Sibling named = new Item.Sibling(attempt.version(), Value.TOMBSTONE, attempt.name());
+        note(encodedKey, named, RecentWrites.ANY_VALUE);
       }
     }
   }

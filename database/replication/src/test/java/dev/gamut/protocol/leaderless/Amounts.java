@@ -11,6 +11,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Amounts that callers of a schedule add to counters: powers of four, so that each digit of a sum,
@@ -29,8 +30,8 @@ final class Amounts {
     return count < COUNT_MAX ? CounterTotal.amount(new BigDecimal(FOUR.pow(count))) : null;
   }
 
-  /// @param known writes that a reader must see, because they were acknowledged before it asked
-  static void check(Item item, Collection<Wanted> known) {
+  /// @param counts how often each of these increments must be in the sum
+  static void check(Item item, Map<Wanted, Integer> counts) {
     List<Item.Sibling> shown = CounterTotal.shown(item).siblings();
     BigInteger sum =
         shown.isEmpty()
@@ -39,12 +40,12 @@ final class Amounts {
     for (BigInteger left = sum; left.signum() > 0; left = left.divide(FOUR)) {
       assertTrue(left.mod(FOUR).intValue() < 2, () -> "counted more than once: " + sum.toString(4));
     }
-    for (Wanted wanted : known) {
+    for (Wanted wanted : counts.keySet()) {
       BigInteger amount = new BigInteger(wanted.value.asText());
       assertEquals(
-          1,
+          counts.get(wanted),
           sum.divide(amount).mod(FOUR).intValue(),
-          () -> wanted.name + " is not counted in " + sum.toString(4));
+          () -> wanted.name + " is counted wrongly in " + sum.toString(4));
     }
   }
 }

@@ -9,6 +9,8 @@ import dev.gamut.base.Now;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
+import dev.gamut.model.Marker;
+import dev.gamut.model.Markers;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
@@ -19,26 +21,24 @@ import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// An add reaches only n1, which is isolated. Its retry receives a second dot on n2, and a removal
-/// supersedes that dot. The tests show when the first dot is deleted too, and when it remains, as
-/// "Duplicates" in `docs/internals/protocols/leaderless.md` specifies.
+/// supersedes that dot. The first dot must be deleted too, whenever n1 returns.
 final class DuplicateAddTest {
   private static final long MILLI = 1_000_000;
   private static final Bytes KEY = Bytes.utf8("element");
   private static final List<NodeId> NODES = Stream.of(1, 2, 3).map(NodeId::new).toList();
-  private static final List<Dot> FIRST_ATTEMPT = List.of(new Dot(1, 1));
 
   private final ArrayDeque<Runnable> messages = new ArrayDeque<>();
   private final List<HomeReplica> replicas = NODES.stream().map(this::replica).toList();
   private long millis = 1;
   private boolean isFirstIsolated = true;
 
-  @BeforeEach
-  void addTwiceAndRemove() {
+  private void addTwiceAndRemove(boolean writesMarkers) {
+    replicas.forEach(replica -> replica.writesMarkers = writesMarkers);
     replicas.forEach(replica -> replica.start(now()));
     Value element = Value.bytes(Bytes.utf8("x"));
     WriteName add = new WriteName(7, 1);
@@ -51,36 +51,54 @@ final class DuplicateAddTest {
   }
 
   @Test
-  void duplicateIsDeletedAfterAShortNetworkPartition() {
+  void withoutMarkersDuplicateIsDeletedAfterAShortNetworkPartition() {
+    addTwiceAndRemove(false);
     runFor(20_000);
-    assertAfterHealing(List.of());
+    assertDeletedAfterHealing();
   }
 
   @Test
-  void duplicateIsDeletedAfterARestartIfTheLogsContainBothAttempts() {
+  void withoutMarkersDuplicateIsDeletedAfterARestartIfTheLogsContainBothAttempts() {
+    addTwiceAndRemove(false);
     replicas.forEach(HomeReplica::crash);
     replicas.forEach(replica -> replica.restart(now()));
-    assertAfterHealing(List.of());
+    assertDeletedAfterHealing();
   }
 
   @Test
-  void duplicateRemainsAfterARestartWithTruncatedLogs() {
+  void duplicateIsDeletedAfterARestartWithTruncatedLogs() {
+    addTwiceAndRemove(true);
     replicas.forEach(HomeReplica::truncateLog);
     replicas.forEach(HomeReplica::crash);
     replicas.forEach(replica -> replica.restart(now()));
-    assertAfterHealing(FIRST_ATTEMPT);
+    assertDeletedAfterHealing();
   }
 
   @Test
-  void duplicateRemainsAfterANetworkPartitionThatOutlastsPolling() {
+  void duplicateIsDeletedAfterANetworkPartitionThatOutlastsPolling() {
+    addTwiceAndRemove(true);
     runFor(70_000);
-    assertAfterHealing(FIRST_ATTEMPT);
+    assertDeletedAfterHealing();
   }
 
-  private void assertAfterHealing(List<Dot> expected) {
+  @Test
+  void aRetryThatFindsAnAttemptMarksItOnAQuorum() {
+    replicas.forEach(replica -> replica.writesMarkers = true);
+    replicas.forEach(replica -> replica.start(now()));
+    Value element = Value.text("x");
+    WriteName add = new WriteName(7, 1);
+    write(replicas.get(1), element, add, Context.NOTHING);
+    write(replicas.get(2), element, add, Context.NOTHING);
+    for (HomeReplica replica : replicas.subList(1, 3)) {
+      Item item = replica.filled(KEY);
+      assertEquals(List.of(Marker.Attempt.of(item.shown().single())), Markers.of(item));
+    }
+  }
+
+  private void assertDeletedAfterHealing() {
     isFirstIsolated = false;
     runFor(120_000);
-    replicas.forEach(replica -> assertEquals(expected, liveDots(replica), "on " + replica.id));
+    replicas.forEach(replica -> assertEquals(Map.of(), replica.items, "on " + replica.id));
   }
 
   private static List<Dot> liveDots(HomeReplica replica) {

@@ -8,6 +8,7 @@ import dev.gamut.model.WriteName;
 import dev.gamut.protocol.leaderless.antientropy.AntiEntropy.ReplicaLag;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 
 /// What a replica must hold when a schedule has healed.
 final class EndChecks {
@@ -15,8 +16,18 @@ final class EndChecks {
 
   static boolean hasTombstone(HomeReplica replica) {
     return replica.items.values().stream()
-        .flatMap(item -> item.siblings().stream())
-        .anyMatch(sibling -> sibling.value().isTombstone());
+        .anyMatch(item -> !item.withoutTombstones(item.seen()).equals(item));
+  }
+
+  /// An acknowledged increment counts exactly if no reset had seen it.
+  static void sums(HomeReplica replica, Collection<Wanted> writes) {
+    List<Wanted> resets = writes.stream().filter(Wanted::isDelete).toList();
+    for (Wanted wanted : writes) {
+      if (wanted.acknowledged && !wanted.isDelete()) {
+        int count = isSuperseded(wanted, resets) ? 0 : 1;
+        Amounts.check(replica.filled(wanted.encodedKey), Map.of(wanted, count));
+      }
+    }
   }
 
   /// Whether a replica has found lately that all others hold what it holds.

@@ -25,6 +25,7 @@ import dev.gamut.protocol.leaderless.message.Write;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
+import dev.gamut.protocol.leaderless.state.WritePermits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -71,6 +72,9 @@ final class HomeReplica {
   private ReplicaTree hashes = new ReplicaTree();
 
   boolean up = true;
+
+  /// Whether the cluster has item format 3.
+  boolean writesMarkers;
 
   /// How often it dropped tombstones.
   int collected;
@@ -152,6 +156,7 @@ final class HomeReplica {
 
   void start(Now now) {
     List<LeaderlessEffect> effects = new ArrayList<>();
+    core.setPermits(new WritePermits(() -> writesMarkers, () -> true));
     core.antiEntropy().restore(sync);
     core.start(seen, left(), now, effects);
     carryOut(effects, now);

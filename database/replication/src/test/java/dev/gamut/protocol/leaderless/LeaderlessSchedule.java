@@ -138,6 +138,7 @@ final class LeaderlessSchedule {
               new MergeRules(policy, siblingsMax, home),
               LeaderlessConfig.defaults(),
               this::outside);
+      replica.writesMarkers = sloppy || policy == ConflictPolicy.COUNTER || seed % 7 > 1;
       replica.dotLogMax = seed % 5 == 0 ? 4 : Integer.MAX_VALUE;
       (home ? replicaSet : handoffNodes).add(replica);
       all.add(replica);
@@ -325,7 +326,7 @@ final class LeaderlessSchedule {
         now(home));
   }
 
-  /// Adds an amount; to one of the counters, which is deleted now and then, what does not matter.
+  /// Adds an amount to a counter, or occasionally resets one of them.
   private void count(HomeReplica home) {
     Bytes encodedKey = place();
     boolean delete = encodedKey.equals(DELETED) && entropy.chance(0.3);
@@ -388,7 +389,8 @@ final class LeaderlessSchedule {
       case LeaderlessEffect.Send(NodeId to, LeaderlessMessage message) -> {
         ByteWriter out = new ByteWriter();
         LeaderlessCodec.write(out, message);
-        if (message instanceof LeaderlessMessage.WriteRequest(_, Write write)) {
+        if (message instanceof LeaderlessMessage.WriteRequest(_, Write write)
+            && !write.sibling().name().isNone()) {
           sent(write);
         }
         network.add(new Sent(home.id, to, out.take()));
@@ -403,7 +405,7 @@ final class LeaderlessSchedule {
       case LeaderlessEffect.Read read -> {
         reads.answered(read);
         if (policy == ConflictPolicy.COUNTER) {
-          Amounts.check(read.item(), List.of());
+          Amounts.check(read.item(), Map.of());
         }
         Bytes encodedKey = requireNonNull(asked.get(read.call()));
         contexts.add(new Shown(encodedKey, Context.of(read.item())));
@@ -499,30 +501,15 @@ final class LeaderlessSchedule {
     switch (policy) {
       case SIBLINGS -> {
         EndChecks.siblings(first, writes.values());
-        if (!sloppy) {
-          EndChecks.once(first, writes.values());
-        }
+        EndChecks.once(first, writes.values());
       }
       case LAST_WRITER_WINS -> EndChecks.latest(all, writes.values());
-      case COUNTER -> counted(first);
+      case COUNTER -> EndChecks.sums(first, writes.values());
       case ADD_WINS -> {
         EndChecks.siblings(first, writes.values());
         EndChecks.adds(first, writes.values());
-        if (!sloppy) {
-          EndChecks.once(first, writes.values());
-        }
+        EndChecks.once(first, writes.values());
       }
-    }
-  }
-
-  private void counted(HomeReplica replica) {
-    for (int i = 1; i < KEYS; i++) {
-      Bytes encodedKey = Bytes.utf8("k" + i);
-      List<Wanted> known =
-          writes.values().stream()
-              .filter(each -> each.acknowledged && each.encodedKey.equals(encodedKey))
-              .toList();
-      Amounts.check(replica.filled(encodedKey), known);
     }
   }
 }

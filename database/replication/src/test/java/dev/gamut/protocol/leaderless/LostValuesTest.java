@@ -60,7 +60,7 @@ final class LostValuesTest {
 
   private void assertRedIsLost() {
     assertEquals(List.of(BLUE), item.siblings());
-    assertEquals(List.of(new LostValue(PLACE, RED, BLUE.version())), lost);
+    assertEquals(List.of(LostValue.of(PLACE, RED, BLUE)), lost);
   }
 
   @Test
@@ -78,7 +78,7 @@ final class LostValuesTest {
     transferred(RED, BLUE);
     assertEquals(List.of(RED, BLUE), item.siblings());
     assertEquals(List.of(BLUE), rules.shown(item).siblings());
-    assertEquals(List.of(new LostValue(PLACE, RED, BLUE.version())), lost);
+    assertEquals(List.of(LostValue.of(PLACE, RED, BLUE)), lost);
   }
 
   @Test
@@ -126,10 +126,10 @@ final class LostValuesTest {
     Item.Sibling green = sibling(3, 15, "green", 3);
     take(RED);
     take(green);
-    assertEquals(List.of(new LostValue(PLACE, RED, green.version())), lost);
+    assertEquals(List.of(LostValue.of(PLACE, RED, green)), lost);
     lost.clear();
     take(BLUE, RED.dot());
-    assertEquals(List.of(new LostValue(PLACE, green, BLUE.version())), lost);
+    assertEquals(List.of(LostValue.of(PLACE, green, BLUE)), lost);
   }
 
   @Test
@@ -153,7 +153,7 @@ final class LostValuesTest {
     Item.Sibling delete = sibling(2, 20, "", 2);
     take(delete);
     take(RED);
-    assertEquals(List.of(new LostValue(PLACE, RED, delete.version())), lost);
+    assertEquals(List.of(LostValue.of(PLACE, RED, delete)), lost);
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.base.Version;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
+import dev.gamut.model.Markers;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
 import java.util.ArrayList;
@@ -93,7 +94,7 @@ final class ReadChecks {
     boolean seen = dots.keySet().stream().anyMatch(dot -> isSeen(dot, item));
     assertTrue(seen || isLater(item, write.version()), () -> dots + " not seen by " + item);
     if (policy != ConflictPolicy.LAST_WRITER_WINS) {
-      for (Item.Sibling sibling : item.siblings()) {
+      for (Item.Sibling sibling : Markers.removeAll(item).siblings()) {
         assertTrue(
             !write.superseded().covers(sibling.dot()),
             () -> sibling.dot() + " is back after " + write.version().dot() + " superseded it");
@@ -108,7 +109,7 @@ final class ReadChecks {
           isSeen(sibling.dot(), item) || isLater(item, sibling.version()),
           () -> "inversion: " + sibling + " was read before, but not by " + item);
     }
-    for (Item.Sibling sibling : item.siblings()) {
+    for (Item.Sibling sibling : Markers.removeAll(item).siblings()) {
       assertTrue(
           earlier.sibling(sibling.dot()) != null || !earlier.context().covers(sibling.dot()),
           () -> "inversion: " + sibling + " was superseded in what was read before, " + earlier);

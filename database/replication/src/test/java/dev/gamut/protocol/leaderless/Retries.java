@@ -2,8 +2,10 @@ package dev.gamut.protocol.leaderless;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.Frontier;
 import dev.gamut.base.Now;
 import dev.gamut.model.Context;
+import dev.gamut.model.Item;
 import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -62,7 +64,10 @@ final class Retries {
               wanted.name,
               wanted.context == null && !wanted.isDelete() ? Context.NOTHING : wanted.context,
               quorum,
-              Long.MAX_VALUE),
+              Long.MAX_VALUE,
+              Frontier.EMPTY,
+              Item.NOTHING,
+              true),
           now);
     }
   }

@@ -7,12 +7,10 @@ import dev.gamut.checker.linearizability.CheckResult;
 import dev.gamut.checker.linearizability.Limits;
 import dev.gamut.checker.linearizability.LinearizabilityChecker;
 import dev.gamut.checker.linearizability.model.Model;
-import dev.gamut.model.Catalog;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
-import dev.gamut.simulation.invariant.DuplicateAdds;
 import dev.gamut.simulation.invariant.LeaderlessWrites;
 import dev.gamut.simulation.nemesis.Nemesis;
 import dev.gamut.simulation.pairs.PairRecorder;
@@ -163,9 +161,7 @@ public final class ClusterRun {
     this.limits = limits;
     this.world = new SimulatedWorld(seed, mix);
     this.writes = new LeaderlessWrites(shape.quorums().conflict(), shape.sites());
-    var duplicates =
-        new DuplicateAdds(world, this::latestCatalog, limits.replicas().namesKeptNanos());
-    this.cluster = new SimulatedCluster(world, shape, writes.andThen(duplicates), limits);
+    this.cluster = new SimulatedCluster(world, shape, writes, limits);
     MessageInspector inspector = new MessageInspector(cluster);
     world.network().inspect(inspector);
     world.messageFaults().setFormat(new WireFormat(inspector::isLeaderless));
@@ -174,15 +170,10 @@ public final class ClusterRun {
     this.pairs = new PairRecorder(world::nowNanos, cluster::latest);
     this.settling = new ConvergenceWait(world, cluster, writes);
     this.sessions = new SessionHistory(shape.strategy(), shape.quorums());
-    var records =
-        new RunRecords(history, writes, duplicates, sessions, cluster::mayLose, cluster, pairs);
+    var records = new RunRecords(history, writes, sessions, cluster::mayLose, cluster, pairs);
     this.load = new Load(world, shape, table, records);
     long seconds = world.entropy("run").between(10, 40) + shape.focus().extraSeconds();
     this.faultyNanos = seconds * SECOND;
-  }
-
-  private Catalog latestCatalog() {
-    return cluster.latest();
   }
 
   public RunParameters parameters() {

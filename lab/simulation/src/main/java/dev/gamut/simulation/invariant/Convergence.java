@@ -193,7 +193,7 @@ public record Convergence(StoredReplicas replicas, boolean lossy) {
     }
     for (Map.Entry<Bytes, Item> entry : home.items().entrySet()) {
       Item item = entry.getValue();
-      if (item.live().size() < item.siblings().size()) {
+      if (!item.withoutTombstones(item.seen()).equals(item)) {
         return Text.format("%s keeps a tombstone of %s: %s", home.node(), entry.getKey(), item);
       }
     }

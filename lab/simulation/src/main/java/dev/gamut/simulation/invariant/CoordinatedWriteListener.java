@@ -10,12 +10,4 @@ import dev.gamut.model.Item;
 public interface CoordinatedWriteListener {
   /// @param superseded dots of this key that the write takes the place of
   void made(Bytes encodedKey, Item.Sibling sibling, Frontier superseded);
-
-  /// Returns a listener that notifies this one and then another.
-  default CoordinatedWriteListener andThen(CoordinatedWriteListener next) {
-    return (encodedKey, sibling, superseded) -> {
-      made(encodedKey, sibling, superseded);
-      next.made(encodedKey, sibling, superseded);
-    };
-  }
 }

@@ -94,9 +94,18 @@ record ExpectedItem(
   private ConditionalWrites.Certainty superseded(Item.Sibling sibling) {
     if (conflict == ConflictPolicy.SIBLINGS) {
       ConditionalWrites.Certainty plainly = ConditionalWrites.Certainty.NO;
+      // Superseding one attempt of a write supersedes all of them.
+      List<Dot> attempts =
+          plain.stream()
+              .map(Plain::sibling)
+              .filter(sibling::isRepetitionOf)
+              .map(Item.Sibling::dot)
+              .toList();
       for (Plain made : plain) {
-        if (made.superseded().covers(sibling.dot())) {
-          if (!mayBeGone.test(made.sibling().dot())) {
+        boolean isDirect = made.superseded().covers(sibling.dot());
+        if (isDirect || attempts.stream().anyMatch(made.superseded()::covers)) {
+          if (!mayBeGone.test(made.sibling().dot())
+              && (isDirect || attempts.stream().noneMatch(mayBeGone))) {
             return ConditionalWrites.Certainty.YES;
           }
           plainly = ConditionalWrites.Certainty.PERHAPS;

@@ -49,7 +49,6 @@ public final class Preconditions {
   private final LeaderlessPreconditions leaderless;
   private final CutoverPreconditions cutovers;
   private final InMemoryStates states = new InMemoryStates();
-  private final DuplicateDeletes duplicates = new DuplicateDeletes();
 
   /// @param first the catalog before any change
   /// @param nodeCatalogs returns the catalog that a node has applied, or null if it is not running
@@ -257,13 +256,9 @@ public final class Preconditions {
       leases.renewed(claim, ageNanos);
     }
 
-    /// A disk that loses synced data may lose the record of a cutover lock too. The deletion of a
-    /// duplicate may follow the cutover: no client requested it, and a migration is documented to
-    /// retain a duplicate that has not been deleted yet.
-    void coordinated(
-        PartitionId partition, Bytes encodedKey, Item.Sibling sibling, Frontier superseded) {
-      duplicates.coordinated(encodedKey, sibling);
-      if (!mayLose && !duplicates.matches(encodedKey, sibling, superseded)) {
+    /// A disk that loses synced data may lose the record of a cutover lock too.
+    void coordinated(PartitionId partition, Item.Sibling sibling) {
+      if (!mayLose) {
         cutovers.coordinated(node, partition, sibling.dot());
       }
     }

@@ -420,7 +420,7 @@ public final class RaftInvariants {
     @Override
     public void coordinated(
         PartitionId partition, Bytes encodedKey, Item.Sibling sibling, Frontier superseded) {
-      steps.coordinated(partition, encodedKey, sibling, superseded);
+      steps.coordinated(partition, sibling);
       writes.made(encodedKey, sibling, superseded);
     }
 

@@ -5,7 +5,6 @@ import dev.gamut.base.Version;
 import dev.gamut.checker.history.History;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
-import dev.gamut.simulation.invariant.DuplicateAdds;
 import dev.gamut.simulation.invariant.LeaderlessWrites;
 import dev.gamut.simulation.pairs.PairRecorder;
 import java.util.function.Predicate;
@@ -14,7 +13,6 @@ import java.util.function.Predicate;
 ///
 /// @param history of a table with one order of writes
 /// @param writes of a leaderless table
-/// @param duplicates of the elements of typed sets
 /// @param sessions of all tables that sessions use
 /// @param mayLose which nodes' disks may lose what they had synced
 /// @param machines for nodes that join and leave
@@ -22,7 +20,6 @@ import java.util.function.Predicate;
 public record RunRecords(
     History.Builder history,
     LeaderlessWrites writes,
-    DuplicateAdds duplicates,
     SessionHistory sessions,
     Predicate<NodeId> mayLose,
     Machines machines,

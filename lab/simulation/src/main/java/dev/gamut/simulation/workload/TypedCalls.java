@@ -8,7 +8,6 @@ import dev.gamut.client.core.ClientConfig;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.TableSpec;
-import dev.gamut.simulation.invariant.DuplicateAdds;
 import dev.gamut.simulation.invariant.LeaderlessWrites;
 import dev.gamut.simulation.pairs.Feature;
 import dev.gamut.simulation.workload.LogicalProcess.Seat;
@@ -29,7 +28,6 @@ final class TypedCalls {
   private final SimulatedWorld world;
   private final RunParameters shape;
   private final LeaderlessWrites writes;
-  private final DuplicateAdds duplicates;
   private final TableSpecs specs;
   private final RandomSource entropy;
   private final TokenLists carts = new TokenLists("cart");
@@ -51,7 +49,6 @@ final class TypedCalls {
     this.world = world;
     this.shape = shape;
     writes = records.writes();
-    duplicates = records.duplicates();
     entropy = world.entropy("typed calls");
     specs = new TableSpecs(shape, entropy);
     isMerging = entropy.chance(shape.sites() > 1 ? 0.85 : 0.6);
@@ -131,7 +128,7 @@ final class TypedCalls {
       case TypedLocks.TABLE -> new TypedLocks(setup, lock);
       case TypedFeed.TABLE ->
           client == 0 && index == 0 ? feed.new Writer(setup) : feed.new Member(setup);
-      default -> new TypedSet(setup, duplicates);
+      default -> new TypedSet(setup);
     };
   }
 

@@ -1,11 +1,8 @@
 package dev.gamut.simulation.workload;
 
-import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.client.SharedSet;
 import dev.gamut.model.Key;
-import dev.gamut.model.PartitionBy;
-import dev.gamut.simulation.invariant.DuplicateAdds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,18 +16,13 @@ final class TypedSet extends TypedUser {
   private static final String KEY = "k3-labels";
 
   private final SharedSet set;
-  private final DuplicateAdds duplicates;
   private final List<String> present = new ArrayList<>();
   private final List<String> rejected = new ArrayList<>();
   private final List<String> removed = new ArrayList<>();
   private int count;
 
-  /// The time of the first final check, which follows healing and the completion of all moves.
-  private long settledNanos = Long.MAX_VALUE;
-
-  TypedSet(Setup setup, DuplicateAdds duplicates) {
+  TypedSet(Setup setup) {
     super(setup);
-    this.duplicates = duplicates;
     set = gamut.table(TABLE).asSet(KEY);
   }
 
@@ -47,7 +39,6 @@ final class TypedSet extends TypedUser {
   private void add(int size) {
     List<String> elements = Stream.generate(() -> name + count++).limit(size).toList();
     elements.forEach(element -> application.own(Key.of(KEY, element)));
-    elements.stream().flatMap(TypedSet::encodedKeys).forEach(duplicates::watch);
     Status status =
         size == 1
             ? perform(() -> set.add(elements.getFirst()))
@@ -77,21 +68,12 @@ final class TypedSet extends TypedUser {
 
   @Override
   @Nullable String finalFault() {
-    settledNanos = Math.min(settledNanos, load.nowNanos());
     // A page of a typed scan would exceed the request budget of a simulated node.
     List<String> lost = present.stream().filter(element -> !set.contains(element)).toList();
-    Stream<String> gone = removed.stream().filter(element -> !mayReturn(element));
-    List<String> extra = Stream.concat(rejected.stream(), gone).filter(set::contains).toList();
+    List<String> extra =
+        Stream.concat(rejected.stream(), removed.stream()).filter(set::contains).toList();
     return lost.isEmpty() && extra.isEmpty()
         ? null
         : Text.format("a typed set has its elements: it lacks %s and contains %s", lost, extra);
-  }
-
-  private boolean mayReturn(String element) {
-    return encodedKeys(element).anyMatch(key -> duplicates.mayReturn(TABLE, key, settledNanos));
-  }
-
-  private static Stream<Bytes> encodedKeys(String element) {
-    return Stream.of(PartitionBy.values()).map(Key.of(KEY, element)::place);
   }
 }

@@ -1,6 +1,7 @@
 package dev.gamut.client.core.call;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
@@ -192,8 +193,16 @@ final class ReplicaMerge {
   }
 
   private Operation scan(NodeId node) {
+    CatalogView view = dispatcher.catalog().view();
+    boolean withMarkers =
+        view != null && view.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6);
     return new Operation.ScanReplica(
-        call.from(), call.countMax(), call.sizeMax(), !settled.contains(node), call.keys());
+        call.from(),
+        call.countMax(),
+        call.sizeMax(),
+        !settled.contains(node),
+        call.keys(),
+        withMarkers);
   }
 
   private Reply.Page merged() throws MalformedException {

@@ -98,9 +98,14 @@ final class CopyGate {
     return attempt != 0 && TableCopy.isLocked(table, attempt);
   }
 
+  /// Returns whether the replica serves requests.
+  boolean isOpen() {
+    return !(isBeingFilled || isReplaced || isLocked());
+  }
+
   /// Whether a call waits, or is answered, instead of being carried out.
   boolean stops(NodeCall call) {
-    if (!(isBeingFilled || isReplaced || isLocked()) || !isStopped(call)) {
+    if (isOpen() || !isStopped(call)) {
       return false;
     }
     if (isReplaced) {

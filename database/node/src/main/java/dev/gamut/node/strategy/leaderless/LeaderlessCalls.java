@@ -23,6 +23,7 @@ import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
+import dev.gamut.wire.Attempts;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
@@ -100,7 +101,8 @@ final class LeaderlessCalls {
       Consumer<NodeCall> firstTime) {
     this.host = host;
     this.firstTime = firstTime;
-    this.common = common;
+    // A delete on a handoff node knows only what the mark says, so it must omit nothing.
+    this.common = () -> table.quorums().sloppy() ? Frontier.EMPTY : common.get();
     this.descriptor = descriptor;
     this.machine = machine;
     this.table = machine.table();
@@ -109,7 +111,7 @@ final class LeaderlessCalls {
     this.expiry = Expiry.byClock(host);
     this.terms = new LeaderlessCapabilities(table, descriptor, host.self());
     this.scans = scans(descriptor);
-    this.receipts = new LeaderlessReceipts(host.self(), descriptor, expiry, common);
+    this.receipts = new LeaderlessReceipts(host.self(), descriptor, expiry, this.common);
   }
 
   private LeaderlessScans scans(PartitionDescriptor of) {
@@ -159,6 +161,8 @@ final class LeaderlessCalls {
   /// Calls are admitted from now on; returns those that came too early.
   List<NodeCall> open() {
     open = true;
+    long keptMillis = host.limits().namesKeptNanos() / 1_000_000;
+    machine.sequences().rememberSince(() -> host.wallMillis() - keptMillis);
     List<NodeCall> now = early;
     early = List.of();
     return now;
@@ -177,8 +181,9 @@ final class LeaderlessCalls {
   @Nullable LeaderlessEvent recall(NodeCall call, boolean isKnown, boolean isReplaced) {
     Envelope envelope = call.request().envelope();
     WriteName name = WriteName.of(envelope.operation());
+    boolean isLate = WriteAttempts.isUndated(call) && machine.sequences().mayHaveForgotten(name);
     if (!open
-        || (envelope.attempts().ageNanos() == 0 && !isKnown)
+        || (envelope.attempts().ageNanos() == 0 && !isKnown && !isLate)
         || name.isNone()
         || !(call.request().operation() instanceof Operation.Write write)) {
       return null;
@@ -191,7 +196,7 @@ final class LeaderlessCalls {
         write.encodedKey(),
         ConditionEvaluator.written(write),
         name,
-        Math.max(1, call.ageNanos(now)),
+        isLate ? Attempts.AGE_UNKNOWN : Math.max(1, call.ageNanos(now)),
         envelope.attempts().isOfSite(),
         quorum,
         isDelayed ? now + delayedLookupNanos(call.deadlineNanos() - now) : call.deadlineNanos());
@@ -217,7 +222,8 @@ final class LeaderlessCalls {
     return switch (call.request().operation()) {
       case Operation.Get get -> admitGet(call, get);
       case Operation.PagedRead _ -> {
-        scans.begin(call, (Operation.Read) call.request().operation());
+        scans.begin(
+            ReplicaPages.readableBy(call, table), (Operation.Read) call.request().operation());
         yield null;
       }
       case Operation.Put(var encodedKey, Condition condition, Value value, _) ->
@@ -310,7 +316,10 @@ final class LeaderlessCalls {
         WriteName.of(call.request().envelope().operation()),
         context,
         terms.writeQuorum(call),
-        call.deadlineNanos());
+        call.deadlineNanos(),
+        SessionRequests.past(call, machine.rules().conflict()),
+        call instanceof DeleteViews.ViewedDelete viewed ? viewed.view() : Item.NOTHING,
+        WriteAttempts.mayBeRetry(call));
   }
 
   /// Whether an add is carried out that was sent before. What others added since is not what it

@@ -81,7 +81,7 @@ final class LeaderlessLog {
                   partition,
                   coordinated.encodedKey(),
                   coordinated.sibling(),
-                  coordinated.context()));
+                  coordinated.superseded()));
     }
   }
 

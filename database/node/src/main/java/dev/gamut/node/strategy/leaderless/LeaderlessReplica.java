@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
@@ -10,7 +11,6 @@ import dev.gamut.model.LevelOffer;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.EventProcessor;
@@ -32,8 +32,8 @@ import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.Write;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
+import dev.gamut.protocol.leaderless.state.WritePermits;
 import dev.gamut.wire.CopyRequest;
-import dev.gamut.wire.Envelope;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
@@ -69,6 +69,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private final TransferPages pages;
   private final WriteBatcher batcher;
   private final CopyGate gate;
+  private final SessionPastReads pastReads;
   private final CopyParticipant copying;
   private final ReplicaTimers<LeaderlessTimer> timers;
   private List<LeaderlessInitialState.Left> left;
@@ -112,6 +113,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
                 machine, core, log, transferReader, calls, PAXOS, this::seenMore),
             origin.collecting());
     var moves = new ReplicaMoveTask.Shared(machine, core, log, paxos, MOVING, page, this::seenMore);
+    this.pastReads = new SessionPastReads(host, machine, paxos, this::dispatch);
     this.moveTask = new ReplicaMoveTask(host, descriptor, moves);
     this.changes = new FollowedReplica(host, descriptor, machine, log);
     this.catchUpMonitor = new CatchUpMonitor(host, core.antiEntropy().catching());
@@ -132,6 +134,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private void recovered() {
     List<LeaderlessEffect> effects = new ArrayList<>();
     left = left.stream().filter(each -> !machine.refused().contains(each.sibling().dot())).toList();
+    core.setPermits(new WritePermits(this::writesMarkers, this::mayWrite));
     core.antiEntropy().restore(machine.sync());
     core.start(machine.seen(), left, host.now(), effects);
     left = List.of();
@@ -143,6 +146,14 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     machine.given().all().forEach(paxos::resume);
     moveTask.reconfigure(descriptor);
     leave();
+  }
+
+  private boolean writesMarkers() {
+    return host.clusterVersion().isAtLeast(ClusterVersion.V0_6) || machine.hasStoredMarkers();
+  }
+
+  private boolean mayWrite() {
+    return gate.isOpen() && next.epoch() == descriptor.epoch() && host.hasDiskSpace();
   }
 
   @Override
@@ -188,6 +199,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     moveTask.reconfigure(descriptor);
     changes.reconfigure(descriptor);
     copying.reconfigure(descriptor);
+    pastReads.restart();
   }
 
   private void converge() {
@@ -218,7 +230,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       call.refuseForNow(Result.Reason.RECOVERING, "the replica has stopped");
       return;
     }
-    if (calls.isOpen() && isOfCopy(call)) {
+    if (calls.isOpen() && (isOfCopy(call) || pastReads.defers(call))) {
       return;
     }
     if (calls.isOpen() && calls.terms().isDecided(call) && !machine.rules().replica()) {
@@ -229,7 +241,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       paxos.completeDecisions(descriptor, call, this::resume);
       return;
     }
-    LeaderlessEvent recall = calls.recall(call, isDecidedHere(call), gate.isReplaced());
+    boolean isKnown = calls.terms().isDecided(call) && WriteAttempts.mayBeApplied(call, core);
+    LeaderlessEvent recall = calls.recall(call, isKnown, gate.isReplaced());
     if (recall == null) {
       execute(call);
     } else {
@@ -265,18 +278,6 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     return earlier != null;
   }
 
-  /// Whether a conditional write has taken effect, or may have, as far as is known here. Callers
-  /// over HTTP do not say that they repeat one, and its condition must not be judged again.
-  private boolean isDecidedHere(NodeCall call) {
-    if (!calls.isOpen()
-        || !(call.request().operation() instanceof Operation.Write write)
-        || !calls.terms().isDecided(call)) {
-      return false;
-    }
-    WriteName name = WriteName.of(call.request().envelope().operation());
-    return core.known(write.encodedKey(), name) != null || core.mayHaveForgotten(name);
-  }
-
   /// A call may have waited until here: for this replica, or for what others know of it.
   private void execute(NodeCall call) {
     if (host.monotonicNanos() >= call.deadlineNanos()) {
@@ -289,11 +290,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
         || new SessionRequests(host, descriptor(), machine, core).turnAway(call)) {
       return;
     }
-    if (isForgotten(call)) {
-      call.refuseForNow(
-          Result.Reason.RECOVERING,
-          "this replica started after the write was first sent and cannot determine whether"
-              + " it was applied elsewhere: retry on another replica");
+    if (WriteAttempts.isForgotten(call, core)) {
+      call.answer(WriteAttempts.FORGOTTEN, null);
       return;
     }
     if (calls.isOpen() && calls.terms().isDecided(call)) {
@@ -318,15 +316,6 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     if (event != null) {
       step(event);
     }
-  }
-
-  /// Whether it is said to be the first attempt at a write, but was on its way for so long that
-  /// another one may have been carried out.
-  private boolean isForgotten(NodeCall call) {
-    Envelope envelope = call.request().envelope();
-    return call.request().operation() instanceof Operation.Write
-        && envelope.attempts().ageNanos() == 0
-        && core.mayBeForgotten(call.arrivedNanos() - envelope.attempts().transitNanos());
   }
 
   @Override
@@ -359,7 +348,10 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private void accept(NodeId from, long epoch, LeaderlessMessage message) {
     boolean isCurrent = epoch == epoch() && calls.isOpen() && !gate.isBeingFilled();
     boolean hasSpace = !message.isLogged() || (host.hasDiskSpace() && !collector.isFull());
-    if (isCurrent && hasSpace && !calls.rounds().receive(from, message)) {
+    if (isCurrent
+        && hasSpace
+        && !pastReads.receive(from, message)
+        && !calls.rounds().receive(from, message)) {
       step(new LeaderlessEvent.Received(from, message));
     }
   }
@@ -490,6 +482,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     collector.close();
     log.close();
     calls.close();
+    pastReads.restart();
     changes.close();
     paxos.close();
     moveTask.close();

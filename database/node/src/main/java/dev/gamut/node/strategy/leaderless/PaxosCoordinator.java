@@ -398,8 +398,9 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     Value value =
         call.request().operation() instanceof Operation.Put put ? put.value() : Value.TOMBSTONE;
     WriteName name = WriteName.of(call.request().envelope().operation());
+    Item.Sibling sibling = new Item.Sibling(version, value, name);
     Write write =
-        new Write(attempt.encodedKey, new Item.Sibling(version, value, name), merged.seen());
+        new Write(attempt.encodedKey, sibling, merged.seen(), home.markersReplacing(merged));
     writeBack.proposed(attempt, proposer.round(id), write);
     step(new PaxosEvent.Propose(id, new LogRecord.ReplicatedWrite(write).encode()));
   }

@@ -6,6 +6,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
+import dev.gamut.model.Marker;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.protocol.paxos.PaxosMessage;
 import dev.gamut.wire.Result;
@@ -18,6 +19,9 @@ interface PaxosHost {
   LeaderlessCapabilities terms();
 
   QuorumRounds rounds();
+
+  /// Returns the markers of a write that replaces everything in an item.
+  List<Marker> markersReplacing(Item item);
 
   /// Returns whether every replica is known to have all writes of an item.
   boolean isOnAllReplicas(Item item);

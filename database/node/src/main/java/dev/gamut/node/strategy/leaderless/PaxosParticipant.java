@@ -12,6 +12,7 @@ import dev.gamut.base.Now;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
+import dev.gamut.model.Marker;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
@@ -289,6 +290,14 @@ final class PaxosParticipant implements PaxosHost {
   public boolean isOnAllReplicas(Item item) {
     Frontier common = replica.core().antiEntropy().common();
     return item.siblings().stream().allMatch(sibling -> common.covers(sibling.dot()));
+  }
+
+  @Override
+  public List<Marker> markersReplacing(Item item) {
+    // Only unconditional puts can be executed twice.
+    return terms().table().quorums().conditionalOnly()
+        ? List.of()
+        : replica.core().markersReplacing(item);
   }
 
   @Override

@@ -6,6 +6,8 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
+import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SessionMark;
@@ -33,7 +35,7 @@ record SessionRequests(
       return false;
     }
     if (call.request().operation() instanceof Operation.Write) {
-      return isFromTheFuture(call, need.stamp());
+      return needsReplica(call, need) || isFromTheFuture(call, need.stamp());
     }
     Level.Kind level = call.request().envelope().level().rungs().getFirst().kind();
     SessionMark mark = need.mark();
@@ -66,6 +68,50 @@ record SessionRequests(
           "this replica is missing writes that the session has seen");
     }
     return !hasAll;
+  }
+
+  /// Returns whether a write replaces the values that its session has seen. Under last-writer-wins,
+  /// its timestamp does that.
+  static boolean replacesPast(Operation operation, ConflictPolicy policy) {
+    return operation instanceof Operation.Write write
+        && write.condition() instanceof Condition.Always
+        && (write instanceof Operation.Delete
+            ? policy != ConflictPolicy.LAST_WRITER_WINS
+            : policy == ConflictPolicy.ADD_WINS);
+  }
+
+  /// Returns the dots that a write replaces even if they arrive after it. A reset cannot do so,
+  /// because it must know the totals.
+  static Frontier past(NodeCall call, ConflictPolicy policy) {
+    SessionNeed need = call.sessionNeed();
+    SessionMark mark = need == null ? null : need.mark();
+    Frontier past = Frontier.EMPTY;
+    if (mark != null
+        && policy != ConflictPolicy.COUNTER
+        && replacesPast(call.request().operation(), policy)) {
+      for (Dot last : mark.dots()) {
+        past = past.join(Frontier.ofRange(last.origin(), 1, last.sequence()));
+      }
+    }
+    return past;
+  }
+
+  /// Redirects a delete that needs [SessionPastReads], which a handoff node cannot store.
+  private boolean needsReplica(NodeCall call, SessionNeed need) {
+    Operation operation = call.request().operation();
+    boolean needsReplica =
+        need.mark() == null
+            && !machine.rules().replica()
+            && operation instanceof Operation.Delete
+            && replacesPast(operation, machine.rules().conflict());
+    if (needsReplica) {
+      LeaderlessScans.sendTo(
+          anyReplica(),
+          "the session token has overflowed, so its deletes need all replicas: retry when they are"
+              + " reachable, or start a new session",
+          call);
+    }
+    return needsReplica;
   }
 
   /// Varies between attempts, because a forwarded request goes only to the replica that is named.

@@ -130,7 +130,10 @@ final class TombstoneCleanup {
         encodedKeys.add(StoreKeys.encodedKeyOf(entry.key()));
       }
       for (Item.Sibling sibling : rest.siblings()) {
-        if (sibling.value().isTombstone() && sought.covers(sibling.dot())) {
+        // A collectable marker that remains is in use until the next reset of its counter.
+        if (sibling.value().isTombstone()
+            && sought.covers(sibling.dot())
+            && !collectable.covers(sibling.dot())) {
           addUntracked(sibling.dot());
         }
       }

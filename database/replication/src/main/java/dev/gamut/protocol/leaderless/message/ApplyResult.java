@@ -5,6 +5,7 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.model.Item;
 import dev.gamut.model.LostValue;
+import dev.gamut.model.Markers;
 import dev.gamut.model.Value;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -138,7 +139,7 @@ public record ApplyResult(
           changed.containsKey(transferred.encodedKey())
               ? before
               : held.apply(transferred.encodedKey());
-      Item known = before.fill(basesBefore).merge(transferred.item());
+      Item known = merge(before.fill(basesBefore), transferred.item(), seen);
       changed.put(transferred.encodedKey(), rules.settle(known));
       lost.addAll(rules.lost(transferred.encodedKey(), before, known));
     }
@@ -146,6 +147,14 @@ public record ApplyResult(
     Frontier bases = rules.known(after);
     changed.replaceAll((_, item) -> item.strip(bases));
     return new ApplyResult(changed, after, null, lost);
+  }
+
+  /// A replica receives the markers of a write with its dot. One that it lacks although it has seen
+  /// the dot was collected here, and would not be collected again.
+  private static Item merge(Item held, Item received, Frontier seen) {
+    return Markers.collect(
+        held.merge(received),
+        marker -> seen.covers(marker.dot()) && !held.siblings().contains(marker));
   }
 
   /// What every replica has a handoff node forgets. It has seen that as well then: it will not take

@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
+import dev.gamut.base.Version;
 import dev.gamut.model.WriteName;
 import org.jspecify.annotations.Nullable;
 
@@ -11,10 +12,26 @@ import org.jspecify.annotations.Nullable;
 /// up.
 public sealed interface Continuation {
   /// A caller's write, and the dot that it was given.
-  record Write(long call, Bytes encodedKey, WriteName name, Dot dot, int quorum, long deadlineNanos)
+  ///
+  /// @param found the version to acknowledge if this write only marks an earlier attempt; else none
+  record Write(
+      long call,
+      Bytes encodedKey,
+      WriteName name,
+      Dot dot,
+      int quorum,
+      long deadlineNanos,
+      Version found)
       implements Continuation {
     public Write(LeaderlessEvent.Put put, Dot dot) {
-      this(put.call(), put.encodedKey(), put.name(), dot, put.quorum(), put.deadlineNanos());
+      this(
+          put.call(),
+          put.encodedKey(),
+          put.name(),
+          dot,
+          put.quorum(),
+          put.deadlineNanos(),
+          Version.NONE);
     }
   }
 

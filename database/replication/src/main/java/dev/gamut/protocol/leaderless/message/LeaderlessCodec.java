@@ -25,7 +25,7 @@ public final class LeaderlessCodec {
   public static void write(ByteWriter out, LeaderlessMessage message) {
     switch (message) {
       case LeaderlessMessage.WriteRequest(long id, Write write) ->
-          write.write(out.u8(1).varint(id));
+          write.write(out.u8(write.isMarked() ? 22 : 1).varint(id));
       case LeaderlessMessage.WriteResponse(long id) -> out.u8(2).varint(id);
       case LeaderlessMessage.ClockSkewRejected(long id, long aheadMillis) ->
           out.u8(3).varint(id).varint(aheadMillis);
@@ -72,7 +72,7 @@ public final class LeaderlessCodec {
     int kind = in.u8();
     LeaderlessMessage message =
         switch (kind) {
-          case 1 -> new LeaderlessMessage.WriteRequest(in.varint(), Write.read(in));
+          case 1, 22 -> new LeaderlessMessage.WriteRequest(in.varint(), Write.read(in, kind == 22));
           case 2 -> new LeaderlessMessage.WriteResponse(in.varint());
           case 3 -> new LeaderlessMessage.ClockSkewRejected(in.varint(), in.varint());
           case 4 -> new LeaderlessMessage.DigestRequest(in.varint(), in.bytes());

@@ -20,6 +20,9 @@ public sealed interface LeaderlessEvent {
   /// @param call any number that the node knows the caller by
   /// @param context what the caller had seen; null for one who does not say
   /// @param quorum replicas that must have it durably
+  /// @param past the dots that the write replaces because its session has seen them
+  /// @param view the item that the read before a delete found; otherwise nothing
+  /// @param isRetry whether another attempt may have been executed
   record Put(
       long call,
       Bytes encodedKey,
@@ -27,8 +30,33 @@ public sealed interface LeaderlessEvent {
       WriteName name,
       @Nullable Context context,
       int quorum,
-      long deadlineNanos)
-      implements LeaderlessEvent {}
+      long deadlineNanos,
+      Frontier past,
+      Item view,
+      boolean isRetry)
+      implements LeaderlessEvent {
+    /// Creates a first attempt without a session.
+    public Put(
+        long call,
+        Bytes encodedKey,
+        Value value,
+        WriteName name,
+        @Nullable Context context,
+        int quorum,
+        long deadlineNanos) {
+      this(
+          call,
+          encodedKey,
+          value,
+          name,
+          context,
+          quorum,
+          deadlineNanos,
+          Frontier.EMPTY,
+          Item.NOTHING,
+          false);
+    }
+  }
 
   /// A caller's write that was sent before, to whomever. Answered with [LeaderlessEffect.Written]
   /// if it was carried out, with [LeaderlessEffect.NotFound] if that is to be done now, and with

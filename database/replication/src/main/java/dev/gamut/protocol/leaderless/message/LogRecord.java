@@ -7,12 +7,9 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
-import dev.gamut.base.Version;
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.LostValue;
-import dev.gamut.model.Value;
-import dev.gamut.model.WriteName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +23,14 @@ public sealed interface LogRecord {
   /// A write that this replica coordinates. What it supersedes is decided when it is applied.
   ///
   /// @param context what its caller had seen; null for a caller who did not say
-  record CoordinatedWrite(Bytes encodedKey, Item.Sibling sibling, @Nullable Context context)
+  /// @param marking null if the write must remain readable by release 0.5.0, or needs no markers
+  record CoordinatedWrite(
+      Bytes encodedKey, Item.Sibling sibling, @Nullable Context context, @Nullable Marking marking)
       implements LogRecord {
+    public CoordinatedWrite(Bytes encodedKey, Item.Sibling sibling, @Nullable Context context) {
+      this(encodedKey, sibling, context, null);
+    }
+
     public Dot dot() {
       return sibling.dot();
     }
@@ -139,13 +142,20 @@ public sealed interface LogRecord {
   default void write(ByteWriter out) {
     out.u8(FORMAT);
     switch (this) {
-      case CoordinatedWrite(Bytes encodedKey, Item.Sibling sibling, Context context) -> {
-        sibling.version().write(out.u8(1).bytes(encodedKey));
+      case CoordinatedWrite(
+              Bytes encodedKey,
+              Item.Sibling sibling,
+              Context context,
+              var marking) -> {
+        sibling.version().write(out.u8(marking == null ? 1 : 13).bytes(encodedKey));
         sibling.name().write(out);
         sibling.value().write(out);
         out.optional(context, seen -> seen.write(out));
+        if (marking != null) {
+          marking.write(out);
+        }
       }
-      case ReplicatedWrite(Write write) -> write.write(out.u8(2));
+      case ReplicatedWrite(Write write) -> write.write(out.u8(write.isMarked() ? 14 : 2));
       case Merge(List<TransferredItem> items) -> out.u8(3).list(items, each -> each.write(out));
       case Collect(List<Bytes> encodedKeys, Frontier collected) ->
           collected.write(out.u8(4).list(encodedKeys, out::bytes));
@@ -173,8 +183,8 @@ public sealed interface LogRecord {
     int kind = in.u8();
     LogRecord record =
         switch (kind) {
-          case 1 -> readMint(in);
-          case 2 -> new ReplicatedWrite(Write.read(in));
+          case 1, 13 -> readMint(in, kind == 13);
+          case 2, 14 -> new ReplicatedWrite(Write.read(in, kind == 14));
           case 3 -> new Merge(in.list(4, TransferredItem::read));
           case 4 -> readCollect(in);
           case 6 -> new CaughtUp(Frontier.read(in));
@@ -202,11 +212,12 @@ public sealed interface LogRecord {
     return new Collect(in.list(1, ByteReader::bytes), Frontier.read(in));
   }
 
-  private static CoordinatedWrite readMint(ByteReader in) throws MalformedException {
-    Bytes encodedKey = in.bytes();
-    Version version = Version.read(in);
-    WriteName name = WriteName.read(in);
-    Item.Sibling sibling = new Item.Sibling(version, Value.read(in), name);
-    return new CoordinatedWrite(encodedKey, sibling, in.bool() ? Context.read(in) : null);
+  private static CoordinatedWrite readMint(ByteReader in, boolean isMarked)
+      throws MalformedException {
+    return new CoordinatedWrite(
+        in.bytes(),
+        Write.readSibling(in),
+        in.bool() ? Context.read(in) : null,
+        isMarked ? Marking.read(in) : null);
   }
 }

@@ -9,6 +9,8 @@ import dev.gamut.model.Context;
 import dev.gamut.model.CounterTotal;
 import dev.gamut.model.Item;
 import dev.gamut.model.LostValue;
+import dev.gamut.model.Marker;
+import dev.gamut.model.Markers;
 import dev.gamut.model.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +90,7 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
       boolean isAgain = sibling.isRepetitionOf(winner);
       boolean isSame = addsWin && sibling.value().equals(winner.value());
       if (!isWinner && !isAgain && !isSame && !isHidden(sibling, before)) {
-        lost.add(new LostValue(encodedKey, sibling, winner.version()));
+        lost.add(LostValue.of(encodedKey, sibling, winner));
       }
     }
     return lost;
@@ -107,8 +109,28 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
   /// The write that a minted record is, now that it is known what its coordinator holds; null when
   /// the key has too many siblings to take it.
   public @Nullable Write coordinate(LogRecord.CoordinatedWrite mint, Item held) {
+    if (Marker.isMarker(mint.sibling())) {
+      Item.Sibling nothing = new Item.Sibling(mint.sibling().version(), Value.TOMBSTONE);
+      return new Write(
+          mint.encodedKey(), Marking.isFull(held) ? nothing : mint.sibling(), Frontier.EMPTY);
+    }
+    // A marker proves that all nodes read format 3, even if this node has not learned so yet.
+    Marking marking =
+        mint.marking() == null && Markers.areIn(held) ? Marking.PLAIN : mint.marking();
     if (counts() && !mint.sibling().value().isTombstone()) {
-      return add(mint, held);
+      return add(mint, held, marking != null);
+    }
+    for (Marker marker : Markers.of(held)) {
+      if (marker instanceof Marker.Attempt earlier
+          && earlier.matches(mint.sibling())
+          && earlier.isSupersededIn(held)) {
+        // The put has been applied and replaced. This attempt must not replace its successor.
+        return new Write(
+            mint.encodedKey(),
+            mint.sibling(),
+            Frontier.of(earlier.version().dot()),
+            List.of(earlier));
+      }
     }
     Context context = mint.context();
     Frontier superseded =
@@ -123,6 +145,7 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
           case ADD_WINS -> supersededWhereAddsWin(mint, held);
         };
     Write write = new Write(mint.encodedKey(), mint.sibling(), superseded);
+    write = marking == null ? write : marking.mark(write, held, counts());
     Item after = settle(held.merge(write.item()));
     boolean tooMany = after.live().size() > Math.max(siblingsMax, held.live().size());
     boolean tooLarge =
@@ -158,7 +181,21 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
         beside.dotCount() < ALIKE_MAX
             && value.bytes().length() <= ALIKE_SIZE_MAX
             && !Defect.REPLACE_EQUAL_ADDS.isPlanted();
-    return superseded.join(areFew ? held.seen().minus(beside) : held.seen());
+    Frontier replaced = replacedByAdd(mint, held);
+    return superseded.join(areFew ? replaced.minus(beside) : replaced);
+  }
+
+  /// A retry only hides recent values, while the item has space for them. One of them may have
+  /// replaced the first attempt, and the two puts would then supersede each other.
+  private static Frontier replacedByAdd(LogRecord.CoordinatedWrite mint, Item held) {
+    Marking marking = mint.marking();
+    long sizeBytes = held.sizeBytes() + mint.sibling().value().bytes().length();
+    return marking != null
+            && marking.isRetry()
+            && held.live().size() < Item.SIBLING_COUNT_MAX / 2
+            && sizeBytes <= Item.SIBLING_BYTES_MAX
+        ? held.seen().meet(marking.common())
+        : held.seen();
   }
 
   private static boolean isAlike(Value one, Value other) {
@@ -167,7 +204,8 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
 
   /// A replica's total supersedes all that it had before, in its own part of the sum, and nothing
   /// of another's. Also what it no longer holds: others may get that later than this.
-  private static @Nullable Write add(LogRecord.CoordinatedWrite mint, Item held) {
+  private static @Nullable Write add(
+      LogRecord.CoordinatedWrite mint, Item held, boolean recordsStart) {
     Dot dot = mint.dot();
     Value before = null;
     for (Item.Sibling sibling : held.live()) {
@@ -179,7 +217,8 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
       List<Item.Sibling> sum = CounterTotal.shown(held).siblings();
       before = sum.isEmpty() ? null : CounterTotal.add(null, sum.getFirst().value());
     }
-    Value total = CounterTotal.add(before, mint.sibling().value());
+    Value total =
+        CounterTotal.add(before, mint.sibling().value(), recordsStart ? dot.sequence() : 0);
     Frontier earlier =
         dot.sequence() == 1
             ? Frontier.EMPTY

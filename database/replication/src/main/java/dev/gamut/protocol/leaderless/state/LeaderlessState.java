@@ -1,13 +1,16 @@
 package dev.gamut.protocol.leaderless.state;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
+import dev.gamut.base.Version;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LeaderlessTimer;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The state that all parts of a leaderless replica share: what it began with, its clock and
 /// timers, the step being made, and the way out for effects.
@@ -23,6 +26,7 @@ public final class LeaderlessState {
   private final long[] setFor = new long[LeaderlessTimer.values().length];
 
   private long lastId;
+  private WritePermits permits = WritePermits.WITHOUT_MARKERS;
   private Now now = new Now(0, 0);
   private List<LeaderlessEffect> effects = List.of();
 
@@ -36,6 +40,21 @@ public final class LeaderlessState {
 
   public LeaderlessInitialState start() {
     return start;
+  }
+
+  public void setPermits(WritePermits newPermits) {
+    permits = newPermits;
+  }
+
+  /// Returns whether writes carry markers. Last-writer-wins needs none.
+  public boolean writesMarkers() {
+    return start.rules().keepsSiblings() && permits.markers().getAsBoolean();
+  }
+
+  /// Returns the version for a write that no client requested; null if none is permitted now.
+  public @Nullable Version nextOwnVersion(HybridTime after) {
+    boolean isPermitted = !start.replicaSet().isLeaving() && permits.ownWrites().getAsBoolean();
+    return isPermitted ? clock.next(after, now) : null;
   }
 
   public UnresponsiveReplicas unresponsive() {

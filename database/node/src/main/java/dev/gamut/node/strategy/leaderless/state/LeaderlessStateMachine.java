@@ -8,6 +8,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.model.Markers;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.statemachine.ChangeFeed;
@@ -52,6 +53,7 @@ public final class LeaderlessStateMachine implements StateMachine {
   private final ChangeFeed feed;
   private final ShownChanges changes;
   private final RefusedDots refused;
+  private final ClientSequences sequences;
   private final ProposedDots given;
   private final ConflictLedger ledger;
   private final ReplicaIdentity identity;
@@ -70,6 +72,7 @@ public final class LeaderlessStateMachine implements StateMachine {
   private SyncState sync = SyncState.NONE;
   private SyncState writtenSync = SyncState.NONE;
   private boolean changed;
+  private boolean hasStoredMarkers;
   private Consumer<Write> watcher = _ -> {};
 
   /// @param self the node that it is for
@@ -97,6 +100,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     this.held = new ItemStore(store, descriptor.table(), writer);
     this.acceptor = new Acceptor(store, descriptor);
     this.refused = new RefusedDots(store, descriptor);
+    this.sequences = new ClientSequences(store, descriptor);
     this.given = new ProposedDots(store, descriptor, descriptor.originOf(self));
     this.ledger = ledger;
     this.feed = feed;
@@ -308,6 +312,15 @@ public final class LeaderlessStateMachine implements StateMachine {
     return refused;
   }
 
+  public ClientSequences sequences() {
+    return sequences;
+  }
+
+  /// Returns whether this process has stored a marker, which proves that all nodes read markers.
+  public boolean hasStoredMarkers() {
+    return hasStoredMarkers;
+  }
+
   public ProposedDots given() {
     return given;
   }
@@ -317,6 +330,8 @@ public final class LeaderlessStateMachine implements StateMachine {
       tree.replace(encodedKey, old, item);
     }
     held.put(encodedKey, old, item, batch);
+    sequences.applied(old, item);
+    hasStoredMarkers |= Markers.areIn(old) || Markers.areIn(item);
   }
 
   /// Notes again, at a start, what an applied entry wrote.
@@ -344,6 +359,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     }
     saveSync(batch);
     refused.save(batch);
+    sequences.save(batch);
     acceptor.save(batch);
     given.save(seen, batch);
     ledger.save(batch);
@@ -381,7 +397,7 @@ public final class LeaderlessStateMachine implements StateMachine {
           seen = found == null ? Frontier.EMPTY : frontier(found);
           written = seen;
           Runnable last = () -> identity.load(() -> indexes.load(store, () -> feed.load(done)));
-          Runnable others = () -> given.load(() -> ledger.load(last));
+          Runnable others = () -> given.load(() -> ledger.load(() -> sequences.load(last)));
           refused.load(() -> acceptor.load(() -> copying.load(() -> loadSync(others))));
         });
   }

@@ -4,6 +4,8 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.model.Item;
+import dev.gamut.model.Markers;
+import dev.gamut.model.Value;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.protocol.leaderless.message.LogRecord;
@@ -33,7 +35,10 @@ final class ShownChanges {
     boolean isCleaning = record instanceof LogRecord.Collect || record instanceof LogRecord.Expire;
     Item shownBefore = shown(before);
     Item shownAfter = shown(after);
-    if (!isCleaning || !shownBefore.siblings().equals(shownAfter.siblings())) {
+    Item values = Markers.removeAll(after);
+    boolean isWrite =
+        !isCleaning && !Markers.removeAll(before).siblings().equals(values.siblings());
+    if (isWrite || !shownBefore.siblings().equals(shownAfter.siblings())) {
       feed.changed(encodedKey, orNull(shownBefore), orNull(orDelete(shownAfter, after)));
     }
   }
@@ -73,8 +78,9 @@ final class ShownChanges {
     if (!shown.siblings().isEmpty() || item.siblings().isEmpty()) {
       return shown;
     }
-    Item.Sibling last = item.latest().single();
-    return Item.of(last.version(), last.value());
+    Item deletes = Markers.removeAll(item);
+    Item.Sibling last = (deletes.siblings().isEmpty() ? item : deletes).latest().single();
+    return Item.of(last.version(), Value.TOMBSTONE);
   }
 
   private static @Nullable Item orNull(Item item) {

@@ -1,0 +1,120 @@
+package dev.gamut.model;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.Version;
+import java.math.BigDecimal;
+
+/// A rule that a write to a leaderless or multi-leader table leaves in its item, for values that
+/// may arrive later. Internal: reads never return markers. Immutable.
+///
+/// A marker is stored as a tombstone whose bytes are the marker, with the version of the write that
+/// carries it. It is therefore replicated and collected like a tombstone of that write, but no
+/// context supersedes it.
+public sealed interface Marker {
+  /// Records the total that a counter reset replaced. Later totals that continue it count only the
+  /// difference.
+  ///
+  /// @param dot the dot of the replaced total
+  record Reset(Dot dot, BigDecimal total) implements Marker {}
+
+  /// Supersedes the values that a session had seen, but the coordinator had not. These dots cannot
+  /// be part of the write's context, because Paxos treats every dot in a context as applied.
+  ///
+  /// @param spared the name of a retried put, whose other attempts `dots` may include; else none
+  record SessionPast(Frontier dots, WriteName spared) implements Marker {
+    boolean supersedes(Item.Sibling sibling) {
+      return dots.covers(sibling.dot()) && (spared.isNone() || !spared.equals(sibling.name()));
+    }
+  }
+
+  /// Identifies one attempt of a put. Once it is superseded, so is every other attempt.
+  ///
+  /// @param valueHash the [#hash] of the value, or [CallerWrites#UNKNOWN_VALUE] for any value
+  record Attempt(Version version, WriteName name, int valueHash) implements Marker {
+    /// Returns the marker of a stored attempt.
+    public static Attempt of(Item.Sibling sibling) {
+      return new Attempt(sibling.version(), sibling.name(), hash(sibling.value()));
+    }
+
+    /// Returns a hash of a value without its TTL, which can differ between attempts.
+    public static int hash(Value value) {
+      return CallerWrites.hash(value.withTtl(0));
+    }
+
+    /// Returns whether a sibling is any attempt of this put.
+    public boolean matches(Item.Sibling sibling) {
+      return name.equals(sibling.name())
+          && !sibling.value().isTombstone()
+          && (valueHash == CallerWrites.UNKNOWN_VALUE || valueHash == hash(sibling.value()));
+    }
+
+    /// Returns whether an item, with its full context, has superseded this attempt.
+    public boolean isSupersededIn(Item item) {
+      return item.context().covers(version.dot()) && item.sibling(version.dot()) == null;
+    }
+  }
+
+  /// Returns this marker as it is stored for the write with the given version.
+  default Item.Sibling carriedBy(Version carrier) {
+    ByteWriter out = new ByteWriter(64);
+    write(out);
+    return new Item.Sibling(carrier, new Value(Value.Kind.TOMBSTONE, out.take()));
+  }
+
+  /// Returns whether a sibling stores a marker.
+  static boolean isMarker(Item.Sibling sibling) {
+    return sibling.value().isTombstone() && !sibling.value().bytes().isEmpty();
+  }
+
+  /// Decodes the marker that a sibling stores.
+  static Marker decode(Item.Sibling sibling) throws MalformedException {
+    ByteReader in = new ByteReader(sibling.value().bytes());
+    Marker marker = read(in);
+    in.finish();
+    return marker;
+  }
+
+  /// Serializes this marker.
+  ///
+  ///     reset         1 · origin varint · sequence varint · total text
+  ///     session past  2 · frontier · name
+  ///     attempt       3 · version 24 bytes · name · value hash i32
+  default void write(ByteWriter out) {
+    switch (this) {
+      case Reset(Dot dot, BigDecimal total) ->
+          out.u8(1).varint(dot.origin()).varint(dot.sequence()).text(ExactNumbers.text(total));
+      case SessionPast(Frontier dots, WriteName spared) -> {
+        dots.write(out.u8(2));
+        spared.write(out);
+      }
+      case Attempt(Version version, WriteName name, int valueHash) -> {
+        version.write(out.u8(3));
+        name.write(out);
+        out.i32(valueHash);
+      }
+    }
+  }
+
+  /// Reads the result of [#write].
+  static Marker read(ByteReader in) throws MalformedException {
+    int kind = in.u8();
+    return switch (kind) {
+      case 1 -> new Reset(new Dot(in.varint(), in.varint()), readNumber(in));
+      case 2 -> new SessionPast(Frontier.read(in), WriteName.read(in));
+      case 3 -> new Attempt(Version.read(in), WriteName.read(in), in.i32());
+      default -> throw new MalformedException("unknown kind of marker " + kind);
+    };
+  }
+
+  private static BigDecimal readNumber(ByteReader in) throws MalformedException {
+    BigDecimal number = ExactNumbers.of(in.text());
+    if (number == null) {
+      throw new MalformedException("the total of a counter reset is not a number");
+    }
+    return number;
+  }
+}

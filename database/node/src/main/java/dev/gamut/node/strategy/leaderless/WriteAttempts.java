@@ -1,0 +1,49 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.model.WriteName;
+import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.protocol.leaderless.Leaderless;
+import dev.gamut.wire.Envelope;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
+import dev.gamut.wire.TableUse;
+
+/// Determines whether a write that arrives as a first attempt may have been executed before.
+final class WriteAttempts {
+  static final Result.Refused FORGOTTEN =
+      Result.Refused.forNow(
+          Result.Reason.RECOVERING,
+          "this replica started after the write was first sent and cannot determine whether"
+              + " it was applied elsewhere: retry on another replica");
+
+  private WriteAttempts() {}
+
+  /// Returns whether a write is a retry, or does not state that it is not.
+  static boolean mayBeRetry(NodeCall call) {
+    return call.request().envelope().attempts().ageNanos() > 0 || isUndated(call);
+  }
+
+  /// Returns whether a write has the application's own operation ID, but no age.
+  static boolean isUndated(NodeCall call) {
+    Envelope envelope = call.request().envelope();
+    TableUse use =
+        WriteName.of(envelope.operation()).isOfCaller() ? TableUse.decode(envelope.use()) : null;
+    return use != null && use.shape().isUndated();
+  }
+
+  /// Returns whether this replica has applied a write, or may have forgotten it. The condition of
+  /// such a write must not be evaluated again.
+  static boolean mayBeApplied(NodeCall call, Leaderless core) {
+    WriteName name = WriteName.of(call.request().envelope().operation());
+    return call.request().operation() instanceof Operation.Write write
+        && (core.known(write.encodedKey(), name) != null || core.mayHaveForgotten(name));
+  }
+
+  /// Returns whether a first attempt was in transit for longer than this replica remembers retries.
+  static boolean isForgotten(NodeCall call, Leaderless core) {
+    Envelope envelope = call.request().envelope();
+    return call.request().operation() instanceof Operation.Write
+        && envelope.attempts().ageNanos() == 0
+        && core.mayBeForgotten(call.arrivedNanos() - envelope.attempts().transitNanos());
+  }
+}

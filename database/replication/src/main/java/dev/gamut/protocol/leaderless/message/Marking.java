@@ -1,0 +1,122 @@
+package dev.gamut.protocol.leaderless.message;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.MalformedException;
+import dev.gamut.model.CounterTotal;
+import dev.gamut.model.Item;
+import dev.gamut.model.Marker;
+import dev.gamut.model.Markers;
+import dev.gamut.model.WriteName;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/// The facts from which a coordinator derives the [Marker]s of a write when it applies the write.
+///
+/// @param isRetry whether another attempt of the write may have been executed
+/// @param past the dots that the write replaces because its session has seen them
+/// @param common the dots that every replica has
+/// @param inherited markers for what the write's read found on other replicas
+public record Marking(boolean isRetry, Frontier past, Frontier common, List<Marker> inherited) {
+  public static final Marking PLAIN = new Marking(false, Frontier.EMPTY, Frontier.EMPTY, List.of());
+
+  /// Markers accumulate while a replica is unreachable. With this many, an item gains markers only
+  /// for puts that are known to have been retried.
+  private static final int PRECAUTIONS_MAX = 16;
+
+  /// With this many markers, an item gains none for further puts.
+  private static final int ATTEMPTS_MAX = 1_024;
+
+  public Marking {
+    inherited = List.copyOf(inherited);
+  }
+
+  /// Returns whether an item accepts no markers for further puts.
+  static boolean isFull(Item item) {
+    return item.siblings().size() >= ATTEMPTS_MAX;
+  }
+
+  /// Returns the markers of a write that supersedes dots of an item.
+  ///
+  /// The write repeats the item's markers that it depends on. Otherwise a replica could apply the
+  /// write before it receives them, or after it has collected them.
+  public List<Marker> replacing(Item item, Frontier superseded, boolean isCounter) {
+    Set<Marker> markers = new LinkedHashSet<>();
+    List<Marker> existing = Markers.of(item);
+    for (Marker marker : existing) {
+      if (marker instanceof Marker.Reset
+          || (marker instanceof Marker.Attempt attempt
+              && superseded.covers(attempt.version().dot())
+              && !attempt.isSupersededIn(item))) {
+        markers.add(marker);
+      }
+    }
+    for (Item.Sibling value : item.live()) {
+      if (!superseded.covers(value.dot())) {
+        continue;
+      }
+      boolean mayHaveCopy = !common.covers(value.dot()) && existing.size() < PRECAUTIONS_MAX;
+      if (isCounter) {
+        markers.add(CounterTotal.reset(value));
+      } else if (!value.name().isNone() && (mayHaveCopy || !copies(value, item).isEmpty())) {
+        markers.add(Marker.Attempt.of(value));
+      }
+    }
+    return List.copyOf(markers);
+  }
+
+  /// Adds the session's past and the markers to a put, delete or reset.
+  Write mark(Write write, Item held, boolean isCounter) {
+    Item.Sibling sibling = write.sibling();
+    boolean isPut = !sibling.value().isTombstone() && !sibling.name().isNone();
+    Frontier seen = held.seen();
+    // A put that superseded its own earlier attempt would supersede itself.
+    Frontier copies = copies(sibling, held);
+    Frontier context = write.context().join(past.meet(seen)).minus(copies);
+    Set<Marker> markers = new LinkedHashSet<>(inherited);
+    markers.addAll(replacing(held, context.join(past).minus(copies), isCounter));
+    if (!seen.coversAll(past)) {
+      markers.add(
+          isPut && isRetry ? new Marker.SessionPast(past, sibling.name()) : joinedPast(held));
+    }
+    if (isPut && isRetry && !isFull(held)) {
+      markers.add(Marker.Attempt.of(sibling));
+    }
+    return new Write(write.encodedKey(), sibling, context, List.copyOf(markers));
+  }
+
+  /// Returns a marker that implies the item's earlier ones, so that they do not accumulate.
+  private Marker joinedPast(Item held) {
+    Frontier dots = past;
+    for (Marker marker : Markers.of(held)) {
+      if (marker instanceof Marker.SessionPast earlier && earlier.spared().isNone()) {
+        dots = dots.join(earlier.dots());
+      }
+    }
+    return new Marker.SessionPast(dots, WriteName.NONE);
+  }
+
+  /// Returns the dots of the other live attempts of a put.
+  private static Frontier copies(Item.Sibling put, Item item) {
+    Frontier dots = Frontier.EMPTY;
+    for (Item.Sibling other : item.live()) {
+      if (!other.dot().equals(put.dot()) && other.isRepetitionOf(put)) {
+        dots = dots.with(other.dot());
+      }
+    }
+    return dots;
+  }
+
+  /// Serializes these facts: `retry bool · past · common · count varint · marker*`.
+  void write(ByteWriter out) {
+    past.write(out.bool(isRetry));
+    common.write(out);
+    out.list(inherited, marker -> marker.write(out));
+  }
+
+  static Marking read(ByteReader in) throws MalformedException {
+    return new Marking(in.bool(), Frontier.read(in), Frontier.read(in), in.list(3, Marker::read));
+  }
+}

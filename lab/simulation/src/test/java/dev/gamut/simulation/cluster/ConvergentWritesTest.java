@@ -1,0 +1,228 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.BackupCall;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SessionMarks;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Change;
+import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.SessionToken;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
+import dev.gamut.simulation.event.LinkProfile;
+import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.wire.CatalogChange;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Resets, sessions and retries on a table with R = W = 1, whose quorums hide no replication lag.
+final class ConvergentWritesTest {
+  private static final Key KEY = Key.of("k");
+  private static final Condition ALWAYS = new Condition.Always();
+  private static final WriteTerms PLAIN = new WriteTerms(true, 0, TIMEOUT_NANOS);
+  private static final int DISTANT = 0;
+  private static final int NEAR = 1;
+
+  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final SimulatedWorld world = cluster.world;
+  private final List<SimulatedMachine> nodes = cluster.cluster.machines();
+  private final List<NodeClient> clients = new ArrayList<>();
+  private final List<NetworkPartition> cuts = new ArrayList<>();
+  private final WriteTerms session = PLAIN.in(new SessionMarks(SessionToken.EMPTY));
+
+  private void create(ConflictPolicy policy) {
+    Quorums quorums = new Quorums(1, 1, false, policy);
+    cluster.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(quorums));
+    for (SimulatedMachine node : nodes.subList(0, 2)) {
+      NodeClient client = new NodeClient(world, node, cluster.cluster.addresses());
+      client.leaveWithItsNode(nodes);
+      client.await(get(), client::isServed);
+      clients.add(client);
+    }
+    LinkProfile slow = new LinkProfile(SECOND / 5, 0, 1L << 30, 1L << 26);
+    nodes.subList(1, 3).forEach(node -> world.network().between(nodes.get(DISTANT), node, slow));
+    world.runFor(5 * SECOND);
+  }
+
+  private void isolateDistantNode() {
+    cuts.add(world.network().partition(nodes.subList(0, 1), nodes.subList(1, 3)));
+    world.runFor(3 * SECOND);
+  }
+
+  private static Call get() {
+    return new Call.Get("t", KEY, new ReadTerms(Level.eventual(), true, TIMEOUT_NANOS));
+  }
+
+  private static Call put(String text, WriteTerms terms) {
+    return new Call.Put("t", KEY, Value.text(text), ALWAYS, terms);
+  }
+
+  private static Call delete(WriteTerms terms) {
+    return new Call.Delete("t", KEY, ALWAYS, terms);
+  }
+
+  private static Call undatedPut(long number) {
+    HybridTime never = HybridTime.ofMillis(1L << 44);
+    return new Call.Named(put("v" + number, PLAIN), new OperationId(9, number, 1, never));
+  }
+
+  private Reply call(int node, Call call) {
+    List<Reply> replies = new ArrayList<>();
+    clients.get(node).submit(call, replies::add);
+    world.runUntil(() -> !replies.isEmpty(), world.nowNanos() + 2 * TIMEOUT_NANOS);
+    return replies.getFirst();
+  }
+
+  private void write(int node, Call call) {
+    Reply reply = call(node, call);
+    assertTrue(NodeClient.isApplied(reply), reply::toString);
+  }
+
+  private void add(int node, int amount, WriteTerms terms, String expectedSum) {
+    Reply reply =
+        call(
+            node, new Call.Update("t", KEY, Change.add(BigDecimal.valueOf(amount)), ALWAYS, terms));
+    assertTrue(
+        reply instanceof Reply.Written(Outcome.Changed(_, var sums), _)
+            && sums.equals(List.of(expectedSum)),
+        reply::toString);
+  }
+
+  private void assertConvergesTo(@Nullable String expected) {
+    cuts.forEach(world.network()::mend);
+    cuts.clear();
+    world.runFor(15 * SECOND);
+    assertEquals(null, cluster.cluster.divergence());
+    assertEquals(expected, cluster.read("t", "k"));
+  }
+
+  @Test
+  void anIncrementDoesNotUndoAResetThatItsCoordinatorLacks() {
+    create(ConflictPolicy.COUNTER);
+    add(DISTANT, 100, PLAIN, "100");
+    world.runFor(SECOND);
+    isolateDistantNode();
+    write(NEAR, delete(PLAIN));
+    add(DISTANT, 1, PLAIN, "101");
+    Reply backup =
+        cluster.call(
+            new BackupCall.ScanReplicas(
+                cluster.table("t").id(),
+                Bytes.EMPTY,
+                List.of(),
+                List.of(),
+                10,
+                4_096,
+                TIMEOUT_NANOS,
+                List.of()));
+    Item saved = assertInstanceOf(Reply.MergedPage.class, backup).page().rows().getFirst().item();
+    assertEquals("1", saved.single().value().asText());
+    assertConvergesTo("1");
+    PartitionDescriptor partition = cluster.table("t").partitions().getFirst();
+    NodeId node = partition.replicas().getFirst();
+    cluster.change(
+        new CatalogChange.RebuildReplica(partition.id(), node, partition.originOf(node), true));
+    assertConvergesTo("1");
+    cluster.convert(cluster.table("t").spec().withPartitions(2));
+    assertEquals("1", cluster.read("t", "k"));
+  }
+
+  @Test
+  void incrementsAndResetsSeeTheSessionsPastWhileItIsReachable() {
+    create(ConflictPolicy.COUNTER);
+    add(NEAR, 5, session, "5");
+    add(DISTANT, 1, session, "6");
+    write(NEAR, delete(session));
+    add(DISTANT, 2, session, "2");
+    world.runFor(SECOND);
+    isolateDistantNode();
+    add(NEAR, 8, session, "10");
+    assertInstanceOf(Reply.Failed.class, call(DISTANT, delete(session)));
+    add(DISTANT, 16, session, "18");
+    assertConvergesTo("26");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SIBLINGS", "ADD_WINS", "LAST_WRITER_WINS"})
+  void anIsolatedNodeDeletesWhatTheSessionWroteElsewhere(ConflictPolicy policy) {
+    create(policy);
+    isolateDistantNode();
+    write(NEAR, put("v", session));
+    write(DISTANT, delete(session));
+    assertConvergesTo(null);
+  }
+
+  @Test
+  void aValueThatASessionReplacedStaysReplacedWhenItsSuccessorIsDeleted() {
+    create(ConflictPolicy.ADD_WINS);
+    isolateDistantNode();
+    write(NEAR, put("first", session));
+    write(DISTANT, put("second", session));
+    write(DISTANT, delete(PLAIN));
+    assertConvergesTo(null);
+  }
+
+  @Test
+  void afterATokenOverflowADeleteReadsAllReplicas() {
+    create(ConflictPolicy.SIBLINGS);
+    write(NEAR, put("v", PLAIN));
+    SessionToken overflowed = new SessionToken(HybridTime.ZERO, new LinkedHashMap<>(), true, false);
+    write(DISTANT, delete(PLAIN.in(new SessionMarks(overflowed))));
+    assertConvergesTo(null);
+  }
+
+  @Test
+  void aPartitionedNodeDoesNotRestoreADeletedPutThatIsResentWithoutItsAge() {
+    create(ConflictPolicy.SIBLINGS);
+    isolateDistantNode();
+    write(NEAR, undatedPut(1));
+    write(NEAR, delete(PLAIN));
+    nodes.subList(1, 3).forEach(SimulatedMachine::kill);
+    nodes.subList(1, 3).forEach(SimulatedMachine::restart);
+    world.runFor(40 * SECOND);
+    write(DISTANT, undatedPut(1));
+    world.runFor(40 * SECOND);
+    assertConvergesTo(null);
+  }
+
+  @Test
+  void aRestartedReplicaRecognizesAPutThatIsResentWithoutItsAge() {
+    create(ConflictPolicy.SIBLINGS);
+    write(NEAR, undatedPut(1));
+    write(NEAR, delete(PLAIN));
+    world.runFor(10 * SECOND);
+    nodes.get(DISTANT).kill();
+    nodes.get(DISTANT).restart();
+    world.runFor(15 * SECOND);
+    write(DISTANT, undatedPut(1));
+    write(DISTANT, undatedPut(2));
+    assertConvergesTo("v2");
+  }
+}
