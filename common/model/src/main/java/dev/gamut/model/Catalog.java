@@ -62,9 +62,6 @@ public final class Catalog {
   /// The latest format that this release can read.
   public static final int LAST_FORMAT = FORMAT_CLUSTER_VERSION;
 
-  /// The latest format of the first releases, which do not report their supported format.
-  public static final int LAST_FORMAT_OF_FIRST_RELEASES = FORMAT_SINGLE_LEADER;
-
   private final ClusterIdentity cluster;
   private final long version;
   private final List<Member> members;

@@ -4,7 +4,7 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
-import dev.gamut.node.peer.PeerReleases;
+import dev.gamut.node.recovery.PeerAdmission;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Result;
@@ -20,14 +20,14 @@ final class ClusterUpgrade {
   private final NodeContext node;
   private final CatalogProposals proposals;
   private final MemberLiveness liveness;
-  private final PeerReleases releases;
+  private final PeerAdmission peers;
   private final ClusterVersion target;
 
   ClusterUpgrade(NodeContext node, CatalogProposals proposals, MemberLiveness liveness) {
     this.node = node;
     this.proposals = proposals;
     this.liveness = liveness;
-    this.releases = node.shards().first().releases();
+    this.peers = liveness.admission();
     this.target = node.settings().supported();
   }
 
@@ -59,12 +59,12 @@ final class ClusterUpgrade {
     return others().stream()
         .allMatch(
             other ->
-                releases.supports(other, target)
+                peers.supports(other, target)
                     || (isUnused() && !isOlder(other) && !liveness.isAlive(other)));
   }
 
   private boolean isOlder(NodeId other) {
-    return releases.areKnown(List.of(other)) && !releases.supports(other, target);
+    return peers.hasAnnounced(other) && !peers.supports(other, target);
   }
 
   private boolean isUnused() {

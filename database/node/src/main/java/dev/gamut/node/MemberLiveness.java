@@ -9,10 +9,10 @@ import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.catalog.Rebalancing;
 import dev.gamut.node.peer.FailureDetector;
+import dev.gamut.node.recovery.PeerAdmission;
 import dev.gamut.node.shard.Shards;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Result;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -28,9 +28,6 @@ final class MemberLiveness {
   /// A node that is silent for so long gets no replicas.
   private static final long SILENT_NANOS = 10 * SECOND;
 
-  /// After that nobody waits for a node's upgrade: it may be gone for good.
-  private static final long NO_UPGRADE_NANOS = 30 * SECOND;
-
   /// A replica does not go to a node any more that is silent for so long.
   private static final long AWAY_NANOS = 60 * SECOND;
 
@@ -41,24 +38,17 @@ final class MemberLiveness {
   private final NodeId self;
   private final FailureDetector detector;
   private final Shards shards;
-  private final Set<NodeId> away = new TreeSet<>();
+  private final PeerAdmission admission;
 
-  MemberLiveness(NodeId self, FailureDetector detector, Shards shards) {
+  MemberLiveness(NodeId self, FailureDetector detector, Shards shards, PeerAdmission admission) {
+    this.shards = shards;
     this.self = self;
     this.detector = detector;
-    this.shards = shards;
+    this.admission = admission;
   }
 
-  /// Now and then.
-  void runMaintenance(Catalog catalog) {
-    for (Member member : catalog.members()) {
-      NodeId node = member.id();
-      if (!isSilentFor(node, NO_UPGRADE_NANOS)) {
-        away.remove(node);
-      } else if (away.add(node)) {
-        shards.forEach(shard -> shard.run(() -> shard.releases().isAway(node)));
-      }
-    }
+  PeerAdmission admission() {
+    return admission;
   }
 
   private boolean isSilentFor(NodeId node, long nanos) {
@@ -78,7 +68,7 @@ final class MemberLiveness {
     Set<NodeId> gone = new TreeSet<>();
     for (Member member : catalog.members()) {
       NodeId node = member.id();
-      boolean isKnown = node.equals(self) || shards.first().releases().areKnown(List.of(node));
+      boolean isKnown = node.equals(self) || admission.supports(node, catalog.clusterVersion());
       if (!isKnown || (isDown(node) && !Defect.MOVE_TO_SILENT.isPlanted())) {
         silent.add(node);
       }

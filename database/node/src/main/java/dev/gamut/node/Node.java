@@ -20,7 +20,7 @@ import dev.gamut.node.metrics.ShardMetrics;
 import dev.gamut.node.peer.FailureDetector;
 import dev.gamut.node.peer.PeerBreakers;
 import dev.gamut.node.peer.PeerRelay;
-import dev.gamut.node.peer.PeerReleases;
+import dev.gamut.node.recovery.PeerAdmission;
 import dev.gamut.node.request.Access;
 import dev.gamut.node.request.Mode;
 import dev.gamut.node.shard.AppliedCatalog;
@@ -62,7 +62,6 @@ import java.util.function.Consumer;
 /// See `docs/internals/architecture.md`.
 public final class Node {
   private final NodeId self;
-  private final ClusterVersion supported;
   private final NodeWorld world;
   private final Journal journal;
   private final NodeMode mode;
@@ -86,7 +85,6 @@ public final class Node {
 
   public Node(NodeSettings settings, NodeWorld outside) {
     this.self = settings.self();
-    this.supported = settings.supported();
     this.catalog = new AppliedCatalog(settings.firstCatalog(), settings.isOpen());
     this.relay = new PeerRelay(self, outside, catalog, this::detourStarted);
     this.world = outside.with(relay);
@@ -99,7 +97,7 @@ public final class Node {
     NodeContext context = new NodeContext(settings, world, shards, catalog);
     this.detector =
         new FailureDetector(settings.raft(), shards.first().loop(), world.clock(), new Others());
-    this.liveness = new MemberLiveness(self, detector, shards);
+    this.liveness = new MemberLiveness(self, detector, shards, new PeerAdmission(context));
     this.registry =
         new ReplicaRegistry(context, proposals, liveness, () -> mode.enter(Mode.NORMAL));
     this.breakers = new PeerBreakers(self, world.clock(), catalog, world.events());
@@ -198,13 +196,7 @@ public final class Node {
               | (mode.current().isReadOnly() ? StorePressure.READ_ONLY : 0);
       for (Member member : catalog.get().members()) {
         if (!member.id().equals(self)) {
-          shards
-              .first()
-              .send(
-                  member.id(),
-                  FailureDetector.CHANNEL,
-                  0,
-                  out -> PeerReleases.announce(supported, out));
+          liveness.admission().announceTo(member.id());
           if (flags != 0) {
             shards
                 .first()
@@ -215,6 +207,7 @@ public final class Node {
         }
       }
       reportedPressure = pressure;
+      registry.copies().askPeers();
       registry.upgrade().raiseIfSupported();
     }
 
@@ -240,7 +233,7 @@ public final class Node {
       // Its replicas vote until they are replaced, but as leaders they would reject requests.
       shards.forEach(shard -> resignLeadership(shard.index()));
     }
-    liveness.runMaintenance(catalog.get());
+    liveness.admission().runMaintenance();
     registry.rebalance();
   }
 
@@ -425,11 +418,6 @@ public final class Node {
       }
     }
     return weight;
-  }
-
-  /// Returns whether every member knows the operation with this number; on the first loop.
-  public boolean allKnow(int operation) {
-    return shards.first().releases().allKnow(operation);
   }
 
   /// By how much the clock of this machine is ahead of those of most nodes; on the first loop.

@@ -10,6 +10,7 @@ import dev.gamut.node.admission.StorePressure;
 import dev.gamut.node.peer.FailureDetector;
 import dev.gamut.node.recovery.CatalogRecovery;
 import dev.gamut.node.recovery.OlderCopyMonitor;
+import dev.gamut.node.recovery.PeerAdmission;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.shard.Shards;
 import dev.gamut.wire.MessageBatch;
@@ -23,6 +24,7 @@ final class PeerMessageDispatcher implements Network.Receiver {
   private final FailureDetector detector;
   private final CatalogProposals proposals;
   private final OlderCopyMonitor copies;
+  private final PeerAdmission admission;
   private final CatalogRecovery memory;
   private final MemberCheck members;
   private final GatewayChannel gateways;
@@ -40,6 +42,7 @@ final class PeerMessageDispatcher implements Network.Receiver {
     this.clocks = clocks;
     this.proposals = proposals;
     this.copies = registry.copies();
+    this.admission = registry.liveness().admission();
     this.memory = registry.memory();
     this.members = registry.memberCheck();
   }
@@ -49,6 +52,7 @@ final class PeerMessageDispatcher implements Network.Receiver {
     detector.contacted(from);
     clocks.contacted(from);
     memory.contacted(from);
+    copies.contacted(from);
     try {
       ByteReader in = new ByteReader(frame);
       while (in.remaining() > 0) {
@@ -61,9 +65,7 @@ final class PeerMessageDispatcher implements Network.Receiver {
           continue;
         }
         if (partition.equals(FailureDetector.CHANNEL)) {
-          if (shards.first().releases().isNews(from, body)) {
-            shards.forEach(shard -> shard.releases().heard(from, body.copy()));
-          }
+          admission.announced(from, body);
           continue;
         }
         if (partition.equals(StorePressure.CHANNEL)) {
@@ -86,7 +88,7 @@ final class PeerMessageDispatcher implements Network.Receiver {
           gateways.receiver().receive(from, body);
           continue;
         }
-        if (!copies.isHeard(from)) {
+        if (!shards.first().reachability().isAdmitted(from)) {
           continue;
         }
         Shard shard = shards.of(partition);
@@ -117,7 +119,7 @@ final class PeerMessageDispatcher implements Network.Receiver {
   public void ended(NodeId peer) {
     detector.ended(peer);
     clocks.ended(peer);
-    copies.ended(peer);
+    admission.ended(peer);
     gateways.receiver().ended(peer);
     shards.forEach(
         shard ->

@@ -113,7 +113,7 @@ final class ReplicaRegistry {
     this.found = new RecoveredReplicas(recovered.groups(), recovered.report().unexplained());
     this.departures = new ReplicaRemoval(self, shards, found, node.world().probe());
     this.memory = new CatalogRecovery(settings, node.catalog(), shards.first(), found);
-    this.copies = new OlderCopyMonitor(self, node.catalog(), node.world(), shards.first(), found);
+    this.copies = new OlderCopyMonitor(node, found, liveness.admission());
     this.proposals = proposals;
     this.liveness = liveness;
     this.upgrade = new ClusterUpgrade(node, proposals, liveness);

@@ -2,14 +2,18 @@ package dev.gamut.node.peer;
 
 import dev.gamut.base.NodeId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
-/// One event loop's copy of the verdicts of the [FailureDetector].
+/// One event loop's copy of the verdicts of the [FailureDetector] and of
+/// [dev.gamut.node.recovery.PeerAdmission].
 public final class PeerReachability {
   /// The time that a starting node gives distant peers to connect.
   private static final long FIRST_CONTACT_NANOS = 5_000_000_000L;
 
   private final Map<NodeId, Boolean> alive = new HashMap<>();
+  private final Set<NodeId> admitted = new HashSet<>();
 
   public void set(NodeId peer, boolean isAlive) {
     alive.put(peer, isAlive);
@@ -18,5 +22,18 @@ public final class PeerReachability {
   /// Returns whether a peer has stopped, or has been silent for an election timeout.
   public boolean isUnreachable(NodeId peer, long uptimeNanos) {
     return !alive.getOrDefault(peer, uptimeNanos < FIRST_CONTACT_NANOS);
+  }
+
+  public void setAdmitted(NodeId peer, boolean isAdmitted) {
+    if (isAdmitted) {
+      admitted.add(peer);
+    } else {
+      admitted.remove(peer);
+    }
+  }
+
+  /// Returns whether replicas may exchange messages with a peer.
+  public boolean isAdmitted(NodeId peer) {
+    return admitted.contains(peer);
   }
 }

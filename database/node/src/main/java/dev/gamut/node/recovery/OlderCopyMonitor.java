@@ -11,77 +11,97 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.node.environment.NodeWorld;
+import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
+import dev.gamut.storage.journal.JournalMetrics;
 import dev.gamut.world.Loop;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Notices that this node's disk is an older copy of itself, such as a virtual machine's snapshot.
-/// Such a copy is whole, but lacks what the node has promised and acknowledged since.
+/// Detects that this node's disk is outdated: a file system snapshot, or a directory that another
+/// one has superseded. Such a disk is intact, but lacks votes and acknowledged writes. Runs on the
+/// first loop.
 ///
-/// Only the other nodes can know. Each node tells all others now and then up to where its journal
-/// is durable, and they remember that while they run. It never falls on a disk that keeps what it
-/// synced, whatever else happens to the node. A node that starts asks the others before any replica
-/// begins, and waits a little for their answers. From a node that has not answered it takes no
-/// replica's message for as long again; an older release never answers. A later answer that tells
-/// of an older copy ends this process, and the next one recovers.
+///     report    each node periodically sends its [JournalPosition], which the others store
+///     ask       a starting node names its disk to each peer, and asks for its own last report; the
+///               peer responds once it has durably recorded the disk
+///     confirm   replicas communicate with a peer only after it has reported no later state
+///     recover   otherwise, the node records that it is outdated and starts a new generation; if
+///               its replicas already run, it exits, and the next process recovers
 ///
-/// That the disk is an older copy is on it before a replica begins, and stays until all have begun:
-/// the journal may soon reach further than what the others remember. When the disks of all nodes go
-/// back together nobody remembers anything, and the cluster goes on from the copies.
+/// An empty replica recovers from enough peers to intersect every quorum. Each of them has recorded
+/// the new disk, so the superseded one cannot complete a quorum of that partition.
 ///
-/// What the node wrote after it told last is not missed. On the first loop.
+/// The snapshots of a cluster are not simultaneous, so after a rollback of all nodes most appear
+/// outdated, and no quorum would remain. A node therefore continues from its disk if only reports
+/// read from journals contradict it, and another node is in the same situation.
 public final class OlderCopyMonitor {
   /// Frames for this one are for no replica.
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 2);
 
+  /// How long replicas wait for responses before they start. It only avoids a restart.
   private static final long PATIENCE_NANOS = 300_000_000L;
-  private static final long PAUSE_NANOS = 20_000_000L;
+
+  /// How long a contradicted node looks for a second one.
+  private static final long DOUBT_NANOS = 3_000_000_000L;
 
   private static final int TELL = 0;
   private static final int ASK = 1;
   private static final int ANSWER = 2;
+
+  private static final int STORED_REPORT = 1;
+  private static final int CONTRADICTED = 2;
 
   private final NodeId self;
   private final Supplier<Catalog> catalog;
   private final NodeWorld world;
   private final Shard first;
   private final RecoveredReplicas found;
+  private final PeerAdmission admission;
+  private final DiskReports reports;
   private final long nonce;
+  private final boolean startedEmpty;
 
-  /// What the others told last of their own journals.
-  private final Map<NodeId, JournalPosition> told = new TreeMap<>();
+  /// The peers that know of no later state.
+  private final Set<NodeId> confirmed = new TreeSet<>();
 
-  /// Who has not answered, and when it was first heard; 0 for not yet.
-  private final Map<NodeId, Long> unanswered = new TreeMap<>();
+  /// The peers that were asked in response to a message since the last [#askPeers].
+  private final Set<NodeId> prompted = new TreeSet<>();
 
   /// Where the journal ended when this node started.
   private JournalPosition began;
 
-  /// Whether the disk was replaced by an empty one once: then it has another journal, rightly.
-  private boolean replaced;
+  /// False until the generation is loaded, and while a new one is being saved.
+  private boolean isIdentified;
+
+  /// A stored report of a later state, while it is open whether the whole cluster was rolled back.
+  private @Nullable JournalPosition doubt;
+
+  private boolean wasContradicted;
+  private long reportedRecords = -1;
+  private long reportedPosition;
+
+  /// Whether the last report may have preceded the sync of the records that caused it.
+  private boolean isSyncPending;
 
   private @Nullable Runnable begin;
   private Loop.@Nullable Timer waiting;
 
-  /// @param catalog of the time; before it is known, with the nodes of the configuration
-  public OlderCopyMonitor(
-      NodeId self,
-      Supplier<Catalog> catalog,
-      NodeWorld world,
-      Shard first,
-      RecoveredReplicas found) {
-    this.self = self;
-    this.catalog = catalog;
-    this.world = world;
-    this.first = first;
+  public OlderCopyMonitor(NodeContext node, RecoveredReplicas found, PeerAdmission admission) {
+    this.self = node.settings().self();
+    this.catalog = node.catalog();
+    this.world = node.world();
+    this.first = node.shards().first();
     this.found = found;
+    this.admission = admission;
+    this.reports = new DiskReports(first, world.recovered().groups().get(DiskReports.GROUP));
     this.nonce = world.entropy().nextLong();
+    this.startedEmpty = found.isEmpty();
     this.began = new JournalPosition(world.recovered().journalId(), 0, world.recovered().durable());
   }
 
@@ -89,44 +109,33 @@ public final class OlderCopyMonitor {
   ///
   /// @param done called before any replica may begin
   public void check(Runnable done) {
-    first
-        .store()
-        .get(
-            StoreKeys.lost(),
-            lost -> {
-              replaced = lost != null;
-              first.store().get(StoreKeys.copies(), note -> first.run(() -> loaded(note, done)));
-            });
+    first.store().get(StoreKeys.copies(), note -> first.run(() -> loaded(note, done)));
   }
 
   private void loaded(@Nullable Bytes encoded, Runnable done) {
     CopyNote note = CopyNote.decode(encoded);
-    began = new JournalPosition(began.journal(), note.copies(), began.durable());
+    long generation = Math.max(note.generation(), reports.generation());
+    began = new JournalPosition(began.journal(), generation, began.durable());
     found.olderBelow(note.olderBelow());
     if (note.isRecovering()) {
+      wasContradicted = true;
       found.isOlderCopy();
+    }
+    if (startedEmpty) {
+      supersede(began);
+    } else {
+      identified();
+    }
+    if (startedEmpty || found.isOlder() || others().isEmpty()) {
       done.run();
-      return;
+    } else {
+      begin = done;
+      waiting = first.loop().schedule(first.monotonicNanos() + PATIENCE_NANOS, this::begin);
     }
-    if (!world.recovered().groups().isEmpty()) {
-      others().forEach(other -> unanswered.put(other, 0L));
-    }
-    begin = done;
-    askUntil(first.monotonicNanos() + PATIENCE_NANOS);
   }
 
   private List<NodeId> others() {
     return catalog.get().members().stream().map(Member::id).filter(id -> !id.equals(self)).toList();
-  }
-
-  private void askUntil(long untilNanos) {
-    if (unanswered.isEmpty() || first.monotonicNanos() >= untilNanos) {
-      begin();
-      return;
-    }
-    unanswered.keySet().forEach(this::ask);
-    long due = Math.min(untilNanos, first.monotonicNanos() + PAUSE_NANOS);
-    waiting = first.loop().schedule(due, () -> askUntil(untilNanos));
   }
 
   private void begin() {
@@ -138,45 +147,48 @@ public final class OlderCopyMonitor {
     }
   }
 
-  private void ask(NodeId member) {
-    first.send(member, CHANNEL, 0, out -> out.u8(ASK).i64(nonce));
+  private void identified() {
+    isIdentified = true;
+    askPeers();
   }
 
-  /// Tells the others how far the journal is. Who has not answered is told nothing, lest its answer
-  /// be about this process.
-  public void runMaintenance() {
-    if (begin != null) {
-      return;
-    }
-    unanswered.keySet().forEach(this::ask);
-    long durable = world.recovered().journal().stats().durable();
-    JournalPosition now = new JournalPosition(began.journal(), began.copies(), durable);
-    for (NodeId other : others()) {
-      if (!unanswered.containsKey(other)) {
-        first.send(other, CHANNEL, 0, out -> now.write(out.u8(TELL).i64(0)));
-      }
-    }
+  /// Repeats the question to the members whose response is needed. Called with every heartbeat.
+  public void askPeers() {
+    prompted.clear();
+    others().stream().filter(this::needsAnswer).forEach(this::ask);
   }
 
-  /// Whether replicas may listen to a node: it has said what it knows, or had time to.
-  public boolean isHeard(NodeId from) {
-    Long since = unanswered.isEmpty() ? null : unanswered.get(from);
-    if (since == null) {
-      return true;
-    }
-    long now = first.monotonicNanos();
-    if (since == 0) {
-      unanswered.put(from, now);
+  /// Asks a node that has sent a message, which this node's catalog may not list yet.
+  public void contacted(NodeId from) {
+    if (needsAnswer(from) && prompted.add(from)) {
       ask(from);
-      return false;
     }
-    return now - since >= PATIENCE_NANOS;
   }
 
-  /// A node's process has ended, and what it knew is gone.
-  public void ended(NodeId peer) {
-    if (unanswered.remove(peer) != null && unanswered.isEmpty()) {
-      begin();
+  private boolean needsAnswer(NodeId peer) {
+    return isIdentified && (doubt != null || !confirmed.contains(peer));
+  }
+
+  private void ask(NodeId peer) {
+    admission.announceTo(peer);
+    first.send(peer, CHANNEL, 0, out -> began.at(0).write(out.u8(ASK).i64(nonce)));
+  }
+
+  /// Reports the journal's position, but not to a peer whose response could then reflect it.
+  public void runMaintenance() {
+    reports.runMaintenance();
+    JournalMetrics journal = world.recovered().journal().stats();
+    // Saved reports are no progress, or idle nodes would keep each other writing.
+    long records = journal.records() - reports.records();
+    if (records > reportedRecords || isSyncPending) {
+      isSyncPending = records > reportedRecords;
+      reportedRecords = Math.max(records, reportedRecords);
+      reportedPosition = journal.durable();
+    }
+    for (NodeId peer : others()) {
+      if (confirmed.contains(peer)) {
+        first.send(peer, CHANNEL, 0, out -> began.at(reportedPosition).write(out.u8(TELL).i64(1)));
+      }
     }
   }
 
@@ -184,11 +196,17 @@ public final class OlderCopyMonitor {
     try {
       ByteReader in = new ByteReader(body);
       int kind = in.u8();
-      long question = in.i64();
+      long number = in.i64();
       switch (kind) {
-        case TELL -> tell(from, JournalPosition.read(in));
-        case ASK -> answer(from, question);
-        case ANSWER -> answered(from, question, in.bool() ? JournalPosition.read(in) : null);
+        case TELL -> told(from, JournalPosition.read(in), number != 0);
+        case ASK -> asked(from, number, in.remaining() > 0 ? JournalPosition.read(in) : null);
+        case ANSWER -> {
+          JournalPosition last = in.bool() ? JournalPosition.read(in) : null;
+          if (number == nonce && needsAnswer(from)) {
+            boolean storesReports = in.remaining() > 0;
+            answered(from, last, storesReports, storesReports ? in.u8() : 0);
+          }
+        }
         default -> throw new MalformedException("kind " + kind + " is not known here");
       }
     } catch (MalformedException e) {
@@ -196,41 +214,92 @@ public final class OlderCopyMonitor {
     }
   }
 
-  private void tell(NodeId from, JournalPosition now) {
-    JournalPosition last = told.get(from);
-    if (last == null || last.journal() != now.journal() || last.isBefore(now)) {
-      told.put(from, now);
+  /// @param ordersDisks false for release 0.5.0, whose empty disks all start at generation 0
+  private void told(NodeId from, JournalPosition now, boolean ordersDisks) {
+    JournalPosition last = reports.of(from);
+    if (last == null || !now.isBefore(last) || (!ordersDisks && last.journal() != now.journal())) {
+      reports.put(from, now, () -> {});
+    }
+  }
+
+  /// @param disk null from release 0.5.0
+  private void asked(NodeId from, long question, @Nullable JournalPosition disk) {
+    JournalPosition last = reports.of(from);
+    if (disk != null && (last == null || last.generation() < disk.generation())) {
+      reports.put(from, disk, () -> answer(from, question));
+    } else if (reports.isSaved(from)) {
+      answer(from, question);
     }
   }
 
   private void answer(NodeId to, long question) {
-    JournalPosition last = told.get(to);
+    JournalPosition last = reports.of(to);
+    int flags = (reports.isLive(to) ? 0 : STORED_REPORT) | (wasContradicted ? CONTRADICTED : 0);
+    admission.announceTo(to);
     first.send(
         to,
         CHANNEL,
         0,
-        out -> {
-          out.u8(ANSWER).i64(question).bool(last != null);
-          if (last != null) {
-            last.write(out);
-          }
-        });
+        out -> out.u8(ANSWER).i64(question).optional(last, each -> each.write(out)).u8(flags));
   }
 
-  private void answered(NodeId from, long question, @Nullable JournalPosition last) {
-    if (question != nonce || unanswered.remove(from) == null) {
-      return;
+  private void answered(
+      NodeId from, @Nullable JournalPosition last, boolean storesReports, int flags) {
+    boolean isTrusted = confirmed.contains(from) || Defect.TRUST_OLDER_COPY.isPlanted();
+    if (last != null && !isTrusted && began.isBefore(last)) {
+      contradicted(from, last, (flags & STORED_REPORT) != 0);
+    } else if (doubt == null
+        && (isTrusted || !storesReports || (last != null && began.isOfSameDisk(last)))) {
+      confirmed.add(from);
+      admission.confirm(from);
+      if (confirmed.containsAll(others())) {
+        begin();
+      }
     }
-    if (last != null && isLater(last) && !Defect.TRUST_OLDER_COPY.isPlanted()) {
-      unanswered.clear();
-      isOlder(from, last);
-    } else if (unanswered.isEmpty()) {
+    if (doubt != null && (flags & CONTRADICTED) != 0) {
+      first.event(
+          LogLine.of(
+              "cluster-rolled-back",
+              "reason",
+              "the disks of this node and "
+                  + from
+                  + " are both older copies; the node continues from its copy"));
+      supersede(doubt);
       begin();
     }
   }
 
-  private boolean isLater(JournalPosition last) {
-    return last.journal() == began.journal() ? began.isBefore(last) : !replaced;
+  private void contradicted(NodeId from, JournalPosition later, boolean isStored) {
+    if (startedEmpty || found.isOlder()) {
+      supersede(later);
+    } else if (!isStored) {
+      isOlder(from, later);
+    } else if (doubt == null) {
+      doubt = later;
+      wasContradicted = true;
+      admission.suspend();
+      close();
+      waiting =
+          first.loop().schedule(first.monotonicNanos() + DOUBT_NANOS, () -> isOlder(from, later));
+    }
+  }
+
+  private void supersede(JournalPosition last) {
+    startGenerationAfter(last);
+    reports.saveGeneration(began.generation(), this::identified);
+  }
+
+  /// The time of day orders this generation after those that only unreachable peers know.
+  private void startGenerationAfter(JournalPosition last) {
+    long next = Math.max(began.generation(), last.generation()) + 1;
+    began =
+        new JournalPosition(
+            began.journal(), Math.max(next, world.clock().wall().latestMillis()), began.durable());
+    isIdentified = false;
+    doubt = null;
+    confirmed.clear();
+    admission.suspend();
+    close();
   }
 
   private void isOlder(NodeId from, JournalPosition last) {
@@ -246,19 +315,15 @@ public final class OlderCopyMonitor {
             "help",
             "the missing writes are recovered from the other nodes; partitions without"
                 + " another replica are served from the older copy"));
+    startGenerationAfter(last);
     // Nothing may begin before the note is durable.
-    Runnable next = begin;
-    begin = null;
-    close();
-    began =
-        new JournalPosition(
-            began.journal(), Math.max(began.copies(), last.copies()) + 1, began.durable());
     write(
-        new CopyNote(began.copies(), CopyNote.RECOVERING),
+        new CopyNote(began.generation(), CopyNote.RECOVERING),
         () -> {
-          if (next != null) {
+          if (begin != null) {
             found.isOlderCopy();
-            next.run();
+            identified();
+            begin();
           } else {
             world
                 .fatal()
@@ -270,7 +335,7 @@ public final class OlderCopyMonitor {
   /// All replicas have begun, and each knows by itself what it must recover.
   public void replicasBegan() {
     if (found.isOlder()) {
-      write(new CopyNote(began.copies(), found.olderBelow()), () -> {});
+      write(new CopyNote(began.generation(), found.olderBelow()), () -> {});
     }
   }
 
@@ -289,13 +354,13 @@ public final class OlderCopyMonitor {
     }
   }
 
-  /// The note in the store that the node's disk was an older copy: `copies varint · olderBelow
+  /// The note in the store that the node's disk was an older copy: `generation varint · olderBelow
   /// varint`.
   ///
-  /// @param copies see [JournalPosition#copies]
+  /// @param generation see [JournalPosition#generation]
   /// @param olderBelow replicas of leaderless tables with an origin below this are of an older copy
   ///   until they are rebuilt; 0 while it is not known which replicas the node had
-  private record CopyNote(long copies, long olderBelow) {
+  private record CopyNote(long generation, long olderBelow) {
     static final long RECOVERING = 0;
     private static final CopyNote NONE = new CopyNote(0, 1);
 
@@ -312,32 +377,11 @@ public final class OlderCopyMonitor {
     }
 
     Bytes encode() {
-      return new ByteWriter(18).varint(copies).varint(olderBelow).take();
+      return new ByteWriter(18).varint(generation).varint(olderBelow).take();
     }
 
     boolean isRecovering() {
       return olderBelow == RECOVERING;
-    }
-  }
-
-  /// How far a node's journal is durable: `journal i64 · copies varint · durable i64`.
-  ///
-  /// @param journal the journal's id
-  /// @param copies how often the node has found its disk to be an older copy and begun again from
-  ///   it; places in the journal are then given a second time
-  /// @param durable up to which place of the journal
-  private record JournalPosition(long journal, long copies, long durable) {
-    static JournalPosition read(ByteReader in) throws MalformedException {
-      return new JournalPosition(in.i64(), in.varint(), in.i64());
-    }
-
-    void write(ByteWriter out) {
-      out.i64(journal).varint(copies).i64(durable);
-    }
-
-    /// Of the same journal.
-    boolean isBefore(JournalPosition other) {
-      return copies < other.copies || (copies == other.copies && durable < other.durable);
     }
   }
 }

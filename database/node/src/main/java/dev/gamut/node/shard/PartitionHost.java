@@ -299,7 +299,9 @@ public final class PartitionHost implements ReplicaHost {
   @Override
   public void send(NodeId to, Consumer<ByteWriter> message) {
     long epoch = replica == null ? descriptor.epoch() : replica.epoch();
-    shard.send(to, id, epoch, message);
+    if (shard.reachability().isAdmitted(to)) {
+      shard.send(to, id, epoch, message);
+    }
   }
 
   @Override

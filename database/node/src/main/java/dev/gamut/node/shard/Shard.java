@@ -106,7 +106,7 @@ public final class Shard implements ConnectionHost {
     int loops = world.loops().size();
     this.startedNanos = world.clock().monotonicNanos();
     this.index = index;
-    this.releases = new PeerReleases(settings.self());
+    this.releases = new PeerReleases();
     this.owner = owner;
     this.world = world;
     this.loop = world.loops().get(index);

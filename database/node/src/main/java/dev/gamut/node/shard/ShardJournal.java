@@ -46,7 +46,7 @@ public final class ShardJournal {
     return appender.room() == DiskSpace.NONE && appender.pendingBytes() > STUCK_BYTES_MAX;
   }
 
-  void onceDurable(Runnable task) {
+  public void onceDurable(Runnable task) {
     onceDurable.add(task);
     askTurnEnd.run();
   }

@@ -55,9 +55,6 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
   /// The last format that this release knows.
   public static final int LAST_FORMAT = FORMAT_PENDING_REPLICAS;
 
-  /// The same of the releases that do not say it.
-  public static final int LAST_FORMAT_OF_EARLIER_RELEASES = FORMAT_REPEATED;
-
   public Command(long epoch, OperationId id, Operation operation) {
     this(epoch, id, operation, format(operation));
   }

@@ -174,7 +174,7 @@ final class TableRestoresTest {
 
   @Test
   void aSwapIsNotRecordedWhileANodeRunsRelease050() {
-    PeerReleases releases = new PeerReleases(new NodeId(1));
+    PeerReleases releases = new PeerReleases();
     assertNotNull(releases.check(new CatalogChange.OfRestore(new RestoreStep.Swap(List.of()))));
     assertNull(
         releases.check(new CatalogChange.OfRestore(new RestoreStep.Publish(List.of(), true))));
@@ -275,7 +275,7 @@ final class TableRestoresTest {
                 plain.ttlMillis(),
                 plain.acknowledgement(),
                 new TableSettings(Level.OF_TABLE, Degradation.NONE, options)));
-    assertNull(new PeerReleases(new NodeId(1)).check(create));
+    assertNull(new PeerReleases().check(create));
     assertNull(apply(create));
     assertEquals(plain, requireNonNull(catalog.table("c")).spec());
   }

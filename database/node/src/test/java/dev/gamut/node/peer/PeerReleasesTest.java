@@ -10,7 +10,6 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
-import dev.gamut.base.NodeId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.TableAlteration;
@@ -38,7 +37,7 @@ final class PeerReleasesTest {
     TableSpec saved =
         new TableIdentity(new TableId(3), PartitionBy.HASH, 0)
             .recordIn(TableSpec.consensus("t").forNodes(2));
-    assertNull(new PeerReleases(new NodeId(1)).check(new CatalogChange.CreateTable(saved)));
+    assertNull(new PeerReleases().check(new CatalogChange.CreateTable(saved)));
   }
 
   private static String fault(int operation) {
@@ -62,7 +61,7 @@ final class PeerReleasesTest {
 
   @Test
   void aNewCatalogChangeRequiresTheClusterVersion() {
-    PeerReleases releases = new PeerReleases(new NodeId(1));
+    PeerReleases releases = new PeerReleases();
     Catalog catalog = Catalog.first(new UUID(1, 2), List.of());
     CatalogChange change = new CatalogChange.RaiseClusterVersion(1, ClusterVersion.V0_6);
     releases.follow(catalog);

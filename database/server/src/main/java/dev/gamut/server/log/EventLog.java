@@ -21,6 +21,8 @@ public record EventLog(Logger log, Path data) {
           "given-up",
           "no-room",
           "older-copy",
+          "cluster-rolled-back",
+          "release-rejected",
           "replica-behind",
           "replica-damaged",
           "replica-differs",

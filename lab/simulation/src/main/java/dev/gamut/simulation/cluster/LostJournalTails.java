@@ -26,7 +26,7 @@ final class LostJournalTails {
   /// @param tables that the node may have had replicas of
   RecoveredJournal told(NodeId node, RecoveredJournal recovered, List<Table> tables) {
     Journal before = journals.put(node, recovered.journal());
-    boolean isNewDisk = recovered.groups().isEmpty();
+    boolean isNewDisk = !recovered.groups().containsKey(PartitionId.CATALOG);
     if (before == null
         || isNewDisk
         || recovered.journal().stats().durable() >= before.stats().durable()) {

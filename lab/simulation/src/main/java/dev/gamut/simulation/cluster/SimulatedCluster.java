@@ -16,7 +16,6 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.node.Node;
 import dev.gamut.node.catalog.Rebalancing;
-import dev.gamut.node.environment.Bootstrap;
 import dev.gamut.node.environment.NodeWorld;
 import dev.gamut.node.statemachine.ConflictLedger;
 import dev.gamut.node.strategy.ReplicaStarter;
@@ -53,7 +52,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -87,7 +85,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
   private final NodeExits exits = new NodeExits(this::latest);
   private final TinySettings settings;
   private final Map<NodeId, Node> running = new TreeMap<>();
-  private final Set<NodeId> served = new TreeSet<>();
+  final StartupOptions startup = new StartupOptions();
 
   /// Whose disks a scenario replaces, whatever is drawn.
   private final Set<SimulatedMachine> replaced = new HashSet<>();
@@ -219,7 +217,9 @@ public final class SimulatedCluster implements RunRecords.Machines {
     List<Store> stores = loops.stream().map(process::openStore).toList();
     Node node =
         new Node(
-            settings.of(self, id, configured(self), bootstrap(self)),
+            settings
+                .of(self, id, configured(self), startup.bootstrap(self))
+                .supporting(startup.version(self)),
             new NodeWorld(
                 loops,
                 process.clock(),
@@ -258,13 +258,8 @@ public final class SimulatedCluster implements RunRecords.Machines {
     world.note(self + ": " + what);
     world.network().steps().logged(machine(self), what);
     if (what.startsWith("serving")) {
-      served.add(self);
+      startup.hasServed(self);
     }
-  }
-
-  /// An operator knows when a cluster is new. From then on an empty disk is a replaced one.
-  private Bootstrap bootstrap(NodeId self) {
-    return served.contains(self) ? Bootstrap.NEW_DISK : Bootstrap.NEW_CLUSTER;
   }
 
   /// What a node knows of a partition; of the catalog's own, where its records lie.

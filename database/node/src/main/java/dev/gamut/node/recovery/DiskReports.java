@@ -1,0 +1,135 @@
+package dev.gamut.node.recovery;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.node.shard.Shard;
+import dev.gamut.storage.journal.DiskSpace;
+import dev.gamut.storage.journal.RecoveredGroup;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// The generation of this node's disk, and the latest [JournalPosition] that each other node has
+/// reported. Runs on the first loop.
+///
+/// They are stored in the journal, as the state of a group without entries:
+///
+///     format u8 = 1 · generation varint · count varint · (node varint · position)…
+final class DiskReports {
+  static final PartitionId GROUP = OlderCopyMonitor.CHANNEL;
+
+  private static final int FORMAT = 1;
+
+  private final Shard first;
+  private final Map<NodeId, JournalPosition> reports = new TreeMap<>();
+
+  /// The nodes whose report was received by this process, rather than read from the journal.
+  private final Set<NodeId> live = new TreeSet<>();
+
+  /// The nodes whose new disk is not durably recorded yet.
+  private final Set<NodeId> unsaved = new TreeSet<>();
+
+  private long generation;
+  private boolean isDamaged;
+  private boolean isChanged;
+  private long records;
+
+  DiskReports(Shard first, @Nullable RecoveredGroup stored) {
+    this.first = first;
+    this.isDamaged = stored != null && stored.damaged();
+    if (stored != null && !stored.state().isEmpty()) {
+      try {
+        read(new ByteReader(stored.state()));
+      } catch (MalformedException e) {
+        throw new IllegalStateException("the disk reports in the journal cannot be read", e);
+      }
+    }
+  }
+
+  private void read(ByteReader in) throws MalformedException {
+    int format = in.u8();
+    if (format != FORMAT) {
+      throw new MalformedException("unsupported format " + format);
+    }
+    generation = in.varint();
+    for (int left = in.count(18); left > 0; left--) {
+      reports.put(new NodeId(in.natural()), JournalPosition.read(in));
+    }
+    in.finish();
+  }
+
+  Bytes encode() {
+    ByteWriter out = new ByteWriter().u8(FORMAT).varint(generation);
+    out.list(reports.entrySet(), each -> each.getValue().write(out.varint(each.getKey().value())));
+    return out.take();
+  }
+
+  long generation() {
+    return generation;
+  }
+
+  /// Returns the number of journal records that this object has appended.
+  long records() {
+    return records;
+  }
+
+  @Nullable JournalPosition of(NodeId node) {
+    return reports.get(node);
+  }
+
+  boolean isLive(NodeId node) {
+    return live.contains(node);
+  }
+
+  boolean isSaved(NodeId node) {
+    return !unsaved.contains(node);
+  }
+
+  void saveGeneration(long next, Runnable durable) {
+    generation = next;
+    save(durable);
+  }
+
+  /// Replaces a node's report. A new disk is saved at once, and progress by [#runMaintenance].
+  ///
+  /// @param saved runs once a new disk is durably recorded
+  void put(NodeId node, JournalPosition position, Runnable saved) {
+    JournalPosition last = reports.put(node, position);
+    live.add(node);
+    isChanged |= !position.equals(last);
+    if (last == null || !last.isOfSameDisk(position)) {
+      unsaved.add(node);
+      save(
+          () -> {
+            if (position.isOfSameDisk(reports.getOrDefault(node, position))) {
+              unsaved.remove(node);
+              saved.run();
+            }
+          });
+    }
+  }
+
+  void runMaintenance() {
+    if (isChanged && first.appender().room() == DiskSpace.OPEN && first.appender().isKeepingUp()) {
+      save(() -> {});
+    }
+  }
+
+  private void save(Runnable durable) {
+    if (isDamaged) {
+      first.appender().remove(GROUP);
+      isDamaged = false;
+    }
+    isChanged = false;
+    records++;
+    first.appender().state(GROUP, encode());
+    first.journal().appended();
+    first.journal().onceDurable(durable);
+  }
+}

@@ -1,0 +1,33 @@
+package dev.gamut.simulation.cluster;
+
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.NodeId;
+import dev.gamut.node.environment.Bootstrap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// What an operator chooses for the next start of each simulated node.
+final class StartupOptions {
+  private final Set<NodeId> served = new TreeSet<>();
+  private final Map<NodeId, ClusterVersion> installed = new TreeMap<>();
+
+  void hasServed(NodeId node) {
+    served.add(node);
+  }
+
+  /// An operator knows when a cluster is new. From then on an empty disk is a replaced one.
+  Bootstrap bootstrap(NodeId node) {
+    return served.contains(node) ? Bootstrap.NEW_DISK : Bootstrap.NEW_CLUSTER;
+  }
+
+  /// Sets the cluster version that a node announces from its next start on.
+  void install(NodeId node, ClusterVersion version) {
+    installed.put(node, version);
+  }
+
+  ClusterVersion version(NodeId node) {
+    return installed.getOrDefault(node, ClusterVersion.LATEST);
+  }
+}
