@@ -5,13 +5,13 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TransactionTables;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.NodeStatus;
-import dev.gamut.wire.Operation;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,6 +40,11 @@ final class CutPlan {
 
     boolean isTransactional() {
       return CutPlan.isTransactional(table);
+    }
+
+    /// Returns whether its leader can delay writes, so that its view is consistent with others.
+    boolean canHold() {
+      return table.spec().strategy() != StrategyKind.LOCAL && !table.name().equals(LocksTable.NAME);
     }
   }
 
@@ -71,6 +76,13 @@ final class CutPlan {
     return TransactionTables.fault(table.spec()) == null && !table.name().equals(LocksTable.NAME);
   }
 
+  /// Returns the viewed partitions and the homes, each once.
+  List<Partition> all() {
+    Map<PartitionId, Partition> all = new LinkedHashMap<>();
+    Stream.concat(viewed.stream(), homes.stream()).forEach(each -> all.put(each.id(), each));
+    return List.copyOf(all.values());
+  }
+
   void note(List<Reply.MemberStatus> members) {
     for (Reply.MemberStatus each : members) {
       NodeStatus status = each.status();
@@ -78,22 +90,6 @@ final class CutPlan {
         statuses.put(each.member().id(), status);
       }
     }
-  }
-
-  /// Returns whether the nodes support cuts with a scope, whose views report their homes.
-  boolean isScoped() {
-    return !statuses.isEmpty()
-        && statuses.values().stream()
-            .allMatch(status -> status.supports(Operation.OfCut.SCOPED_NUMBER));
-  }
-
-  /// Returns the homes, and the partitions of dropped and replaced tables that were homes.
-  List<PartitionId> possibleHomes() {
-    return Stream.concat(catalog.tables().values().stream(), catalog.dropped().stream())
-        .filter(table -> isTransactional(table) && !TableCopy.isCopy(table.spec()))
-        .flatMap(table -> table.partitions().stream())
-        .map(PartitionDescriptor::id)
-        .toList();
   }
 
   /// Returns why a partition cannot have a leader until an operator acts, or null.

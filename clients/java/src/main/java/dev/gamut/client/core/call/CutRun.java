@@ -1,6 +1,5 @@
 package dev.gamut.client.core.call;
 
-import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
@@ -30,15 +29,15 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Opens views of the partitions of some tables that together are a consistent snapshot (a cut).
 ///
 /// An attempt has five steps:
 ///
-///     probe     find the partitions that have a leader, without delaying any transaction
-///     hold      the coordinators (homes) among them delay their commit decisions
+///     probe     find the partitions that have a leader, and measure how long a step takes
+///     hold      the coordinators (homes) delay their commit decisions, and the viewed partitions
+///               their writes
 ///     open      each viewed partition opens a view, and reports the homes of its transactions
 ///     release   each home confirms that it has held without interruption
 ///     verify    a view is in doubt if it reports a home that was not held
@@ -48,10 +47,11 @@ import org.jspecify.annotations.Nullable;
 /// repeated while another one may do better; the last one is returned with its gaps.
 /// `docs/internals/decisions/0050-consistent-snapshots.md` has the argument.
 final class CutRun {
-  /// The time for each step. A hold expires after two seconds, so a home that does not respond
-  /// within this time leaves the others enough for the remaining steps.
+  /// The timeout of a step without network latency. A hold lasts longer than the timeout of its
+  /// request, so a home that does not respond leaves the others time for the remaining steps.
   private static final long STEP_NANOS = 1_200_000_000;
 
+  private static final long PROBE_NANOS_MAX = 10_000_000_000L;
   private static final long STATUS_NANOS_MAX = 5_000_000_000L;
 
   /// Transactions run undisturbed between attempts. The pause doubles up to the maximum.
@@ -151,7 +151,9 @@ final class CutRun {
   private final class Attempt {
     private final CutPlan plan;
     private final long cut;
-    private final boolean isScoped;
+
+    /// The time that the slowest leader took to respond to the probe.
+    private long probeNanos;
 
     /// The first failure of each partition.
     private final Map<PartitionId, String> failures = new TreeMap<>();
@@ -172,22 +174,26 @@ final class CutRun {
     Attempt(CutPlan plan, long cut) {
       this.plan = plan;
       this.cut = cut;
-      this.isScoped = plan.isScoped();
     }
 
     @Nullable Reply run(boolean isLast) {
-      probe();
+      probe(plan.all());
+      if (probeNanos > STEP_NANOS / 2) {
+        // The first probe may have waited for a connection or an election, and would prolong the
+        // hold.
+        probe(reachable(plan.all()));
+      }
       List<Partition> viewed = reachable(plan.viewed);
       if (rejection != null || (mayImprove && !isLast)) {
         return rejection;
       }
-      Set<PartitionId> idle = isScoped ? Set.of() : awaitIdleHomes(viewed);
       openHeld(viewed);
       Catalog after =
-          ask(new Call.GetCatalog(timeLeft())) instanceof Reply.CatalogIs(Catalog newest)
+          ask(new Call.GetCatalog(Math.max(timeLeft(), stepNanos())))
+                  instanceof Reply.CatalogIs(Catalog newest)
               ? newest
               : null;
-      verify(after == null ? null : new CutPlan(after, call.tables()), stillIdle(idle));
+      verify(after == null ? null : new CutPlan(after, call.tables()));
       if (rejection == null && (isLast || !mayImprove)) {
         return new Reply.Views(plan.catalog, views, gaps);
       }
@@ -201,28 +207,30 @@ final class CutRun {
     }
 
     /// Sends a step that has no effect, and that only a leader with a majority responds to.
-    private void probe() {
-      for (Partition home : isScoped ? List.<Partition>of() : plan.homes) {
-        if (home.table().hidesKeys()) {
-          rejection = needsAllTables("you may not read table " + home.table().name());
-          return;
-        }
-      }
+    private void probe(List<Partition> all) {
       Set<PartitionId> viewed = new TreeSet<>(ids(plan.viewed));
-      List<Partition> all =
-          Stream.concat(
-                  plan.viewed.stream(),
-                  plan.homes.stream().filter(home -> !viewed.contains(home.id())))
-              .toList();
       PartitionId any = plan.viewed.getFirst().id();
+      long start = now();
+      long patientNanos = Math.max(stepNanos(), Math.min(PROBE_NANOS_MAX, timeLeft() / 2));
       List<Reply> replies =
-          send(
+          steps.awaitAll(
               all,
-              each ->
-                  step(0, CutStep.RELEASE, List.of(viewed.contains(each.id()) ? each.id() : any)));
+              (each, answer) ->
+                  submit(
+                      each,
+                      new Operation.OfCut(
+                          0,
+                          CutStep.RELEASE,
+                          List.of(viewed.contains(each.id()) ? each.id() : any)),
+                      start + (plan.outage(each.descriptor()) == null ? patientNanos : STEP_NANOS),
+                      reply -> {
+                        probeNanos =
+                            reply instanceof Reply.Read ? dispatcher.now() - start : probeNanos;
+                        answer.accept(reply);
+                      }));
       for (int i = 0; i < all.size(); i++) {
         Partition partition = all.get(i);
-        if (hasLeader(replies.get(i))) {
+        if (replies.get(i) instanceof Reply.Read) {
           continue;
         }
         check(partition, replies.get(i));
@@ -235,52 +243,43 @@ final class CutRun {
       }
     }
 
-    /// On nodes of release 0.4.0, waits until the homes that cannot be held have no transaction
-    /// left in the viewed partitions: a linearizable scan waits for all prepared transactions.
-    ///
-    /// @return those homes, which decide nothing while they are unreachable, dropped or replaced
-    private Set<PartitionId> awaitIdleHomes(List<Partition> viewed) {
-      Set<PartitionId> idle = new TreeSet<>(plan.possibleHomes());
-      ids(reachable(plan.homes)).forEach(idle::remove);
-      if (!idle.isEmpty()) {
-        List<Partition> locked = viewed.stream().filter(Partition::isTransactional).toList();
-        Operation scan = new Operation.Scan(Bytes.EMPTY, null, Bytes.EMPTY, 1, 1);
-        check(locked, send(locked, unused -> scan));
-      }
-      return idle;
+    /// A hold also waits for decided transactions to finish, which takes another round.
+    private long stepNanos() {
+      return STEP_NANOS + 2 * probeNanos;
     }
 
-    /// Returns the idle homes without those that have a leader again.
-    private Set<PartitionId> stillIdle(Set<PartitionId> idle) {
-      List<Partition> asked = plan.homes.stream().filter(each -> idle.contains(each.id())).toList();
-      List<Reply> replies = send(asked, unused -> step(0, CutStep.RELEASE, List.of()));
-      Set<PartitionId> still = new TreeSet<>(idle);
-      for (int i = 0; i < asked.size(); i++) {
-        if (hasLeader(replies.get(i))) {
-          still.remove(asked.get(i).id());
-        }
-      }
-      return still;
+    /// Sends a step. It can outlast the call's deadline, because aborting would waste the hold.
+    private List<Reply> send(List<Partition> partitions, Function<Partition, Operation> step) {
+      long deadline = now() + stepNanos();
+      return steps.awaitAll(
+          partitions, (each, answer) -> submit(each, step.apply(each), deadline, answer));
     }
 
     private void openHeld(List<Partition> viewed) {
-      List<PartitionId> scope = ids(viewed.stream().filter(Partition::isTransactional).toList());
-      List<Partition> homes = scope.isEmpty() ? List.of() : reachable(plan.homes);
-      check(homes, send(homes, unused -> step(cut, CutStep.HOLD, scope)));
+      List<PartitionId> scope = ids(viewed.stream().filter(Partition::canHold).toList());
+      List<Partition> homes =
+          scope.isEmpty()
+              ? List.of()
+              : reachable(plan.all().stream().filter(Partition::canHold).toList());
+      check(homes, send(homes, unused -> new Operation.OfCut(cut, CutStep.HOLD, scope)));
       Runnable release =
           () ->
-              check(homes, send(homes, unused -> step(cut, CutStep.RELEASE, scope.subList(0, 1))));
+              check(
+                  homes,
+                  send(
+                      homes,
+                      unused -> new Operation.OfCut(cut, CutStep.RELEASE, scope.subList(0, 1))));
       boolean isLate = Defect.OPEN_VIEWS_LATE.isPlanted();
       if (isLate) {
         release.run();
       }
-      CutStep open = call.isBackup() && isScoped ? CutStep.OPEN_FOR_BACKUP : CutStep.OPEN;
+      CutStep open = call.isBackup() ? CutStep.OPEN_FOR_BACKUP : CutStep.OPEN;
       List<Reply> opened =
           send(
               viewed,
               each -> {
-                boolean isHeld = each.isTransactional() && !failures.containsKey(each.id());
-                return step(isHeld && !isLate ? cut : 0, open, List.of(each.id()));
+                boolean isHeld = each.canHold() && !failures.containsKey(each.id());
+                return new Operation.OfCut(isHeld && !isLate ? cut : 0, open, List.of(each.id()));
               });
       if (!isLate) {
         release.run();
@@ -299,8 +298,7 @@ final class CutRun {
     /// Records a gap for each partition whose view is missing or inconsistent with the others.
     ///
     /// @param after the plan by the catalog after the release; null if that could not be read
-    /// @param idle see [#awaitIdleHomes]
-    private void verify(@Nullable CutPlan after, Set<PartitionId> idle) {
+    private void verify(@Nullable CutPlan after) {
       if (after == null) {
         plan.viewed.forEach(each -> gap(each, "the catalog is unavailable", false));
         return;
@@ -311,10 +309,6 @@ final class CutRun {
       after.viewed.stream()
           .filter(each -> !planned.contains(each.id()))
           .forEach(each -> gap(each, CHANGED, false));
-      // Release 0.4.0 does not report homes, so any partition may be one.
-      Set<PartitionId> possible = new TreeSet<>(plan.possibleHomes());
-      possible.addAll(after.possibleHomes());
-      possible.removeAll(idle);
       for (Partition partition : plan.viewed) {
         String failure = failures.get(partition.id());
         if (!remaining.contains(partition.id())) {
@@ -322,8 +316,7 @@ final class CutRun {
         } else if (failure != null) {
           gap(partition, failure, down.contains(partition.id()));
         } else if (partition.isTransactional() && !Defect.TRUST_UNHELD_HOMES.isPlanted()) {
-          verifyHomes(
-              partition, isScoped ? homesOf.getOrDefault(partition.id(), List.of()) : possible);
+          verifyHomes(partition, homesOf.getOrDefault(partition.id(), List.of()));
         }
       }
     }
@@ -336,8 +329,7 @@ final class CutRun {
       }
       String reason =
           Text.format(
-              "a transaction %s in doubt, because its coordinator %s %s",
-              isScoped ? "is" : "may be (nodes of release 0.4.0 do not report that)",
+              "a transaction is in doubt, because its coordinator %s %s",
               home,
               failures.containsKey(home)
                   ? "is unavailable: " + failures.get(home)
@@ -354,10 +346,6 @@ final class CutRun {
       return partitions.stream().filter(each -> !failures.containsKey(each.id())).toList();
     }
 
-    private Operation.OfCut step(long number, CutStep step, List<PartitionId> scope) {
-      return new Operation.OfCut(number, step, isScoped ? scope : List.of());
-    }
-
     private void check(List<Partition> partitions, List<Reply> replies) {
       for (int i = 0; i < partitions.size(); i++) {
         check(partitions.get(i), replies.get(i));
@@ -372,12 +360,8 @@ final class CutRun {
         case Reply.Failed failed -> {
           Failure failure = failed.failure();
           failures.putIfAbsent(partition.id(), failure.message());
-          if (rejection == null && failure.reason() == Failure.Reason.FORBIDDEN) {
-            rejection =
-                plan.viewed.contains(partition) || isScoped
-                    ? failed
-                    : needsAllTables(failure.message());
-          } else if (failure.reason() == Failure.Reason.CLOSED) {
+          if (failure.reason() == Failure.Reason.CLOSED
+              || (rejection == null && failure.reason() == Failure.Reason.FORBIDDEN)) {
             rejection = failed;
           }
         }
@@ -388,39 +372,18 @@ final class CutRun {
     }
   }
 
-  /// Release 0.4.0 rejects a probe, which also shows that there is a leader.
-  private static boolean hasLeader(Reply toProbe) {
-    return toProbe instanceof Reply.Read
-        || (toProbe instanceof Reply.Failed(Failure failure)
-            && failure.reason() == Failure.Reason.BAD_REQUEST);
-  }
-
-  private static Reply.Failed needsAllTables(String cause) {
-    return Reply.Failed.of(
-        Failure.Reason.FORBIDDEN,
-        "until all nodes are upgraded from release 0.4.0, a consistent snapshot requires read"
-            + " access to all transactional tables, and "
-            + cause);
-  }
-
   private static List<PartitionId> ids(List<Partition> partitions) {
     return partitions.stream().map(Partition::id).toList();
   }
 
-  private List<Reply> send(List<Partition> partitions, Function<Partition, Operation> step) {
-    long deadline = Math.min(deadlineNanos, now() + STEP_NANOS);
-    ReadTerms terms = new ReadTerms(Level.linearizable(), false, call.timeoutNanos());
-    return steps.awaitAll(
-        partitions,
-        (partition, answer) -> {
-          CatalogView view = dispatcher.catalog().view();
-          TableView table = view == null ? null : view.table(partition.table().name());
-          if (table == null || !table.table().id().equals(partition.table().id())) {
-            answer.accept(OperationDispatcher.TABLE_GONE);
-          } else {
-            Bytes from = partition.descriptor().from();
-            dispatcher.submit(table.spec(from, step.apply(partition), terms, deadline), answer);
-          }
-        });
+  private void submit(Partition partition, Operation step, long deadline, Consumer<Reply> answer) {
+    CatalogView view = dispatcher.catalog().view();
+    TableView table = view == null ? null : view.table(partition.table().name());
+    if (table == null || !table.table().id().equals(partition.table().id())) {
+      answer.accept(OperationDispatcher.TABLE_GONE);
+    } else {
+      ReadTerms terms = new ReadTerms(Level.linearizable(), false, call.timeoutNanos());
+      dispatcher.submit(table.spec(partition.descriptor().from(), step, terms, deadline), answer);
+    }
   }
 }

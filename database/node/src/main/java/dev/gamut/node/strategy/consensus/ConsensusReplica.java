@@ -196,23 +196,21 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
       case Operation.Scan scan when Defect.SCAN_WITHOUT_READ_INDEX.isPlanted() ->
           reads.serveNow(call, scan, Level.Kind.EVENTUAL, applier.position().index());
       case Operation.OfCut of when transactions != null -> {
-        transactions.arrived(of);
+        transactions.arrived(call, of);
         reads.arrive(call);
       }
       case Operation.Read _, Operation.NewestCatalog _ -> reads.arrive(call);
+      case Operation.Write _ when transactions != null -> transactions.write(call);
       case Operation.Write _,
           CatalogChange _,
           Operation.OfLocks _,
           Operation.OfCopy _,
           Operation.KeepChanges _ ->
           writeToLog(call);
-      case Operation.OfTransaction(TransactionRequest request) -> {
-        if (transactions == null) {
-          call.refuse(Result.Reason.BAD_REQUEST, "this partition does not store items");
-        } else {
+      case Operation.OfTransaction(TransactionRequest request) when transactions != null ->
           transactions.handle(call, request);
-        }
-      }
+      case Operation.OfTransaction _ ->
+          call.refuse(Result.Reason.BAD_REQUEST, "this partition does not store items");
       case Operation.NodeRead _ -> throw new IllegalStateException("answered by the node: " + call);
     }
     host.touch();

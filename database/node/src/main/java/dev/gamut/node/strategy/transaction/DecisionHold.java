@@ -30,13 +30,16 @@ import java.util.function.Function;
 ///     open      open a view, and report the homes of the transactions prepared here since the hold
 ///     release   confirm that this replica has led and held without interruption
 ///
+/// A viewed partition also delays its own writes from the hold until the view opens ([WritePause]).
+///
 /// A hold belongs to one term: another leader does not know it, and rejects the next step.
 final class DecisionHold implements OpenViews.Cuts {
-  /// A hold expires after this time, in case its client has failed.
-  private static final long HOLD_NANOS = 2_000_000_000;
+  /// A hold expires in case its client has failed. Within these limits, its duration is
+  /// proportional to the timeout of its request, which the client derives from measured round
+  /// trips.
+  private static final long HOLD_NANOS_MIN = 2_000_000_000;
 
-  /// After this time no further cut may join, so that overlapping holds end too.
-  private static final long JOIN_NANOS = HOLD_NANOS / 2;
+  private static final long HOLD_NANOS_MAX = 20_000_000_000L;
 
   private static final Result.Refused ENDED =
       Result.Refused.of(
@@ -53,7 +56,11 @@ final class DecisionHold implements OpenViews.Cuts {
   /// By the number of the cut.
   private final Map<Long, Hold> holds = new TreeMap<>();
 
-  private long sinceNanos;
+  final WritePause writes = new WritePause();
+
+  /// After this time no further cut may join, so that overlapping holds end too.
+  private long joinUntilNanos;
+
   private List<Decision> heldBack = new ArrayList<>();
 
   /// The partitions of each decision that is proposed and not yet applied.
@@ -62,8 +69,13 @@ final class DecisionHold implements OpenViews.Cuts {
   /// @param scope the viewed partitions; empty for all
   /// @param homes of the transactions that were prepared here at any time during the hold
   /// @param waiting hold requests that have no response yet
+  /// @param pauseMark see [WritePause#start]; [Long#MAX_VALUE] if writes continue
   private record Hold(
-      Set<PartitionId> scope, Loop.Timer expiry, Set<PartitionId> homes, List<NodeCall> waiting) {
+      Set<PartitionId> scope,
+      Loop.Timer expiry,
+      Set<PartitionId> homes,
+      List<NodeCall> waiting,
+      long pauseMark) {
     boolean views(Collection<PartitionId> partitions) {
       return partitions.stream().anyMatch(each -> scope.isEmpty() || scope.contains(each));
     }
@@ -83,19 +95,23 @@ final class DecisionHold implements OpenViews.Cuts {
   }
 
   /// A step has reached the leader. What is proposed from now on is behind what it will see.
-  void arrived(Operation.OfCut of) {
+  void arrived(NodeCall call, Operation.OfCut of) {
     if (of.step() != CutStep.HOLD || holds.containsKey(of.cut())) {
       return;
     }
     long now = host.monotonicNanos();
+    long timeoutNanos = call.deadlineNanos() - call.arrivedNanos();
+    long holdNanos = Math.clamp(timeoutNanos / 3 * 5, HOLD_NANOS_MIN, HOLD_NANOS_MAX);
     if (holds.isEmpty()) {
-      sinceNanos = now;
+      joinUntilNanos = now + holdNanos / 2;
     }
-    if (now - sinceNanos < JOIN_NANOS) {
-      Loop.Timer expiry = host.loop().schedule(now + HOLD_NANOS, () -> release(of.cut()));
-      holds.put(
-          of.cut(),
-          new Hold(new TreeSet<>(of.scope()), expiry, new TreeSet<>(), new ArrayList<>()));
+    if (now < joinUntilNanos) {
+      Loop.Timer expiry = host.loop().schedule(now + holdNanos, () -> release(of.cut()));
+      Set<PartitionId> scope = new TreeSet<>(of.scope());
+      // The view of a single partition shows one moment in any case.
+      boolean pauses = scope.size() > 1 && scope.contains(call.request().envelope().partition());
+      long mark = pauses ? writes.start(of.cut()) : Long.MAX_VALUE;
+      holds.put(of.cut(), new Hold(scope, expiry, new TreeSet<>(), new ArrayList<>(), mark));
       noteHomes();
     }
   }
@@ -124,7 +140,15 @@ final class DecisionHold implements OpenViews.Cuts {
         hold.waiting().add(call);
         look();
       }
-      case OPEN, OPEN_FOR_BACKUP -> view.accept(List.copyOf(hold.homes()));
+      case OPEN, OPEN_FOR_BACKUP -> {
+        if (writes.hasAdmittedSince(hold.pauseMark())) {
+          // An earlier attempt of this request has ended the pause.
+          call.answer(ENDED, null);
+        } else {
+          view.accept(List.copyOf(hold.homes()));
+          writes.end(of.cut());
+        }
+      }
       case RELEASE -> {
         release(of.cut());
         call.answer(new Result.Missing(), null);
@@ -186,6 +210,7 @@ final class DecisionHold implements OpenViews.Cuts {
     }
     hold.expiry().cancel();
     answer(hold, ENDED);
+    writes.end(cut);
     List<Decision> decisions = heldBack;
     heldBack = new ArrayList<>();
     decisions.forEach(each -> decide(each.partitions(), each.propose()));

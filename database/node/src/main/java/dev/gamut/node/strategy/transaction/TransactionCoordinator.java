@@ -151,9 +151,14 @@ public final class TransactionCoordinator {
 
   /// A step towards a cut has come, and is served once the replica has applied what was
   /// acknowledged.
-  public void arrived(Operation.OfCut of) {
+  public void arrived(NodeCall call, Operation.OfCut of) {
     followLeadership();
-    hold.arrived(of);
+    hold.arrived(call, of);
+  }
+
+  /// Passes a write to the log, after any [WritePause].
+  public void write(NodeCall call) {
+    hold.writes.admit(() -> log.begin(call));
   }
 
   /// Serves it, see [OpenViews.Cuts].
@@ -235,7 +240,7 @@ public final class TransactionCoordinator {
   }
 
   private void decide(NodeCall call, List<Step> steps) {
-    log.begin(new TransactionEntry(call, new TransactionRequest.Decide(steps), call::answer));
+    write(new TransactionEntry(call, new TransactionRequest.Decide(steps), call::answer));
   }
 
   private void commit(NodeCall call, TransactionRequest.Commit request) {

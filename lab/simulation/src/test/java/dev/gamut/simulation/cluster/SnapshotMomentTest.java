@@ -1,0 +1,67 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.BackupCall;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Acknowledgement;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Item;
+import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.event.LinkProfile;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// A snapshot that contains a write also contains the writes that precede it in other partitions.
+final class SnapshotMomentTest {
+  private static final List<String> KEYS = List.of("a", "m", "x");
+
+  private final ConvertingCluster cluster = new ConvertingCluster(3);
+
+  static Stream<TableSpec> tables() {
+    return Stream.of(
+        TableSpec.consensus("t"), TableSpec.singleLeader("t").with(Acknowledgement.ASYNC));
+  }
+
+  /// Writes ascending numbers to the partitions in turn.
+  private void write(int number) {
+    cluster.client.submit(
+        ConvertingCluster.put("t", KEYS.get(number % 3), "" + number, new Condition.Always()),
+        reply -> {
+          assertTrue(NodeClient.isApplied(reply), reply::toString);
+          cluster.world.after(SECOND / 25, () -> write(number + 1));
+        });
+  }
+
+  private int read(Reply.PartitionView view) {
+    Reply page = cluster.call(new BackupCall.ReadView(view, Bytes.EMPTY, 1, 100, TIMEOUT_NANOS));
+    Item item = assertInstanceOf(Reply.Page.class, page).rows().getFirst().item();
+    return Integer.parseInt(item.single().value().asText());
+  }
+
+  @ParameterizedTest
+  @MethodSource("tables")
+  void viewsThatOpenAtDifferentTimesShowOneMoment(TableSpec table) {
+    cluster.create(table.withReplicas(3).byRange("g", "t"));
+    write(0);
+    cluster.world.runFor(3 * SECOND);
+    LinkProfile slow = new LinkProfile(3 * SECOND / 10, 0, 1L << 30, 1L << 26);
+    cluster.world.network().between(cluster.copier.machine(), cluster.machine(new NodeId(1)), slow);
+    for (int i = 1; i <= 3; i++) {
+      Reply reply =
+          cluster.copier.await(new BackupCall.OpenViews(List.of("t"), 100L * i, 60 * SECOND));
+      Reply.Views snapshot = assertInstanceOf(Reply.Views.class, reply);
+      assertEquals(List.of(), snapshot.gaps());
+      List<Integer> numbers = snapshot.views().stream().map(this::read).sorted().toList();
+      assertEquals(2, numbers.getLast() - numbers.getFirst(), numbers::toString);
+    }
+  }
+}
