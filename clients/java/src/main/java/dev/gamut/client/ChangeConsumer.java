@@ -302,7 +302,7 @@ public final class ChangeConsumer {
     private void follow(int partition, ChangePosition start, HeldLock lock) {
       PartitionProgress progress = progress(partition, start, lock);
       active.add(progress);
-      ChangePages pages = gamut.changePages(table.name(), start, partition, null);
+      ChangePages pages = gamut.changePages(table.name(), start, partition, null).unconfirmed();
       try (Changes changes = new Changes(gamut, pages, start)) {
         deliver(changes, partition, progress, lock);
         save(progress, lock);

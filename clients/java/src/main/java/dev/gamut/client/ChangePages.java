@@ -3,6 +3,7 @@ package dev.gamut.client;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.ChangeReader;
+import dev.gamut.client.core.call.Confirmation;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -73,6 +74,13 @@ public final class ChangePages implements AutoCloseable {
   private void deliver(CompletableFuture<Reply> page, Reply reply) {
     boolean hasChanges = reply instanceof Reply.Changes read && !read.changes().isEmpty();
     undelivered = !page.complete(reply) && hasChanges ? reply : null;
+  }
+
+  /// Skips the confirmation of each empty page, for a reader that ignores whether it has caught up.
+  /// Call it before the first request.
+  ChangePages unconfirmed() {
+    reader.setConfirmation(Confirmation.PERIODIC);
+    return this;
   }
 
   boolean isClosed() {

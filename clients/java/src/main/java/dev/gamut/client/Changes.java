@@ -18,7 +18,7 @@ import java.util.concurrent.ExecutionException;
 /// [GamutException], such as a [GamutException.ChangesGoneException] or a
 /// [GamutException.ClusterReplacedException].
 public final class Changes implements Iterable<ChangeEvent>, AutoCloseable {
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration LOOK = Duration.ofSeconds(10);
 
   private final Gamut gamut;
   private final ChangePages pages;
@@ -68,8 +68,9 @@ public final class Changes implements Iterable<ChangeEvent>, AutoCloseable {
     }
   }
 
-  /// Returns the next change, or empty if none arrives within `wait`. After an interrupt, the
-  /// reader can be used again, and no change is lost.
+  /// Returns the next change, or empty if none arrives within `wait`. Confirming that there is none
+  /// takes another round trip, or about five seconds at the start of an outage. After an interrupt,
+  /// the reader can be used again, and no change is lost.
   public Optional<ChangeEvent> poll(Duration wait) {
     gamut.requireCanBlock();
     return take(wait);
@@ -99,7 +100,8 @@ public final class Changes implements Iterable<ChangeEvent>, AutoCloseable {
   }
 
   /// Returns whether the last [#poll] returned empty because every partition confirmed, during that
-  /// call, that it has no more changes. If false, an unreachable partition may still have changes.
+  /// call, that it has no more changes. The delivered changes then include every write that a
+  /// default read would have seen. If false, an unreachable partition may still have changes.
   public boolean isCaughtUp() {
     return isCaughtUp;
   }

@@ -47,14 +47,29 @@ public record PartitionPosition(long index, int records, long origin, Frontier s
   }
 
   public Bytes encode() {
+    return encode(seen);
+  }
+
+  /// Encodes this position with a frontier that may have gaps; see [#readFrontier].
+  public Bytes encode(Frontier frontier) {
     if (isOfReplica()) {
       ByteWriter out = new ByteWriter(48).u8(OF_REPLICA).varint(origin);
-      seen.write(out.varint(index).varint(records));
+      frontier.write(out.varint(index).varint(records));
       return out.take();
     }
     return records == 0
         ? new ByteWriter(10).u8(BY_LOG).varint(index).take()
         : new ByteWriter(16).u8(WITHIN_ENTRY).varint(index + 1).varint(records).take();
+  }
+
+  /// Returns the frontier of a replica's encoded position. Unlike [#seen], it retains the writes
+  /// after a gap.
+  public static Frontier readFrontier(Bytes position) throws MalformedException {
+    ByteReader in = new ByteReader(position);
+    if (in.u8() != OF_REPLICA || in.varint() <= 0 || in.varint() < 0 || in.varint() < 0) {
+      throw new MalformedException("invalid replica position");
+    }
+    return Frontier.read(in);
   }
 
   public static PartitionPosition read(Bytes position) throws MalformedException {

@@ -32,6 +32,7 @@ import dev.gamut.node.strategy.replica.Refusals;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
+import dev.gamut.wire.FeedEnd;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.ReadChangedKeys;
@@ -338,7 +339,7 @@ final class Router {
   /// are repeated.
   private static boolean isForReplaced(NodeCall call, PartitionDescriptor descriptor) {
     Operation operation = call.request().operation();
-    return operation instanceof Operation.ReadChanges
+    return (operation instanceof Operation.ReadChanges && !operation.equals(FeedEnd.REQUEST))
         || (operation instanceof Operation.Write && descriptor.isLeaderless())
         || operation instanceof Operation.OfCopy
         || operation instanceof Operation.NodeRead

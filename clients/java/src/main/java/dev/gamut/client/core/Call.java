@@ -316,7 +316,7 @@ public sealed interface Call
   ///
   /// @param after a position that such a reply gave, or one of [Operation.ReadChanges]
   /// @param sizeMax bytes of changes at most, but for one that may be larger
-  /// @param waitMillis for how long a node waits for a change, if there is none
+  /// @param waitMillis how long a node waits for a change; -1 to confirm an empty page instead
   record ReadChanges(
       String table,
       PartitionId partition,

@@ -11,6 +11,7 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.call.ChangeReader;
+import dev.gamut.client.core.call.Confirmation;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
@@ -50,7 +51,9 @@ public final class TableReader {
     Surroundings of = turn.surroundings();
     // A job follows the table under any name, so it misses nothing when a restore is undone.
     ChangePosition valid = UndoMark.marked(from, UndoMark.millis(table.spec()));
-    return new ChangeReader(client, of.loop(), of.clock(), table.name(), valid, -1);
+    ChangeReader reader = new ChangeReader(client, of.loop(), of.clock(), table.name(), valid, -1);
+    reader.setConfirmation(Confirmation.NEVER);
+    return reader;
   }
 
   Table table() {

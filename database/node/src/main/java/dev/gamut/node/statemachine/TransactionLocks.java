@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.model.Key;
 import dev.gamut.node.apply.JudgedStep;
+import dev.gamut.wire.FeedEnd;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
@@ -220,7 +221,7 @@ public final class TransactionLocks {
     Set<TransactionId> found = new TreeSet<>();
     boolean isOfItems =
         !(operation instanceof Operation.ReadChanges || operation instanceof Operation.OfCut);
-    if (ofAll != null && isOfItems) {
+    if (ofAll != null && (isOfItems || operation.equals(FeedEnd.REQUEST))) {
       found.add(ofAll);
     }
     switch (operation) {

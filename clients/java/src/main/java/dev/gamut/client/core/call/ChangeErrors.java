@@ -18,6 +18,14 @@ final class ChangeErrors {
             table, trouble.isEmpty() ? "" : ": " + trouble));
   }
 
+  static Reply dropped(String table) {
+    return Reply.Failed.of(Failure.Reason.NO_SUCH_TABLE, "table " + table + " was dropped");
+  }
+
+  static Reply received(String what) {
+    return Reply.Failed.of(Failure.Reason.UNAVAILABLE, "a node sent " + what);
+  }
+
   static Reply noSuchPartition(String table, int partition, int count) {
     return Reply.Failed.of(
         Failure.Reason.BAD_REQUEST,

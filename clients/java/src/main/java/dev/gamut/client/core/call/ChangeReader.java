@@ -12,7 +12,6 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
-import dev.gamut.wire.Operation;
 import dev.gamut.world.Clock;
 import dev.gamut.world.Loop;
 import java.util.List;
@@ -80,6 +79,7 @@ public final class ChangeReader {
 
   private boolean isClosed;
   private int pageSizeMax = ChangePage.SIZE_MAX;
+  private Confirmation confirmation = Confirmation.EVERY_POLL;
 
   /// @param client takes calls of the core
   /// @param only the number of the one partition to follow, from 0; -1 for all
@@ -101,7 +101,7 @@ public final class ChangeReader {
   }
 
   /// Answers with the next changes, as [Reply.Changes], as soon as there are some; with none when
-  /// the time is up. Asked again only when it has.
+  /// the time is up and that is confirmed, or a partition has failed. One request at a time.
   ///
   /// @param waitNanos 0 for no longer than it takes to ask all partitions
   public void next(long waitNanos, Consumer<Reply> done) {
@@ -125,7 +125,9 @@ public final class ChangeReader {
     reader = done;
     isPatient = waitNanos > 0;
     isGathering = false;
-    sources.wake();
+    if (!isReplaced()) {
+      sources.wake();
+    }
     untilNanos = clock.monotonicNanos() + (isPatient ? waitNanos : TIMEOUT_NANOS);
     timer = loop.schedule(untilNanos, this::timeIsUp);
     if (table != null || failure != null) {
@@ -137,18 +139,23 @@ public final class ChangeReader {
   }
 
   private void timeIsUp() {
+    // Each request ends with a response or a failure, however distant its replicas are.
+    boolean isConfirming =
+        confirmation == Confirmation.EVERY_POLL
+            && (isPatient ? isBegun() || isUncut : table != null)
+            && sources.trouble().isEmpty()
+            && clock.monotonicNanos() - untilNanos < 6 * TIMEOUT_NANOS;
     if (isGathering && isBegun() && sources.havePages()) {
       isExact = false;
       proceed();
-    } else if (!isExact
-        || isUncut
-        || hasNone()
+    } else if (hasNone()
+        || !(isExact || isConfirming)
         || Defect.ANSWER_BEFORE_ALL_HAVE_BEGUN.isPlanted()) {
       answer(List.of());
-    } else if (isPatient) {
-      // Whoever waits for a change is content with the time that it takes to ask.
+    } else if (isPatient || isConfirming) {
+      long nanos = isPatient && (isExact || isUncut) ? TIMEOUT_NANOS : PAUSE_NANOS;
       isPatient = false;
-      timer = loop.schedule(clock.monotonicNanos() + TIMEOUT_NANOS, this::timeIsUp);
+      timer = loop.schedule(clock.monotonicNanos() + nanos, this::timeIsUp);
       proceed();
     } else {
       end(ChangeErrors.unresponsive(name, sources.trouble()));
@@ -156,7 +163,22 @@ public final class ChangeReader {
   }
 
   private boolean hasNone() {
-    return table != null && sources.haveNone();
+    return table != null && sources.haveNone() && (!needsConfirmation() || sources.areConfirmed());
+  }
+
+  /// Each replica of a leaderless table had every write when the table was replaced.
+  private boolean needsConfirmation() {
+    return (table != null && isReplaced())
+        ? table.spec().strategy().ordersWrites()
+        : confirmation == Confirmation.EVERY_POLL;
+  }
+
+  private boolean isReplaced() {
+    return table != null && TableCopy.isReplaced(table.spec());
+  }
+
+  public void setConfirmation(Confirmation when) {
+    confirmation = when;
   }
 
   /// Whether each partition has said where it begins. Nothing is handed out before, so that each
@@ -197,10 +219,18 @@ public final class ChangeReader {
     begin = ChangePosition.of(found.id());
     position = begin;
     isUncut = true;
-    if (!isPatient && reader != null) {
-      answer(List.of());
+    if (isPatient || reader == null) {
+      pause(this::open);
+      return;
     }
-    pause(this::open);
+    long poll = untilNanos;
+    search.confirmUnsplit(
+        isUnsplit -> {
+          if (isUnsplit && poll == untilNanos) {
+            end(new Reply.Changes(List.of(), begin, ""));
+          }
+          pause(this::open);
+        });
   }
 
   private void read(Table found) {
@@ -237,52 +267,30 @@ public final class ChangeReader {
     if (reader != null && isBegun()) {
       takePages();
     }
-    Table of = table;
-    if (of != null && TableCopy.isReplaced(of.spec()) && reader != null && hasNone()) {
-      if (of.spec().strategy().ordersWrites()) {
-        sources.findEnds(this::findEnd, isRead -> readToEnd(of, isRead));
-      } else {
-        // Each of its replicas had everything when it was replaced.
-        readToEnd(of, true);
-      }
+    TableId next = table != null && isReplaced() ? TableCopy.replacedBy(table.spec()) : null;
+    if (next != null && reader != null && hasNone()) {
+      continueIn(next);
       return;
     }
     if (!isPatient && reader != null && hasNone()) {
       answer(List.of());
       return;
     }
+    boolean isEnding = reader != null && (!isPatient || isReplaced()) && sources.haveNone();
+    boolean isPeriodic = confirmation != Confirmation.NEVER && !isReplaced() && reader != null;
     for (FollowedPartition source : sources.all()) {
-      boolean isWanted = sources.contains(source) && (!source.isIdle || waitMillis() > 0);
-      if (!source.isAsking && source.page.isEmpty() && isWanted) {
-        ask(source);
+      boolean confirms =
+          (isEnding && needsConfirmation() && !source.confirmation.isConfirmed())
+              || (isPeriodic && source.confirmation.isDue(source, clock.monotonicNanos()));
+      boolean isWanted = confirms || !source.isIdle || waitMillis() > 0;
+      if (!source.isAsking && source.page.isEmpty() && isWanted && sources.contains(source)) {
+        ask(source, confirms);
       }
     }
   }
 
-  private void findEnd(FollowedPartition source, Consumer<Bytes> found) {
-    read(
-        source,
-        Operation.ReadChanges.FROM_NOW,
-        1,
-        reply -> {
-          if (isClosed) {
-            return;
-          }
-          if (reply instanceof Reply.PartitionChanges end) {
-            found.accept(end.next());
-          } else {
-            later(reply, () -> findEnd(source, found));
-          }
-        });
-  }
-
-  /// Goes on with the table that has the place, once there is nothing more in the old one.
-  private void readToEnd(Table of, boolean isRead) {
-    TableId next = TableCopy.replacedBy(of.spec());
-    if (!isRead || next == null) {
-      proceed();
-      return;
-    }
+  /// Continues in the table that replaced the one that has been read to its end.
+  private void continueIn(TableId next) {
     ChangePosition start = ChangePosition.of(next);
     if (only >= 0) {
       fail(ChangeErrors.repartitioned(name, only, start));
@@ -308,31 +316,25 @@ public final class ChangeReader {
     try {
       sources.fill(page);
     } catch (MalformedException e) {
-      fail(Failure.Reason.UNAVAILABLE, "a node sent an invalid change: " + e.getMessage());
+      fail(ChangeErrors.received("an invalid change: " + e.getMessage()));
       return;
     }
     position = page.position();
     answer(page.changes());
   }
 
-  private void ask(FollowedPartition source) {
+  private void ask(FollowedPartition source, boolean confirms) {
     source.isAsking = true;
+    // A partition that waited for its first change would delay the changes of the others.
+    int wait = isExact && !source.isIdle ? 0 : waitMillis();
+    wait = source.confirmation.request(source, confirms) ? ConfirmedRead.WAIT : wait;
     var done = search.detectingUndo((reply, isUndone) -> answered(source, reply, isUndone));
-    read(source, source.after(), sources.pageSizeMax(), done);
+    client.accept(request(source, source.after(), sources.pageSizeMax(), wait), done);
   }
 
-  private void read(FollowedPartition source, Bytes after, int sizeMax, Consumer<Reply> done) {
-    // A partition that waited for its first change would delay the changes of the others.
-    int waitMillis = sizeMax == 1 || (isExact && !source.isIdle) ? 0 : waitMillis();
-    client.accept(
-        new Call.ReadChanges(
-            table == null ? name : table.name(),
-            source.id,
-            after,
-            sizeMax,
-            waitMillis,
-            TIMEOUT_NANOS),
-        done);
+  private Call request(FollowedPartition source, Bytes after, int sizeMax, int waitMillis) {
+    String of = table == null ? name : table.name();
+    return new Call.ReadChanges(of, source.id, after, sizeMax, waitMillis, TIMEOUT_NANOS);
   }
 
   /// For how long a node may wait for a change, so that the reader hears in time that there is
@@ -352,12 +354,13 @@ public final class ChangeReader {
     }
     if (!(reply instanceof Reply.PartitionChanges page)) {
       source.trouble = reply instanceof Reply.Failed(Failure why) ? why.message() : "";
+      source.confirmation.failed(source);
       later(reply, () -> askAgain(source));
       return;
     }
     if (source.isReplaced()) {
       RestoredLog.search(
-          (after, done) -> read(source, after, 1, done),
+          (after, done) -> client.accept(request(source, after, 1, 0), done),
           page.next(),
           source.readMillis(),
           start -> {
@@ -381,14 +384,15 @@ public final class ChangeReader {
       return;
     }
     try {
+      boolean wasOpening = source.isOpening();
       source.take(page);
+      source.confirmation.succeeded(source, wasOpening, clock.monotonicNanos());
     } catch (MalformedException e) {
-      fail(Failure.Reason.UNAVAILABLE, "a node sent an invalid change: " + e.getMessage());
+      fail(ChangeErrors.received("an invalid change: " + e.getMessage()));
       return;
     }
     if (source.isLagging()) {
       source.isAsking = true;
-      source.trouble = "the queried replica is lagging";
       pause(() -> askAgain(source));
       return;
     }
@@ -413,7 +417,7 @@ public final class ChangeReader {
     } else if (reply instanceof Reply.Failed failed) {
       findOther(failed);
     } else {
-      fail(Failure.Reason.UNAVAILABLE, "a node sent an unexpected response: " + reply);
+      fail(ChangeErrors.received("an unexpected response: " + reply));
     }
   }
 
@@ -451,18 +455,13 @@ public final class ChangeReader {
   }
 
   private void pause(Runnable again) {
-    Loop.Timer unused =
-        loop.schedule(
-            clock.monotonicNanos() + PAUSE_NANOS,
-            () -> {
-              if (!isClosed) {
-                again.run();
-              }
-            });
-  }
-
-  private void fail(Failure.Reason reason, String message) {
-    fail(Reply.Failed.of(reason, message));
+    Runnable unlessClosed =
+        () -> {
+          if (!isClosed) {
+            again.run();
+          }
+        };
+    Loop.Timer unused = loop.schedule(clock.monotonicNanos() + PAUSE_NANOS, unlessClosed);
   }
 
   private void fail(Reply failed) {
@@ -473,7 +472,8 @@ public final class ChangeReader {
   private void answer(List<TableChange> changes) {
     hasAnswered |= isBegun();
     String trouble = sources.trouble();
-    if (changes.isEmpty() && trouble.isEmpty() && !isUncut && !hasNone()) {
+    boolean isEmpty = isUncut && confirmation == Confirmation.NEVER;
+    if (changes.isEmpty() && trouble.isEmpty() && !isEmpty && !hasNone()) {
       trouble = "a partition has not responded yet";
     }
     end(new Reply.Changes(changes, isBegun() ? position : begin, trouble));

@@ -24,6 +24,7 @@ import dev.gamut.model.Table;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Operation.ReadChanges;
 import dev.gamut.wire.Result;
+import dev.gamut.world.Loop;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -61,13 +62,12 @@ final class ChangesRun {
 
   private ChangesRun(
       OperationDispatcher dispatcher,
-      CatalogRefresh newerCatalog,
       ClientCore.Asked asked,
       Call.ReadChanges call,
       TableView table,
       PartitionDescriptor partition) {
     this.dispatcher = dispatcher;
-    this.newerCatalog = newerCatalog;
+    this.newerCatalog = new CatalogRefresh(dispatcher);
     this.asked = asked;
     this.call = call;
     this.table = table;
@@ -76,7 +76,7 @@ final class ChangesRun {
 
   static void start(
       OperationDispatcher dispatcher,
-      CatalogRefresh newerCatalog,
+      Loop loop,
       ClientCore.Asked asked,
       Call.ReadChanges call,
       TableView table) {
@@ -90,8 +90,18 @@ final class ChangesRun {
       asked.answer(Reply.Failed.of(Failure.Reason.BAD_REQUEST, fault));
       return;
     }
-    ChangesRun run = new ChangesRun(dispatcher, newerCatalog, asked, call, table, partition);
-    run.begin();
+    if (call.waitMillis() != ConfirmedRead.WAIT
+        || (partition.isLeaderless()
+            && ConfirmedRead.quorum(table.table().spec(), partition) == 0)) {
+      new ChangesRun(dispatcher, asked, call, table, partition).begin();
+      return;
+    }
+    try {
+      new ConfirmedRead(dispatcher, loop, asked, call, table, partition).start();
+    } catch (MalformedException e) {
+      asked.answer(
+          Reply.Failed.of(Failure.Reason.BAD_REQUEST, "invalid position: " + e.getMessage()));
+    }
   }
 
   private void begin() {
@@ -106,7 +116,7 @@ final class ChangesRun {
   }
 
   private PendingOperation.Spec spec(long deadlineNanos) {
-    return spec(call.after(), call.waitMillis(), deadlineNanos);
+    return spec(call.after(), Math.max(0, call.waitMillis()), deadlineNanos);
   }
 
   private PendingOperation.Spec spec(Bytes after, int waitMillis, long deadlineNanos) {
@@ -131,8 +141,10 @@ final class ChangesRun {
           NodeId nearer = page.records().isEmpty() ? nearerReplica() : null;
           if (nearer == null) {
             asked.answer(changes);
-          } else {
+          } else if (table.table().spec().strategy().isOfSites()) {
             moveTo(nearer, changes);
+          } else {
+            moveUnlessBehind(nearer, changes);
           }
           return;
         }
@@ -145,10 +157,7 @@ final class ChangesRun {
           askOthers(gone);
         }
       }
-      case Reply.Part unused ->
-          asked.answer(
-              Reply.Failed.of(
-                  Failure.Reason.NO_SUCH_TABLE, "table " + table.table().name() + " was dropped"));
+      case Reply.Part unused -> asked.answer(ChangeErrors.dropped(table.table().name()));
       default -> {
         if (isAtLastRead && gone == null) {
           isAtLastRead = false;
@@ -247,6 +256,31 @@ final class ChangesRun {
       }
     }
     return null;
+  }
+
+  /// A [ConfirmedRead] would leave a lagging replica again, and repeat changes each time.
+  private void moveUnlessBehind(NodeId replica, Reply.PartitionChanges end) {
+    long until = Math.min(asked.deadlineNanos(), dispatcher.now() + LAST_READ_NANOS);
+    dispatcher.submit(
+        spec(ReadChanges.FROM_NOW, 0, until).at(replica),
+        reply -> {
+          if (reply instanceof Reply.Part(Result.ChangesResult page)
+              && covers(page.next(), end.next())) {
+            moveTo(replica, end);
+          } else {
+            asked.answer(end);
+          }
+        });
+  }
+
+  private static boolean covers(Bytes position, Bytes other) {
+    try {
+      return PartitionPosition.read(position)
+          .seen()
+          .coversAll(PartitionPosition.read(other).seen());
+    } catch (MalformedException unused) {
+      return false;
+    }
   }
 
   /// Moves a reader that has no more changes to read to another replica, if that can serve it.

@@ -475,7 +475,7 @@ public final class ClientCore {
       case Call.CutTable unused -> asked.answer(ErrorMessages.cutAlready(table.table()));
       case Call.GetTable unused -> asked.answer(new Reply.TableIs(table.table()));
       case Call.RecallTable unused -> asked.answer(new Reply.TableIs(table.table()));
-      case Call.ReadChanges of -> ChangesRun.start(dispatcher, newerCatalog, asked, of, table);
+      case Call.ReadChanges of -> ChangesRun.start(dispatcher, loop, asked, of, table);
       case Call.GetConflicts of -> ConflictsRun.start(dispatcher, asked, of, table);
       case CopyCall.AskOfCopy of -> CopyCalls.ask(dispatcher, asked, of, table);
       case CopyCall.ScanStored of -> CopyCalls.scan(dispatcher, asked, of, table);

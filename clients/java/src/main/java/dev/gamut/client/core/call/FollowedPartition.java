@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class FollowedPartition {
   final PartitionId id;
   final long origin;
+  final boolean isOrdered;
+  final FeedConfirmation confirmation = new FeedConfirmation();
 
   /// Behind the page that is here.
   Bytes next;
@@ -63,6 +65,7 @@ final class FollowedPartition {
   FollowedPartition(PartitionDescriptor partition, Bytes next, @Nullable ChangeWitness witness) {
     this.id = partition.id();
     this.origin = partition.origin();
+    this.isOrdered = !partition.isLeaderless();
     this.next = next;
     if (witness != null && !isOpening(next)) {
       try {
@@ -181,6 +184,7 @@ final class FollowedPartition {
       read(found.next(), found.records());
     } else if (found.records().isEmpty() && expected.origin() == 0 && !isOpening()) {
       isAskingForEnd = true;
+      isIdle = false;
     } else {
       compare(expected, found);
     }
@@ -242,15 +246,6 @@ final class FollowedPartition {
 
   private static @Nullable ChangeWitness witness(EncodedChange change) throws MalformedException {
     return ChangeWitness.of(change.position(), ChangeRecord.decode(change.record()).time());
-  }
-
-  /// Whether everything up to a position is read; not if that is none.
-  boolean hasRead(Bytes end) {
-    try {
-      return PartitionPosition.read(next).index() >= PartitionPosition.read(end).index();
-    } catch (MalformedException unused) {
-      return false;
-    }
   }
 
   /// Whether the replica that was asked is behind, and should be asked again after a moment.

@@ -12,9 +12,7 @@ import dev.gamut.wire.Operation.ReadChanges;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /// The partitions whose changes a reader follows together: all of a table, or one of them.
 final class FollowedPartitions {
@@ -23,14 +21,6 @@ final class FollowedPartitions {
   private static final int PAGE_SIZE_MAX = 256 << 10;
 
   private final List<FollowedPartition> partitions = new ArrayList<>();
-
-  /// The search for their ends that is under way; null for none.
-  private @Nullable Ends ends;
-
-  private static final class Ends {
-    int missing;
-    boolean areReached = true;
-  }
 
   /// Follows partitions of a table from a position on.
   ///
@@ -69,12 +59,19 @@ final class FollowedPartitions {
 
   void clear() {
     partitions.clear();
-    ends = null;
   }
 
   /// A reader asks again whether there is more.
   void wake() {
-    partitions.forEach(partition -> partition.isIdle = false);
+    for (FollowedPartition partition : partitions) {
+      partition.isIdle = false;
+      partition.confirmation.reset();
+    }
+  }
+
+  /// Returns whether the end of each feed has been confirmed since [#wake].
+  boolean areConfirmed() {
+    return partitions.stream().allMatch(partition -> partition.confirmation.isConfirmed());
   }
 
   /// Whether each has said that it had nothing more, since the reader last asked.
@@ -97,7 +94,7 @@ final class FollowedPartitions {
   /// Why one was not reached the last time; empty when all were.
   String trouble() {
     return partitions.stream()
-        .map(partition -> partition.trouble)
+        .flatMap(partition -> Stream.of(partition.trouble, partition.confirmation.failure()))
         .filter(trouble -> !trouble.isEmpty())
         .findFirst()
         .orElse("");
@@ -126,32 +123,6 @@ final class FollowedPartitions {
     waiting.sort(Comparator.comparing(Waiting::since));
     for (Waiting each : waiting) {
       page.take(each.partition());
-    }
-  }
-
-  /// Finds out whether all are read to their ends, unless that is under way. Their leaders say
-  /// where those are: a replica that is behind says too early that there is nothing more.
-  ///
-  /// @param ask finds the end of one
-  void findEnds(BiConsumer<FollowedPartition, Consumer<Bytes>> ask, Consumer<Boolean> done) {
-    if (ends != null) {
-      return;
-    }
-    Ends search = new Ends();
-    search.missing = partitions.size();
-    ends = search;
-    for (FollowedPartition partition : all()) {
-      ask.accept(
-          partition,
-          end -> {
-            partition.isIdle = partition.hasRead(end);
-            search.areReached &= partition.isIdle;
-            search.missing--;
-            if (search.missing == 0 && ends == search) {
-              ends = null;
-              done.accept(search.areReached);
-            }
-          });
     }
   }
 }

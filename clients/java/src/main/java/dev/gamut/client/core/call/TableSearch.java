@@ -1,5 +1,7 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Bytes;
+import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
@@ -130,6 +132,14 @@ final class TableSearch {
             Failure.Reason.BAD_REQUEST,
             Text.format(
                 "the position does not belong to table %s; it is from another table", name));
+  }
+
+  /// Confirms with the catalog leader that the table still has no partitions.
+  void confirmUnsplit(Consumer<Boolean> done) {
+    client.accept(
+        new Call.ReadChanges(
+            name, PartitionId.CATALOG, Bytes.EMPTY, 1, ConfirmedRead.WAIT, TIMEOUT_NANOS),
+        reply -> done.accept(reply instanceof Reply.PartitionChanges));
   }
 
   /// Returns a position that stays valid until the next undo of a restore.

@@ -51,14 +51,9 @@ final class UnsplitTables {
           asked.answer(ErrorMessages.noSuchIndex(range.index(), table));
       case Call.Query unused ->
           readUncut(asked, table, new Reply.Queried(List.of(), null, List.of()));
-      case Call.ReadChanges(
-              var unused,
-              var partition,
-              var unused2,
-              var unused3,
-              var unused4,
-              var unused5) ->
-          asked.answer(ChangesRun.noPartition(table, partition));
+      case Call.ReadChanges read when read.waitMillis() == ConfirmedRead.WAIT ->
+          readUncut(asked, table, new Reply.PartitionChanges(List.of(), read.after(), false, ""));
+      case Call.ReadChanges read -> asked.answer(ChangesRun.noPartition(table, read.partition()));
       case CopyCall.AskOfCopy(var unused, var partition, var unused2, var unused3, var unused4) ->
           asked.answer(ChangesRun.noPartition(table, partition));
       case Call.ChooseLeader unused -> readUncut(asked, table, new Reply.Changed(0));

@@ -13,6 +13,7 @@ import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.Refusals;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.wire.FeedEnd;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowDetails.Wait;
@@ -123,7 +124,7 @@ final class CopyGate {
 
   private boolean isStopped(NodeCall call) {
     return switch (call.request().operation()) {
-      case Operation.ReadChanges _ -> isBeingFilled;
+      case Operation.ReadChanges read -> isBeingFilled || read.equals(FeedEnd.REQUEST);
       case Operation.ScanStored _, Operation.NodeRead _ -> false;
       default -> true;
     };

@@ -10,6 +10,7 @@ import dev.gamut.model.PartitionPosition;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
+import dev.gamut.wire.FeedEnd;
 import dev.gamut.wire.Operation.ReadChanges;
 import dev.gamut.wire.Result;
 import dev.gamut.world.Loop;
@@ -93,7 +94,9 @@ public final class ChangeFeedReader {
       // Not behind entries without changes: who waits until a position is reached waits for
       // nothing.
       long index = Math.clamp(feed.last(), feed.from(), progress.index());
-      answer.accept(nothingBehind(at(index, 0, progress.seen()), false));
+      PartitionPosition end = at(index, 0, progress.seen());
+      Frontier seen = asked.equals(FeedEnd.REQUEST) ? progress.seen() : end.seen();
+      answer.accept(new Result.ChangesResult(List.of(), end.encode(seen), false));
     } else {
       readBehind(asked, deadlineNanos, answer);
     }

@@ -1,0 +1,309 @@
+package dev.gamut.client.core.call;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.Text;
+import dev.gamut.channel.RequestChannel;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.operation.CatalogView;
+import dev.gamut.client.core.operation.CatalogView.TableView;
+import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.client.core.operation.PendingOperation;
+import dev.gamut.model.Level;
+import dev.gamut.model.Limits;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.PartitionPosition;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableSpec;
+import dev.gamut.wire.FeedEnd;
+import dev.gamut.wire.Operation.ReadChanges;
+import dev.gamut.wire.Result;
+import dev.gamut.world.Loop;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a page of a partition's change feed at the default level of its strategy. An empty page
+/// therefore confirms that the reader has every write that a default read would see.
+///
+/// If one log orders the writes, its leader reports the end of the feed. Otherwise each replica of
+/// the reader's site reports the writes that it has, and the page is read from a replica that has
+/// those of a read quorum. The replica of the reader's position gets time to catch up first,
+/// because another one can repeat changes.
+final class ConfirmedRead {
+  /// The [Call.ReadChanges#waitMillis] that selects this kind of read.
+  static final int WAIT = -1;
+
+  private static final long POLL_NANOS = 50_000_000;
+  private static final long CATCH_UP_NANOS = 1_000_000_000;
+
+  private final OperationDispatcher dispatcher;
+  private final Loop loop;
+  private final ClientCore.Asked asked;
+  private final Call.ReadChanges call;
+  private final TableView table;
+  private final PartitionDescriptor partition;
+  private final PartitionPosition position;
+  private final EpochCheck epoch;
+  private final long startNanos;
+  private final List<PendingOperation> pending = new ArrayList<>();
+
+  /// The first frontier of each replica that counts toward the quorum.
+  private final Map<NodeId, Frontier> required = new TreeMap<>();
+
+  private final Map<NodeId, Frontier> latest = new TreeMap<>();
+
+  /// The replicas that are still being polled.
+  private final Set<NodeId> polled = new TreeSet<>();
+
+  private List<NodeId> site = List.of();
+  private boolean isReading;
+  private boolean isDone;
+
+  ConfirmedRead(
+      OperationDispatcher dispatcher,
+      Loop loop,
+      ClientCore.Asked asked,
+      Call.ReadChanges call,
+      TableView table,
+      PartitionDescriptor partition)
+      throws MalformedException {
+    this.dispatcher = dispatcher;
+    this.loop = loop;
+    this.asked = asked;
+    this.call = call;
+    this.table = table;
+    this.partition = partition;
+    this.position = PartitionPosition.read(call.after());
+    this.epoch = new EpochCheck(dispatcher, partition);
+    this.startNanos = dispatcher.now();
+  }
+
+  /// Returns the size of a quorum that has every acknowledged write, or 0 if a default read of the
+  /// table can miss such a write.
+  static int quorum(TableSpec table, PartitionDescriptor partition) {
+    Quorums quorums = table.quorums();
+    int count = partition.countInSite(table);
+    if (quorums.conditionalOnly()) {
+      return count / 2 + 1;
+    }
+    return quorums.isRegular(quorums.read(), count) ? quorums.regularReaders(count) : 0;
+  }
+
+  void start() {
+    if (!partition.isLeaderless()) {
+      boolean isReplaced = TableCopy.isReplaced(table.table().spec());
+      submit(spec(isReplaced ? page(ReadChanges.FROM_NOW) : FeedEnd.REQUEST), this::readUpTo);
+      return;
+    }
+    site = site();
+    partition.replicas().stream()
+        .filter(replica -> site.contains(replica) || isOwn(replica))
+        .forEach(polled::add);
+    List.copyOf(polled).forEach(this::poll);
+  }
+
+  private void readUpTo(Reply reply) throws MalformedException {
+    if (!(reply instanceof Reply.Part(Result.ChangesResult end))) {
+      finish(reply);
+    } else if (PartitionPosition.read(end.next()).isBehind(position)) {
+      submit(spec(page(call.after())), this::finish);
+    } else {
+      finishEmpty();
+    }
+  }
+
+  /// Returns the replicas of the client's site or, if none of them is reachable, those of the
+  /// position's site.
+  private List<NodeId> site() {
+    List<List<NodeId>> sites = partition.sites(table.table().spec());
+    return Stream.concat(
+            sites.stream().filter(each -> each.stream().anyMatch(this::isNear)),
+            sites.stream().filter(each -> each.stream().anyMatch(this::isOwn)))
+        .findFirst()
+        .orElse(sites.getFirst());
+  }
+
+  private boolean isNear(NodeId replica) {
+    CatalogView view = dispatcher.catalog().view();
+    RequestChannel channel = view != null && view.isNear(replica) ? view.nodeOrNull(replica) : null;
+    return channel != null
+        && channel.isInReach(dispatcher.now())
+        && !partition.isRebuilding(replica);
+  }
+
+  private boolean isOwn(NodeId replica) {
+    return partition.originOf(replica) == position.origin();
+  }
+
+  private void poll(NodeId replica) {
+    if (polled.contains(replica)) {
+      submit(spec(FeedEnd.REQUEST).at(replica), reply -> reported(replica, reply));
+    }
+  }
+
+  private void reported(NodeId replica, Reply reply) throws MalformedException {
+    if (reply instanceof Reply.Part(Result.ChangesResult end)) {
+      Frontier frontier = PartitionPosition.readFrontier(end.next());
+      latest.put(replica, frontier);
+      if (site.contains(replica)) {
+        required.putIfAbsent(replica, frontier);
+      }
+      long pause = Math.max(POLL_NANOS, (dispatcher.now() - startNanos) / 4);
+      if (dispatcher.now() + pause < asked.deadlineNanos()) {
+        Loop.Timer unused = loop.schedule(dispatcher.now() + pause, () -> poll(replica));
+      } else {
+        polled.remove(replica);
+      }
+      choose();
+    } else {
+      exclude(replica, reply);
+    }
+  }
+
+  private void exclude(NodeId replica, Reply reply) {
+    polled.remove(replica);
+    latest.remove(replica);
+    if (reply instanceof Reply.Part(Result.ChangesResult unused)
+        || TableSearch.isTransient(reply)) {
+      choose();
+    } else {
+      finish(reply);
+    }
+  }
+
+  private void choose() {
+    if (isReading) {
+      return;
+    }
+    if (hasQuorumWrites(position.seen(), null)) {
+      inEpoch(position.seen(), this::finishEmpty);
+      return;
+    }
+    boolean maySwitch = dispatcher.now() - startNanos >= CATCH_UP_NANOS;
+    Optional<Map.Entry<NodeId, Frontier>> current =
+        latest.entrySet().stream()
+            .filter(
+                each ->
+                    (maySwitch || isOwn(each.getKey())) && hasQuorumWrites(each.getValue(), null))
+            .max(Comparator.comparing(each -> isOwn(each.getKey())));
+    if (current.isPresent()) {
+      NodeId replica = current.get().getKey();
+      inEpoch(current.get().getValue(), () -> readAt(replica));
+    } else if (polled.isEmpty()) {
+      int quorum = quorum(table.table().spec(), partition);
+      fail(
+          required.size() < quorum
+              ? Text.format(
+                  "only %d of the %d required replicas responded", required.size(), quorum)
+              : "its replicas have not caught up with each other");
+    }
+  }
+
+  private boolean hasQuorumWrites(Frontier frontier, @Nullable NodeId ignored) {
+    return required.entrySet().stream()
+            .filter(each -> !each.getKey().equals(ignored) && frontier.coversAll(each.getValue()))
+            .count()
+        >= quorum(table.table().spec(), partition);
+  }
+
+  /// Runs an action if the quorum whose writes a frontier covers is one of the current epoch.
+  private void inEpoch(Frontier frontier, Runnable action) {
+    isReading = true;
+    Runnable moved = () -> fail("its replicas have changed");
+    if (epoch.hasChanged()) {
+      moved.run();
+    } else if (hasQuorumWrites(frontier, epoch.replaced())) {
+      action.run();
+    } else {
+      epoch.confirm(asked.deadlineNanos(), action, moved, this::finish);
+    }
+  }
+
+  private void readAt(NodeId replica) {
+    submit(
+        spec(page(call.after())).at(replica),
+        reply -> {
+          if (reply instanceof Reply.Part(Result.ChangesResult page) && !page.isGone()) {
+            finish(reply);
+          } else {
+            // The feed of another replica may reach further back.
+            isReading = false;
+            exclude(replica, reply);
+          }
+        });
+  }
+
+  private ReadChanges page(Bytes after) {
+    return new ReadChanges(after, Limits.PAGE_COUNT_MAX, call.sizeMax(), 0);
+  }
+
+  private PendingOperation.Spec spec(ReadChanges read) {
+    Level level = partition.isLeaderless() ? Level.eventual() : Level.linearizable();
+    ReadTerms terms = new ReadTerms(level, false, call.timeoutNanos());
+    return table.spec(partition.from(), read, terms, asked.deadlineNanos());
+  }
+
+  private interface Handler {
+    void accept(Reply reply) throws MalformedException;
+  }
+
+  private void submit(PendingOperation.Spec spec, Handler handler) {
+    if (isDone) {
+      return;
+    }
+    PendingOperation operation =
+        dispatcher.prepare(
+            spec,
+            reply -> {
+              try {
+                handler.accept(reply);
+              } catch (MalformedException e) {
+                fail("a node sent an invalid position: " + e.getMessage());
+              }
+            });
+    pending.add(operation);
+    dispatcher.submit(operation);
+  }
+
+  private void finishEmpty() {
+    finish(new Reply.PartitionChanges(List.of(), call.after(), false, ""));
+  }
+
+  private void fail(String cause) {
+    finish(
+        Reply.Failed.of(
+            Failure.Reason.UNAVAILABLE,
+            Text.format(
+                "cannot confirm that partition %s has no more changes: %s",
+                partition.id(), cause)));
+  }
+
+  private void finish(Reply reply) {
+    if (isDone) {
+      return;
+    }
+    isDone = true;
+    pending.forEach(dispatcher::cancel);
+    asked.answer(
+        switch (reply) {
+          case Reply.Part(Result.ChangesResult page) ->
+              new Reply.PartitionChanges(page.records(), page.next(), page.isGone(), "");
+          case Reply.Part unused -> ChangeErrors.dropped(table.table().name());
+          default -> reply;
+        });
+  }
+}

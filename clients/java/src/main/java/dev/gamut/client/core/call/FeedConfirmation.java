@@ -1,0 +1,73 @@
+package dev.gamut.client.core.call;
+
+import dev.gamut.wire.Operation;
+
+/// Tracks whether a [ChangeReader] has confirmed the end of one partition's feed. The nearest
+/// replica serves most reads, and its empty page can also mean that it lags or is partitioned.
+final class FeedConfirmation {
+  /// A partition that has had no changes for this long is confirmed even if others have some.
+  private static final long INTERVAL_NANOS = 5_000_000_000L;
+
+  private long dueNanos = Long.MAX_VALUE;
+  private boolean isConfirmed;
+  private boolean isRequestOfThisPoll;
+  private boolean isConfirming;
+  private boolean isFromNow;
+  private boolean hasFoundChanges;
+  private String failure = "";
+
+  /// Starts a poll, to which earlier confirmations and requests do not apply.
+  void reset() {
+    isConfirmed = false;
+    isRequestOfThisPoll = false;
+  }
+
+  boolean isConfirmed() {
+    return isConfirmed;
+  }
+
+  /// Returns why the last confirmation failed, or an empty string.
+  String failure() {
+    return failure;
+  }
+
+  /// Returns whether the next read should be a [ConfirmedRead], even if no poll is about to end.
+  boolean isDue(FollowedPartition partition, long nowNanos) {
+    return partition.isLagging()
+        || (hasFoundChanges && partition.isOrdered)
+        || (partition.isIdle && (nowNanos >= dueNanos || !failure.isEmpty()));
+  }
+
+  /// Records a request, and returns whether it is to be a [ConfirmedRead].
+  boolean request(FollowedPartition partition, boolean confirms) {
+    isRequestOfThisPoll = true;
+    isFromNow = partition.after().equals(Operation.ReadChanges.FROM_NOW);
+    isConfirming = confirms && !isFromNow && !partition.isReplaced();
+    return isConfirming;
+  }
+
+  /// Records a response after the partition has taken it.
+  ///
+  /// @param wasOpening whether the response determined the reader's starting position
+  void succeeded(FollowedPartition partition, boolean wasOpening, long nowNanos) {
+    boolean isCurrent = isConfirming || isFromNow;
+    hasFoundChanges = isConfirming && !partition.isIdle;
+    if (isCurrent || !partition.page.isEmpty() || dueNanos == Long.MAX_VALUE) {
+      dueNanos = nowNanos + INTERVAL_NANOS;
+    }
+    if (isCurrent) {
+      failure = "";
+      isConfirmed = isRequestOfThisPoll && (partition.isIdle || wasOpening);
+    }
+  }
+
+  void failed(FollowedPartition partition) {
+    if (isConfirming) {
+      failure = partition.trouble;
+      isConfirmed = false;
+      hasFoundChanges = false;
+      // The nearest replica may receive changes although the end cannot be confirmed.
+      partition.isIdle = false;
+    }
+  }
+}
