@@ -12,6 +12,7 @@ final class NodeHealth {
   private final ChannelConfig config;
   private final String address;
   private final CircuitBreaker breaker;
+  private final RoundTripEstimate roundTrip = new RoundTripEstimate();
   private CircuitBreaker.State toldState = CircuitBreaker.State.CLOSED;
   private String reason = "";
 
@@ -53,7 +54,7 @@ final class NodeHealth {
   }
 
   boolean isInReach(long nowNanos) {
-    return failures == 0 && !isSilentFor(config.silentNanos(), nowNanos);
+    return failures == 0 && !isSilent(nowNanos);
   }
 
   boolean isQuiet(long nowNanos) {
@@ -62,7 +63,29 @@ final class NodeHealth {
 
   /// Whether a link to it must be taken for dead.
   boolean isLost(long nowNanos) {
-    return isSilentFor(3 * config.silentNanos(), nowNanos);
+    long nanos = 3 * config.silentNanos();
+    // Connecting takes several round trips, and their duration is unknown until it has succeeded.
+    long extra = !roundTrip.isKnown() && failures % 2 == 1 ? 2 * nanos : 2 * roundTrip.nanos();
+    return isSilentFor(nanos, nowNanos)
+        && isSilentFor(channels.withRoundTrips(nanos + extra, 2), nowNanos);
+  }
+
+  private boolean isSilent(long nowNanos) {
+    return isSilentFor(config.silentNanos(), nowNanos)
+        && isSilentFor(channels.silentNanos(), nowNanos);
+  }
+
+  /// Returns the round trip to the node, or 0 while it is down.
+  long roundTripNanos() {
+    return failures == 0 ? roundTrip.nanos() : 0;
+  }
+
+  /// Records that a connection has opened.
+  void connected(long nowNanos) {
+    if (silentSinceNanos != HEARD && !roundTrip.isKnown()) {
+      roundTrip.addUpperBound(nowNanos - silentSinceNanos);
+    }
+    askedNothing();
   }
 
   private boolean isSilentFor(long nanos, long nowNanos) {
@@ -104,7 +127,9 @@ final class NodeHealth {
 
   /// A single read or write was answered.
   void answered(ChannelRequest request, long nowNanos) {
+    roundTrip.addUpperBound(nowNanos - request.sentAtNanos());
     if (request.isQuick()) {
+      roundTrip.add(nowNanos - request.sentAtNanos(), nowNanos);
       breaker.answered(request.sentAtNanos(), nowNanos);
       long latency = nowNanos - request.sentAtNanos();
       latencyNanos += latencyNanos == 0 ? latency : (latency - latencyNanos) / SMOOTHING;
@@ -122,7 +147,7 @@ final class NodeHealth {
 
   /// Whether it has just become silent: true once, until it is heard again.
   boolean becomesSilent(long nowNanos) {
-    if (isCalledSilent || !isSilentFor(config.silentNanos(), nowNanos)) {
+    if (isCalledSilent || !isSilent(nowNanos)) {
       return false;
     }
     isCalledSilent = true;

@@ -73,7 +73,7 @@ public final class RequestChannel {
       isUnknownHost = false;
       isRefusing = false;
       hasMetOtherCluster = false;
-      health.askedNothing();
+      health.connected(channels.now());
       channels.markDirty(RequestChannel.this);
     }
 
@@ -210,6 +210,10 @@ public final class RequestChannel {
 
   public ChannelStatus status() {
     return health.status(channels.now());
+  }
+
+  long roundTripNanos() {
+    return health.roundTripNanos();
   }
 
   boolean isIdle() {

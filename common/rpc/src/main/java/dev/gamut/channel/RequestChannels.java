@@ -67,6 +67,20 @@ public final class RequestChannels {
     return config;
   }
 
+  /// Extends a timeout by a number of round trips to the most distant node.
+  public long withRoundTrips(long nanos, int count) {
+    long longest = 0;
+    for (RequestChannel channel : byAddress.values()) {
+      longest = Math.max(longest, channel.roundTripNanos());
+    }
+    return nanos + count * longest;
+  }
+
+  /// Returns [ChannelConfig#silentNanos] plus the time to reach a node and its distant replicas.
+  public long silentNanos() {
+    return withRoundTrips(config.silentNanos(), 2);
+  }
+
   /// How retries are spaced.
   public Backoff backoff() {
     return backoff;

@@ -77,8 +77,13 @@ final class CatalogProposals {
   void propose(CatalogChange.OfNodes change) {
     Replica replica = first.replicas().get(PartitionId.CATALOG);
     if (replica != null) {
-      Envelope envelope = Envelope.own(Priority.CONTROL, PATIENCE_NANOS, PartitionId.CATALOG, 0);
-      long deadline = first.monotonicNanos() + PATIENCE_NANOS;
+      Envelope envelope =
+          Envelope.own(
+              Priority.CONTROL,
+              first.time().withRoundTrips(PATIENCE_NANOS, 6),
+              PartitionId.CATALOG,
+              0);
+      long deadline = first.monotonicNanos() + first.time().withRoundTrips(PATIENCE_NANOS, 6);
       // Nobody waits for its answer.
       replica.handle(new OwnCall(new Request(envelope, change), deadline, (_, _) -> {}));
     }
@@ -115,12 +120,18 @@ final class CatalogProposals {
   private void askLeader(long version, Consumer<Result> answer) {
     OperationId none = OperationId.NONE;
     Envelope envelope =
-        Envelope.own(Priority.CONTROL, PATIENCE_NANOS, PartitionId.CATALOG, 0, none, true);
+        Envelope.own(
+            Priority.CONTROL,
+            first.time().withRoundTrips(PATIENCE_NANOS, 6),
+            PartitionId.CATALOG,
+            0,
+            none,
+            true);
     Operation question = new Operation.NewestCatalog(version);
     first.route(
         new OwnCall(
             new Request(envelope, question),
-            first.monotonicNanos() + PATIENCE_NANOS,
+            first.monotonicNanos() + first.time().withRoundTrips(PATIENCE_NANOS, 6),
             (result, _) -> first.run(() -> answer.accept(result))));
   }
 

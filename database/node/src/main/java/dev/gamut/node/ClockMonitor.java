@@ -104,7 +104,12 @@ final class ClockMonitor {
     clocks.readOwn(ClockReading.own(clock.wall(), clock.monotonicNanos()), members);
     ClockReading agreed = clocks.agreed(members.size());
     if (agreed != null) {
-      shards.forEach(shard -> shard.time().follow(agreed));
+      long roundTripNanos = clocks.roundTripNanos();
+      shards.forEach(
+          shard -> {
+            shard.time().follow(agreed);
+            shard.time().setRoundTrip(roundTripNanos);
+          });
       say(clocks.wrong(agreed), clocks.isCertain(agreed, members.size()));
     }
   }

@@ -135,7 +135,7 @@ final class DroppedTables {
     Envelope envelope =
         Envelope.own(
             Priority.CONTROL,
-            ANSWER_NANOS,
+            first.time().withRoundTrips(ANSWER_NANOS, 6),
             partition.id(),
             partition.epoch(),
             OperationId.NONE,
@@ -143,7 +143,7 @@ final class DroppedTables {
     first.route(
         new OwnCall(
             new Request(envelope, new Operation.OfTransaction(new TransactionRequest.Close())),
-            first.monotonicNanos() + ANSWER_NANOS,
+            first.monotonicNanos() + first.time().withRoundTrips(ANSWER_NANOS, 6),
             (result, _) -> first.run(() -> answered(table, partition.id(), result))));
   }
 

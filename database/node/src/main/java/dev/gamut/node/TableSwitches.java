@@ -222,7 +222,7 @@ final class TableSwitches {
     Envelope envelope =
         Envelope.own(
             Priority.CONTROL,
-            ANSWER_NANOS,
+            first.time().withRoundTrips(ANSWER_NANOS, 6),
             partition.id(),
             partition.epoch(),
             OperationId.NONE,
@@ -230,7 +230,7 @@ final class TableSwitches {
     first.route(
         new OwnCall(
             new Request(envelope, new Operation.OfCopy(request)),
-            first.monotonicNanos() + ANSWER_NANOS,
+            first.monotonicNanos() + first.time().withRoundTrips(ANSWER_NANOS, 6),
             (result, _) -> first.run(() -> done.accept(result))));
   }
 

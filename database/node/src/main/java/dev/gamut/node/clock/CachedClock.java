@@ -13,6 +13,7 @@ public final class CachedClock {
   private final Runnable askTurnEnd;
   private final CorrectedTime corrected = new CorrectedTime();
   private boolean isRead;
+  private long roundTripNanos;
   private Now now = new Now(0, 0);
 
   /// @param askTurnEnd has [#turnEnds] called at the end of the turn
@@ -54,6 +55,15 @@ public final class CachedClock {
   public void follow(ClockReading agreed) {
     corrected.follow(agreed, clock.wall(), clock.monotonicNanos());
     isRead = false;
+  }
+
+  public void setRoundTrip(long nanos) {
+    roundTripNanos = nanos;
+  }
+
+  /// Extends a timeout by a number of round trips to the most distant node.
+  public long withRoundTrips(long nanos, int count) {
+    return nanos + count * roundTripNanos;
   }
 
   public void turnEnds() {

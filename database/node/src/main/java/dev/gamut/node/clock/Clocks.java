@@ -1,6 +1,7 @@
 package dev.gamut.node.clock;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.channel.RoundTripEstimate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -18,6 +19,7 @@ public final class Clocks {
   private final NodeId self;
   private final long startedNanos;
   private final Map<NodeId, ClockReading> readings = new TreeMap<>();
+  private final Map<NodeId, RoundTripEstimate> roundTrips = new TreeMap<>();
 
   /// @param startedNanos a monotonic time no later than this process's first request
   public Clocks(NodeId self, long startedNanos) {
@@ -33,7 +35,15 @@ public final class Clocks {
   public void readResponse(NodeId node, long shownMillis, long askedNanos, long nowNanos) {
     if (askedNanos - startedNanos >= 0 && nowNanos - askedNanos >= 0) {
       read(node, ClockReading.answered(shownMillis, askedNanos, nowNanos));
+      roundTrips
+          .computeIfAbsent(node, _ -> new RoundTripEstimate())
+          .add(nowNanos - askedNanos, nowNanos);
     }
+  }
+
+  /// Returns the [RoundTripEstimate] of the most distant member.
+  public long roundTripNanos() {
+    return roundTrips.values().stream().mapToLong(RoundTripEstimate::nanos).max().orElse(0);
   }
 
   /// Takes what another node's clock showed.
@@ -47,6 +57,7 @@ public final class Clocks {
   /// Takes what this node's clock shows, and forgets nodes that are no members any more.
   public void readOwn(ClockReading reading, Collection<NodeId> members) {
     readings.keySet().retainAll(members);
+    roundTrips.keySet().retainAll(members);
     readings.put(self, reading);
   }
 

@@ -315,6 +315,11 @@ public final class PartitionHost implements ReplicaHost {
   }
 
   @Override
+  public long withRoundTrips(long nanos, int count) {
+    return shard.time().withRoundTrips(nanos, count);
+  }
+
+  @Override
   public void ifCatalogIsNewest(Runnable task) {
     Consumer<Boolean> answer =
         isNewest -> {

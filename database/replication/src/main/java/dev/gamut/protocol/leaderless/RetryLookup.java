@@ -40,8 +40,7 @@ final class RetryLookup {
   /// old the write is: who was restarted meanwhile would call it new. So its answer does not count.
   private static final long MARGIN_NANOS = 2_000_000_000L;
 
-  /// For so long questions have the same number, by which their answers are known.
-  private static final long NUMBERED_NANOS = MARGIN_NANOS / 2;
+  private static final long RESEND_NANOS_MAX = MARGIN_NANOS / 2;
 
   /// So old that only a replica which has never forgotten anything remembers it. What is not found
   /// then may have been carried out all the same.
@@ -133,7 +132,8 @@ final class RetryLookup {
 
   private void ask(Pending one, Frontier seen) {
     long intervals = 1L + pending.size() / LOOKUPS_PER_INTERVAL;
-    one.resendNanos = state.nowNanos() + Math.min(intervals * config.resendNanos(), NUMBERED_NANOS);
+    one.resendNanos =
+        state.nowNanos() + Math.min(intervals * config.resendNanos(), RESEND_NANOS_MAX);
     RetryLookupRequest question =
         new RetryLookupRequest(
             one.id, one.of.encodedKey(), one.of.name(), age(one, state.nowNanos()));
@@ -387,7 +387,7 @@ final class RetryLookup {
         continue;
       }
       if (state.nowNanos() >= one.resendNanos) {
-        if (state.nowNanos() - one.numberedNanos >= NUMBERED_NANOS) {
+        if (state.nowNanos() - one.numberedNanos >= MARGIN_NANOS) {
           pending.remove(one.id);
           number(one);
         }

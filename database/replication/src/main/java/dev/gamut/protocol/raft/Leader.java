@@ -427,7 +427,7 @@ final class Leader {
   boolean hasLostQuorum() {
     long now = state.nowNanos();
     transfer.expire();
-    long since = now - state.config.electionTimeoutMinNanos();
+    long since = now - state.config.electionTimeoutMinNanos() - state.roundTripNanos;
     long contact = followers.agreed(follower -> follower.contactNanos, now, since);
     boolean silent = contact <= since;
     state.excused &= silent;
@@ -441,7 +441,7 @@ final class Leader {
   }
 
   private void watchQuorum(long contactNanos) {
-    long due = contactNanos + state.config.electionTimeoutMinNanos();
+    long due = contactNanos + state.config.electionTimeoutMinNanos() + state.roundTripNanos;
     state.ensure(RaftTimer.ELECTION, Math.min(due, transfer.deadlineNanos()));
   }
 

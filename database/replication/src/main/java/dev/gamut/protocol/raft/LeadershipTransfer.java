@@ -21,7 +21,8 @@ final class LeadershipTransfer {
       return;
     }
     to = follower.node;
-    deadlineNanos = state.nowNanos() + state.config.electionTimeoutMinNanos();
+    deadlineNanos =
+        state.nowNanos() + state.config.electionTimeoutMinNanos() + state.roundTripNanos;
   }
 
   boolean isUnderWay() {

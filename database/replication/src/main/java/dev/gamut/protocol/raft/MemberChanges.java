@@ -75,7 +75,7 @@ final class MemberChanges {
     return isLive(learner)
         && learner.matchIndex >= state.members.latest().index()
         && backlog.nanosBehind(learner.matchIndex, state.nowNanos())
-            < state.config.electionTimeoutMinNanos();
+            < state.config.electionTimeoutMinNanos() + state.roundTripNanos;
   }
 
   private boolean hasLiveMajority(Membership members) {

@@ -100,6 +100,12 @@ public final class Raft {
     }
   }
 
+  /// Sets the round trip to the most distant member, which extends the timeouts that wait for a
+  /// response. Otherwise a candidate would start another term before its votes arrive.
+  public void setRoundTrip(long nanos) {
+    state.roundTripNanos = nanos;
+  }
+
   /// Takes one event and appends what is to be done about it.
   public void step(RaftEvent event, Now now, List<RaftEffect> effects) {
     state.now = now;

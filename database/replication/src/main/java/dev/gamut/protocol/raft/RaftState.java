@@ -94,6 +94,9 @@ final class RaftState {
   /// puts the deadline off.
   long patienceNanos;
 
+  /// See [Raft#setRoundTrip].
+  long roundTripNanos;
+
   /// When a follower or candidate campaigns.
   long electionDeadlineNanos;
 
@@ -320,7 +323,7 @@ final class RaftState {
   void electionAfterTimeout() {
     patienceNanos =
         entropy.between(config.electionTimeoutMinNanos(), config.electionTimeoutMaxNanos());
-    electionDeadlineNanos = nowNanos() + patienceNanos;
+    electionDeadlineNanos = nowNanos() + patienceNanos + roundTripNanos;
     ensureElectionTimer();
   }
 

@@ -112,7 +112,7 @@ final class RoleTransitions {
     state.role = Role.CANDIDATE;
     state.leader = null;
     long timeout = state.config.electionTimeoutMinNanos();
-    state.electionIn(timeout / 2, timeout);
+    state.electionIn(timeout / 2 + state.roundTripNanos, timeout + 4 * state.roundTripNanos);
     state.announceRole();
   }
 

@@ -288,7 +288,7 @@ final class SnapshotSender {
   }
 
   private long retryNanos() {
-    return state.config.electionTimeoutMinNanos();
+    return state.config.electionTimeoutMinNanos() + state.roundTripNanos;
   }
 
   private boolean isRetryDue(Transfer transfer) {

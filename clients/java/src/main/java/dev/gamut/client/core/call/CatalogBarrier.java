@@ -100,7 +100,10 @@ final class CatalogBarrier {
     }
 
     private void extend(int timeouts) {
-      long nanos = timeouts * dispatcher.config().attemptTimeoutNanos();
+      long nanos =
+          dispatcher
+              .channels()
+              .withRoundTrips(timeouts * dispatcher.config().attemptTimeoutNanos(), 2);
       endNanos = Math.min(deadlineNanos, dispatcher.now() + nanos);
     }
 

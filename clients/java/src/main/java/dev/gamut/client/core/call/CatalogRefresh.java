@@ -39,7 +39,10 @@ public final class CatalogRefresh {
     // The first that is asked may be frozen, and another one lead by now.
     long timeouts =
         Math.min(
-            dispatcher.config().attemptTimeoutNanos() / 2 * 3, (asked.deadlineNanos() - now) / 2);
+            dispatcher
+                .channels()
+                .withRoundTrips(dispatcher.config().attemptTimeoutNanos() / 2 * 3, 3),
+            (asked.deadlineNanos() - now) / 2);
     askLeader(
         dispatcher,
         now + timeouts,

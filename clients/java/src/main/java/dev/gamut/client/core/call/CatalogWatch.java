@@ -139,7 +139,13 @@ final class CatalogWatch extends TimedTask {
     for (int i = 0; i < nodes.size(); i++) {
       RequestChannel node = nodes.get(turn++ % nodes.size());
       if (node.isUsable(nowNanos)) {
-        ask(node, nowNanos + dispatcher.config().attemptTimeoutNanos(), () -> {});
+        ask(
+            node,
+            nowNanos
+                + dispatcher
+                    .channels()
+                    .withRoundTrips(dispatcher.config().attemptTimeoutNanos(), 2),
+            () -> {});
         break;
       }
     }

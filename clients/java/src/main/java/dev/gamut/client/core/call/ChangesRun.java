@@ -110,7 +110,10 @@ final class ChangesRun {
     if (last == null) {
       ask(spec(asked.deadlineNanos()));
     } else {
-      long until = dispatcher.now() + call.waitMillis() * 1_000_000L + LAST_READ_NANOS;
+      long until =
+          dispatcher.now()
+              + call.waitMillis() * 1_000_000L
+              + dispatcher.channels().withRoundTrips(LAST_READ_NANOS, 2);
       ask(spec(Math.min(asked.deadlineNanos(), until)).at(last));
     }
   }
@@ -260,7 +263,10 @@ final class ChangesRun {
 
   /// A [ConfirmedRead] would leave a lagging replica again, and repeat changes each time.
   private void moveUnlessBehind(NodeId replica, Reply.PartitionChanges end) {
-    long until = Math.min(asked.deadlineNanos(), dispatcher.now() + LAST_READ_NANOS);
+    long until =
+        Math.min(
+            asked.deadlineNanos(),
+            dispatcher.now() + dispatcher.channels().withRoundTrips(LAST_READ_NANOS, 2));
     dispatcher.submit(
         spec(ReadChanges.FROM_NOW, 0, until).at(replica),
         reply -> {
@@ -285,7 +291,10 @@ final class ChangesRun {
 
   /// Moves a reader that has no more changes to read to another replica, if that can serve it.
   private void moveTo(NodeId replica, Reply.PartitionChanges end) {
-    long until = Math.min(asked.deadlineNanos(), dispatcher.now() + LAST_READ_NANOS);
+    long until =
+        Math.min(
+            asked.deadlineNanos(),
+            dispatcher.now() + dispatcher.channels().withRoundTrips(LAST_READ_NANOS, 2));
     PendingOperation.Spec spec = spec(end.next(), 0, until).at(replica);
     dispatcher.submit(
         dispatcher.prepare(

@@ -59,6 +59,7 @@ final class ConfirmedRead {
   private final PartitionPosition position;
   private final EpochCheck epoch;
   private final long startNanos;
+  private final long deadlineNanos;
   private final List<PendingOperation> pending = new ArrayList<>();
 
   /// The first frontier of each replica that counts toward the quorum.
@@ -90,6 +91,8 @@ final class ConfirmedRead {
     this.position = PartitionPosition.read(call.after());
     this.epoch = new EpochCheck(dispatcher, partition);
     this.startNanos = dispatcher.now();
+    // The reader chose the timeout without knowing how distant the replicas are.
+    this.deadlineNanos = dispatcher.channels().withRoundTrips(asked.deadlineNanos(), 4);
   }
 
   /// Returns the size of a quorum that has every acknowledged write, or 0 if a default read of the
@@ -163,7 +166,7 @@ final class ConfirmedRead {
         required.putIfAbsent(replica, frontier);
       }
       long pause = Math.max(POLL_NANOS, (dispatcher.now() - startNanos) / 4);
-      if (dispatcher.now() + pause < asked.deadlineNanos()) {
+      if (dispatcher.now() + pause < deadlineNanos) {
         Loop.Timer unused = loop.schedule(dispatcher.now() + pause, () -> poll(replica));
       } else {
         polled.remove(replica);
@@ -229,7 +232,7 @@ final class ConfirmedRead {
     } else if (hasQuorumWrites(frontier, epoch.replaced())) {
       action.run();
     } else {
-      epoch.confirm(asked.deadlineNanos(), action, moved, this::finish);
+      epoch.confirm(deadlineNanos, action, moved, this::finish);
     }
   }
 
@@ -254,7 +257,7 @@ final class ConfirmedRead {
   private PendingOperation.Spec spec(ReadChanges read) {
     Level level = partition.isLeaderless() ? Level.eventual() : Level.linearizable();
     ReadTerms terms = new ReadTerms(level, false, call.timeoutNanos());
-    return table.spec(partition.from(), read, terms, asked.deadlineNanos());
+    return table.spec(partition.from(), read, terms, deadlineNanos);
   }
 
   private interface Handler {

@@ -105,7 +105,11 @@ final class LeaderChoice extends TimedTask {
         channel,
         new Operation.ChooseLeader(partition.id(), leader),
         Math.min(
-            asked.deadlineNanos(), dispatcher.now() + dispatcher.config().attemptTimeoutNanos()),
+            asked.deadlineNanos(),
+            dispatcher.now()
+                + dispatcher
+                    .channels()
+                    .withRoundTrips(dispatcher.config().attemptTimeoutNanos(), 2)),
         reply -> dispatcher.steps().run(asked.done(), () -> done.accept(reply)));
   }
 

@@ -258,7 +258,7 @@ final class LockCalls {
         asked.answer(busy);
         return;
       }
-      long deadline = dispatcher.now() + GIVE_UP_NANOS;
+      long deadline = dispatcher.now() + dispatcher.channels().withRoundTrips(GIVE_UP_NANOS, 3);
       LockCalls.this.ask(
           new Asked(asked.call(), null, deadline, null, unused -> asked.answer(busy)),
           table,

@@ -159,7 +159,9 @@ public final class CatalogCache extends TimedTask {
   private void ask(RequestChannel source, long nowNanos) {
     CatalogView known = view;
     long knownVersion = known == null ? -1 : known.catalog().version();
-    long deadline = nowNanos + dispatcher.config().attemptTimeoutNanos();
+    long deadline =
+        nowNanos
+            + dispatcher.channels().withRoundTrips(dispatcher.config().attemptTimeoutNanos(), 2);
     question =
         dispatcher.askNode(
             source, new Operation.GetCatalog(knownVersion), deadline, this::answered);

@@ -114,7 +114,12 @@ public final class ClientIds extends TimedTask {
     askedAtNanos = nowNanos;
     Operation grant = new CatalogChange.GrantClient(dispatcher.config().clientLifetimeMillis());
     dispatcher.askCatalog(
-        grant, nowNanos + 4 * dispatcher.config().attemptTimeoutNanos(), this::answered);
+        grant,
+        nowNanos
+            + dispatcher
+                .channels()
+                .withRoundTrips(4 * dispatcher.config().attemptTimeoutNanos(), 4),
+        this::answered);
   }
 
   private void answered(Reply reply) {

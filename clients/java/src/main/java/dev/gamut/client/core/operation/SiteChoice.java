@@ -122,7 +122,7 @@ final class SiteChoice {
       dispatcher.askNode(
           nodes.get(index),
           new Operation.GetCatalog(version),
-          begin + PROBE_NANOS_MAX,
+          begin + dispatcher.channels().withRoundTrips(PROBE_NANOS_MAX, 3),
           reply -> {
             boolean hasFailed = reply instanceof Reply.Failed;
             if (hasFailed && index + 1 < nodes.size()) {

@@ -24,15 +24,17 @@ final class TimeoutPolicy {
   private final OperationDispatcher dispatcher;
   private final RetryBudget budget;
   private final Hedging hedging;
-  private final long attemptNanos;
   private final ChannelConfig silence;
 
   TimeoutPolicy(OperationDispatcher dispatcher, RetryBudget budget, ChannelConfig silence) {
     this.dispatcher = dispatcher;
     this.budget = budget;
     this.hedging = new Hedging(dispatcher.now());
-    this.attemptNanos = dispatcher.config().attemptTimeoutNanos();
     this.silence = silence;
+  }
+
+  private long attemptNanos() {
+    return dispatcher.channels().withRoundTrips(dispatcher.config().attemptTimeoutNanos(), 2);
   }
 
   /// An attempt is sent: until when it is left alone.
@@ -111,13 +113,13 @@ final class TimeoutPolicy {
       return;
     }
     long waited = nowNanos - pending.attemptAtNanos;
-    if (waited >= attemptNanos) {
+    if (waited >= attemptNanos()) {
       attemptTimedOut(pending, attempt, nowNanos);
-    } else if (waited >= silence.silentNanos()) {
-      dispatcher.waitUntil(pending, pending.attemptAtNanos + attemptNanos);
+    } else if (waited >= dispatcher.channels().silentNanos()) {
+      dispatcher.waitUntil(pending, pending.attemptAtNanos + attemptNanos());
       attempt.peer.suspect(nowNanos);
     } else if (waited >= silence.quietNanos()) {
-      dispatcher.waitUntil(pending, pending.attemptAtNanos + silence.silentNanos());
+      dispatcher.waitUntil(pending, pending.attemptAtNanos + dispatcher.channels().silentNanos());
       if (attempt.peer.isUnresponsiveFor(attempt)) {
         askAnother(pending, attempt, budget, nowNanos);
       }
@@ -149,7 +151,7 @@ final class TimeoutPolicy {
 
   private void attemptTimedOut(PendingOperation pending, OperationAttempt attempt, long nowNanos) {
     pending.attemptAtNanos = nowNanos;
-    dispatcher.waitUntil(pending, nowNanos + attemptNanos);
+    dispatcher.waitUntil(pending, nowNanos + attemptNanos());
     boolean isSilent = attempt.peer.isUnresponsiveFor(attempt);
     attempt.peer.suspect(nowNanos);
     if (attempt.isEnded() || !RetryHandler.isCurrent(attempt)) {

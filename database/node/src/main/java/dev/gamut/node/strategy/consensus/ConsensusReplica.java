@@ -313,6 +313,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   @Override
   public void take(RaftEvent event) {
     List<RaftEffect> effects = new ArrayList<>();
+    raft.setRoundTrip(host.withRoundTrips(0, 1));
     raft.step(event, host.now(), effects);
     effects.forEach(this::execute);
   }

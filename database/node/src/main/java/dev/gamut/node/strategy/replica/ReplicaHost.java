@@ -35,6 +35,11 @@ public interface ReplicaHost {
     return new Now(monotonicNanos(), wallMillis());
   }
 
+  /// Extends a timeout by a number of round trips to the most distant node.
+  default long withRoundTrips(long nanos, int count) {
+    return nanos;
+  }
+
   Loop loop();
 
   Store store();

@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 /// What ends one is asked for again and again until it is applied, and a node whose disk is full
 /// has little room for that.
 final class LeaderLog {
-  static final long ANSWER_NANOS = 1_000_000_000;
+  private static final long ANSWER_NANOS = 1_000_000_000;
 
   private static final Result.Refused UNDER_WAY =
       Result.Refused.forNow(Result.Reason.RECOVERING, "the transaction is completing");
@@ -46,6 +46,11 @@ final class LeaderLog {
     this.descriptor = descriptor;
     this.leadingTerm = leadingTerm;
     this.log = log;
+  }
+
+  /// Returns how long the leader of another partition may take to log a step.
+  long answerNanos() {
+    return host.withRoundTrips(ANSWER_NANOS, 4);
   }
 
   PartitionId partition() {

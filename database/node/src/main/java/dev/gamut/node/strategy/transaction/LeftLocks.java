@@ -63,7 +63,7 @@ final class LeftLocks {
         of.operation(),
         new TransactionRequest.Abort(
             of.request(), Outcome.Aborted.COLLISION, state.retries().fingerprintsOf(of)),
-        LeaderLog.ANSWER_NANOS,
+        log.answerNanos(),
         result -> {
           switch (result) {
             case Result.Written(Outcome.Unknown(Outcome.Cause cause)) when !cause.isFinal() -> {}

@@ -61,6 +61,7 @@ public final class LockQueue {
   private final @Nullable TransactionLocks locks;
   private final LockWaits reads;
   private final LongSupplier nowNanos;
+  private long extensionNanos;
   private List<WaitingWrite> writes = new ArrayList<>();
   private final Map<TransactionId, Turn> turns = new LinkedHashMap<>();
 
@@ -97,6 +98,11 @@ public final class LockQueue {
     if (locks != null) {
       locks.onReleased(this::released);
     }
+  }
+
+  /// Lets a transaction keep its turn for longer, because its other partitions are distant.
+  void extendTurns(long nanos) {
+    extensionNanos = nanos;
   }
 
   private void released() {
@@ -318,7 +324,7 @@ public final class LockQueue {
                 && holders(entry.getKey(), turn.keys).isEmpty();
         if (isFree) {
           turn.isHeld = true;
-          turn.untilNanos = now + KEPT_NANOS;
+          turn.untilNanos = now + KEPT_NANOS + extensionNanos;
           Result result = turn.hasWaited ? FREED : FREE;
           next.add(() -> turn.answer.accept(result));
         }

@@ -126,7 +126,8 @@ final class PendingTransaction {
   }
 
   private void noteConflict() {
-    home.contended.add(parts.values(), home.host.monotonicNanos());
+    // The retry of a distant client arrives later.
+    home.contended.add(parts.values(), home.host.withRoundTrips(home.host.monotonicNanos(), 4));
   }
 
   // Its turns.
@@ -191,7 +192,10 @@ final class PendingTransaction {
   // What the participants have to do first.
 
   private void prepareAll() {
-    untilNanos = Math.min(home.host.monotonicNanos() + PREPARE_NANOS, halfOfTheTimeLeft());
+    untilNanos =
+        Math.min(
+            home.host.monotonicNanos() + home.host.withRoundTrips(PREPARE_NANOS, 6),
+            halfOfTheTimeLeft());
     awaited.addAll(parts.keySet());
     // One that is led here may answer much later: once all replicas have what a table wants so.
     timeUp = home.host.loop().schedule(untilNanos, this::timeIsUp);

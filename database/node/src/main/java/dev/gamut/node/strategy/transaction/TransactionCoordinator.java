@@ -314,7 +314,7 @@ public final class TransactionCoordinator {
   private void askToFinish(
       PartitionId participant, TransactionId id, boolean isCommitted, Consumer<Result> done) {
     TransactionRequest request = new TransactionRequest.Finish(id, isCommitted);
-    others.ask(participant, OperationId.NONE, request, LeaderLog.ANSWER_NANOS, done);
+    others.ask(participant, OperationId.NONE, request, log.answerNanos(), done);
   }
 
   private void finished(TransactionId id, PartitionId participant, Result result) {
@@ -356,7 +356,7 @@ public final class TransactionCoordinator {
     queue.expire();
     for (CommitRecord each : List.copyOf(state.decided())) {
       Finishing asked = finishing.get(each.id());
-      if (asked != null && now - asked.askedNanos() >= LeaderLog.ANSWER_NANOS) {
+      if (asked != null && now - asked.askedNanos() >= log.answerNanos()) {
         finish(each.id(), asked.left());
       } else if (asked == null && !finished.contains(each.id())) {
         finish(each.id(), new TreeSet<>(each.others()));
@@ -392,6 +392,7 @@ public final class TransactionCoordinator {
   /// Called now and then.
   public void runMaintenance() {
     followLeadership();
+    queue.extendTurns(host.withRoundTrips(0, 4));
     applied();
   }
 
