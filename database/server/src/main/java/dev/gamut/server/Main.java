@@ -32,6 +32,7 @@ public final class Main {
   private static final Logger LOG = LoggerFactory.getLogger(Main.class);
   private static final int DONE = 0;
   private static final int UNUSABLE = 2;
+  private static final int UNREPLICATED = 4;
   private static final int HALTED = 70;
 
   /// For whoever ends this process, so that its last words are written.
@@ -115,6 +116,9 @@ public final class Main {
                   runner.stop();
                   LOG.info(LogLine.of("stopped"));
                   closeLog();
+                  if (runner.hasUnreplicatedWrites()) {
+                    ImmediateExit.with(UNREPLICATED);
+                  }
                 },
                 "shutdown"));
     runner.start();

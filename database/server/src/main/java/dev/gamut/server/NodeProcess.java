@@ -62,6 +62,7 @@ final class NodeProcess {
   private volatile boolean isLeaving;
 
   private int restarts;
+  private volatile boolean hasUnreplicatedWrites;
   private volatile @Nullable ServerNode node;
   private @Nullable HttpGateway http;
   private @Nullable RedisGateway redis;
@@ -202,6 +203,11 @@ final class NodeProcess {
     return running != null && running.hasReachedPeer() && DrainWatcher.isDrained(running);
   }
 
+  /// Returns whether the node stopped before its acknowledged `async` writes were committed.
+  boolean hasUnreplicatedWrites() {
+    return hasUnreplicatedWrites;
+  }
+
   /// Stops a node that was drained and then removed.
   void leave() {
     isLeaving = true;
@@ -244,6 +250,7 @@ final class NodeProcess {
     // Leadership may have returned. The gateways use the native port, so it drains last.
     resign();
     RequestDrain.runWithClients(running);
+    hasUnreplicatedWrites = running.hasWritesAtRisk();
     if (open > 0) {
       LOG.warn(LogLine.of("drain-timeout", "connections", open));
     }

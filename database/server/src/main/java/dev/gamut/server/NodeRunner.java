@@ -202,6 +202,12 @@ final class NodeRunner {
     }
   }
 
+  /// See [NodeProcess#hasUnreplicatedWrites].
+  boolean hasUnreplicatedWrites() {
+    NodeProcess last = process;
+    return last != null && last.hasUnreplicatedWrites();
+  }
+
   /// See [NodeProcess#stop].
   void stop() {
     NodeProcess running = process;

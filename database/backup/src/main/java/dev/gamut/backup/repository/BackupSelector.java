@@ -33,18 +33,25 @@ public final class BackupSelector {
   /// @param missing what the backup lacks of the requested data; a command then exits with 4
   /// @param skipped for display: the newer backups and restore points that were not chosen, and why
   /// @param startedMillis see [RestorePoint#startedMillis]; 0 for a backup
+  /// @param isOutdated whether a newer state of the same cluster was requested, but is incomplete
   public record Selection(
       String id,
       Manifest manifest,
       List<String> missing,
       List<String> skipped,
-      long startedMillis) {
+      long startedMillis,
+      boolean isOutdated) {
+    /// Returns whether this is all of the requested state.
+    public boolean isExact() {
+      return missing.isEmpty() && !isOutdated;
+    }
+
     public boolean isPoint() {
       return startedMillis > 0;
     }
 
-    private Selection skipping(List<String> others) {
-      return new Selection(id, manifest, missing, others, startedMillis);
+    private Selection skipping(List<String> others, boolean isOlder) {
+      return new Selection(id, manifest, missing, others, startedMillis, isOlder);
     }
   }
 
@@ -157,7 +164,9 @@ public final class BackupSelector {
     if (candidates.isEmpty()) {
       Selection renamed = tables == null ? null : points.renamed();
       if (renamed != null) {
-        return renamed.skipping(points.skippedBy(renamed.manifest()));
+        return renamed.skipping(
+            points.skippedBy(renamed.manifest()),
+            id == null && points.hasUnusableNewerPoint(renamed.manifest()));
       }
       requireReadable(inventory, "");
       throw notFound(tables, inventory);
@@ -253,9 +262,10 @@ public final class BackupSelector {
     }
     if (chosen == null) {
       Manifest whole = id == null ? backups.read(backup.id()) : backup.manifest();
-      chosen = new Selection(backup.id(), whole, lacks, List.of(), 0);
+      chosen = new Selection(backup.id(), whole, lacks, List.of(), 0, false);
     }
     List<String> skipped = new ArrayList<>();
+    boolean isOutdated = points.hasUnusableNewerPoint(chosen.manifest());
     for (Saved each : inventory.readable()) {
       if (each.id().compareTo(backup.id()) > 0 && each.id().compareTo(chosen.id()) > 0) {
         String why =
@@ -264,11 +274,17 @@ public final class BackupSelector {
                 : Histories.writer(each).continues(Histories.writer(backup))
                     ? "it does not contain the requested tables"
                     : "it belongs to cluster " + each.manifest().lineage().label();
+        isOutdated |= history.contains(each);
         skipped.add("skipped the newer backup " + each.id() + ": " + why);
       }
     }
     skipped.addAll(points.skippedBy(chosen.manifest()));
-    return chosen.skipping(skipped);
+    isOutdated &= id == null;
+    if (isOutdated) {
+      skipped.add(
+          "the data is older than requested; to accept that, add --backup-id " + chosen.id());
+    }
+    return chosen.skipping(skipped, isOutdated);
   }
 
   private Saved newest(List<Saved> history, Function<Manifest, List<String>> missing) {

@@ -78,7 +78,12 @@ public final class BaseFallback {
     }
     progress.accept(failure.text() + "; reaching the same restore point from an older backup");
     return new Selection(
-        selection.id(), other, selection.missing(), selection.skipped(), selection.startedMillis());
+        selection.id(),
+        other,
+        selection.missing(),
+        selection.skipped(),
+        selection.startedMillis(),
+        selection.isOutdated());
   }
 
   private Saved withoutDamagedTables(Saved backup) {

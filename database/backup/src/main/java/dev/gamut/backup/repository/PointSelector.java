@@ -127,10 +127,8 @@ final class PointSelector {
     List<String> skipped = new ArrayList<>();
     for (Archive archive : archives) {
       boolean isChosen = archive.name().equals(chosen.lineage().archive());
-      RestorePoint newest = isChosen ? newest(archive) : null;
-      if (newest != null
-          && newest.millis() > chosen.snapshotMillis()
-          && !isUsable(archive, newest)) {
+      RestorePoint newest = unusableNewerPoint(archive, chosen);
+      if (newest != null) {
         skipped.add(whySkipped(archive, newest));
       }
       String end = archive.end();
@@ -152,6 +150,25 @@ final class PointSelector {
       }
     }
     return skipped;
+  }
+
+  /// Returns whether the cluster of the chosen state has a later point that cannot be restored.
+  boolean hasUnusableNewerPoint(Manifest chosen) throws IOException {
+    for (Archive archive : archives) {
+      if (unusableNewerPoint(archive, chosen) != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private @Nullable RestorePoint unusableNewerPoint(Archive archive, Manifest chosen)
+      throws IOException {
+    RestorePoint newest =
+        archive.name().equals(chosen.lineage().archive()) ? newest(archive) : null;
+    return newest != null && newest.millis() > chosen.snapshotMillis() && !isUsable(archive, newest)
+        ? newest
+        : null;
   }
 
   private String whySkipped(Archive archive, RestorePoint newest) {
@@ -301,7 +318,13 @@ final class PointSelector {
               + " then those tables from the other id, with --replace if they exist.");
     }
     missing.addAll(stale);
-    return new Selection(point.id(), manifest, missing, found.skipped(), point.startedMillis());
+    return new Selection(
+        point.id(),
+        manifest,
+        missing,
+        found.skipped(),
+        point.startedMillis(),
+        !found.skipped().isEmpty());
   }
 
   /// Returns the id of the cluster's last backup between a time and a point with items of a table.

@@ -1,6 +1,7 @@
 package dev.gamut.backup.repository;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -362,6 +363,7 @@ final class ArchiveTest {
     archive.point(40, "n3 is down");
     BackupSelector.Selection selection = selector().forCluster();
     assertEquals(base, selection.id());
+    assertFalse(selection.isExact());
     assertTrue(selection.skipped().toString().contains("n3 is down"), selection.toString());
   }
 
@@ -452,7 +454,7 @@ final class ArchiveTest {
         expected,
         readKeys(
             new BackupSelector.Selection(
-                point.id(), divided, List.of(), List.of(), point.startedMillis())));
+                point.id(), divided, List.of(), List.of(), point.startedMillis(), false)));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.gamut.backup.repository;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -35,7 +36,8 @@ final class BackupSelectorTest {
     assertEquals(ordersOnly, selector.forTables(List.of("orders"), null).id());
     Selection stock = selector.forTables(List.of("stock"), null);
     assertEquals(complete, stock.id());
-    assertEquals(2, stock.skipped().size());
+    assertEquals(3, stock.skipped().size());
+    assertFalse(stock.isExact());
     assertTrue(stock.skipped().getFirst().contains("n3 is down"), stock.toString());
     assertEquals(
         List.of(),

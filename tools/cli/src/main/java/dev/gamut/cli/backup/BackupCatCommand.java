@@ -66,6 +66,6 @@ final class BackupCatCommand extends RepositoryCommand {
             });
     output.write(lines.take());
     selection.missing().forEach(each -> output.progress("missing: " + each));
-    return selection.missing().isEmpty() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
+    return selection.isExact() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
   }
 }

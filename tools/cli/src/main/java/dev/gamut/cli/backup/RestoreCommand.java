@@ -66,7 +66,8 @@ import picocli.CommandLine.Parameters;
       "",
       "Exit codes: 0 restored completely; 1 the table exists, the replacement is a repeat or"
           + " cannot be undone, or there is no suitable backup; 3 the outcome is unknown: run it"
-          + " again; 4 the restore is unfinished, or the backup or a count is incomplete."
+          + " again; 4 the restore is unfinished, the backup or a count is incomplete, or a"
+          + " newer backup or restore point was skipped because it is incomplete."
     })
 public final class RestoreCommand extends DataCommand {
 

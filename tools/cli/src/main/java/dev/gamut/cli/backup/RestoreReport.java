@@ -35,7 +35,7 @@ record RestoreReport(
     Map<String, Object> fields = fields(run.items(), run.notes());
     fields.put("kept", kept);
     output.sayDone(text(lines), fields);
-    return backup.missing().isEmpty() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
+    return backup.isExact() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
   }
 
   /// Reads the saved and the current tables to count their items. Changes nothing.
@@ -44,7 +44,7 @@ record RestoreReport(
     Catalog catalog = client.catalog();
     List<String> lines = new ArrayList<>();
     List<Map<String, Object>> counts = new ArrayList<>();
-    boolean isExact = backup.missing().isEmpty();
+    boolean isExact = backup.isExact();
     long total = 0;
     for (Map.Entry<String, TableBackup> target : targets.entrySet()) {
       String name = target.getKey();

@@ -139,7 +139,7 @@ final class LoadedTables implements AutoCloseable {
   /// Returns whether the statement computes in floating point with values that are stored as exact
   /// decimals.
   boolean isRounded() {
-    return approximated.contains(Content.LONG_FRACTIONS);
+    return !approximated.isEmpty();
   }
 
   boolean hasDecimals() {

@@ -16,6 +16,7 @@ import dev.gamut.model.Table;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -108,7 +109,11 @@ interface Source extends AutoCloseable {
         for (Map.Entry<String, TableFile> each : files.entrySet()) {
           saved.read(backup, each.getKey(), each.getValue()::add);
         }
-        return backup.missing();
+        List<String> missing = new ArrayList<>(backup.missing());
+        if (backup.isOutdated()) {
+          missing.add("the writes after " + backup.id());
+        }
+        return missing;
       }
 
       @Override

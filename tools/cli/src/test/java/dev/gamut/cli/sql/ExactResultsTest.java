@@ -201,10 +201,12 @@ final class ExactResultsTest {
   }
 
   @Test
-  void onlyFloatingPointValuesAreMultipliedAsDoublesInAnExactResult() throws Exception {
+  void aProductThatIsComputedWithDoublesIsNotExact() throws Exception {
     fill("{'f':46.948091234567876,'d':0.10000001}", "{'f':0.30000000000000004,'d':0.20000002}");
-    assertEquals("0.30000003", column("select sum(d), sum(f * f * f) from t"));
+    assertEquals("0.30000003", column("select sum(d), sum(f::double * f * f) from t"));
     assertTrue(queries.isExact());
+    assertEquals("0.30000003", column("select sum(d), sum(f * f * f) from t"));
+    assertFalse(queries.isExact());
     assertEquals("2", column("select count(d * d * d * d * d) from t"));
     assertFalse(queries.isExact());
   }

@@ -187,7 +187,7 @@ final class SqlCommandTest {
       // As in a restore, an older backup that is complete takes precedence.
       assertEquals(ExitCode.UNAVAILABLE.code(), Run.gamut("backup", older, server).exit());
       Run run = Run.gamut("sql", "select count(*) from notes", "--backup", older);
-      assertEquals(0, run.exit(), run.err());
+      assertEquals(ExitCode.UNAVAILABLE.code(), run.exit(), run.err());
       assertTrue(run.out().contains("20"), run.out());
       assertTrue(run.err().matches("(?s).*skipped the newer.*reading backup.*"), run.err());
     }
