@@ -89,9 +89,10 @@ public final class ChangeConsumer {
   /// must be thread-safe.
   ///
   /// If the handler throws an exception, the same change is retried after a backoff while the other
-  /// partitions continue. An [Error] ends the run. One failure is not retried: if the handler
-  /// requests the single value of a change that has siblings, as with [ChangeEvent#text], the
-  /// failure is logged and the change is skipped.
+  /// partitions continue. An [Error] ends the run. If the handler requests the single value of a
+  /// change that has siblings, as with [ChangeEvent#text], the partition continues, because the
+  /// merged value comes later in the feed. Until then, the saved position stays before the change,
+  /// so the next run delivers it again.
   ///
   /// While the cluster is unreachable, overloaded or out of disk space, the consumer waits. It
   /// stops when the JVM shuts down (for example on SIGTERM) or the client is closed. Whenever it
@@ -321,8 +322,7 @@ public final class ChangeConsumer {
       while (isOurs(partition, lock) || !changes.isPositionExact()) {
         boolean isMidEntry = !changes.isPositionExact();
         ChangeEvent change = changes.take(POLL).orElse(null);
-        if (change != null && progress.isSymbolic()) {
-          // After a crash, now would be later.
+        if (change != null && progress.mustSave(change.readBefore())) {
           progress.advanceTo(change.readBefore());
           save(progress, lock);
         }
@@ -393,6 +393,7 @@ public final class ChangeConsumer {
       do {
         try {
           handler.accept(change);
+          progress.resolve(change.key());
           return true;
         } catch (Exception e) { // Kotlin's lambdas throw checked ones, too.
           if (Thread.currentThread().isInterrupted() || !change.lock().isHeld() || ended.isDone()) {
@@ -410,10 +411,11 @@ public final class ChangeConsumer {
                       change.key(),
                       table.name(),
                       isFinal
-                          ? "skips it; the key is delivered again when its siblings are resolved"
+                          ? "continues, but saves no later position until the siblings are merged"
                           : "will retry it"),
                   e);
           if (isFinal) {
+            progress.defer(change.key(), change.readBefore());
             return true;
           }
         }

@@ -1,19 +1,33 @@
 package dev.gamut.client;
 
+import static java.util.Objects.requireNonNullElse;
+
+import dev.gamut.base.MalformedException;
 import dev.gamut.model.ChangePosition;
+import dev.gamut.model.Key;
+import dev.gamut.model.PartitionPosition;
+import java.util.LinkedHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// How far a consumer has handled the changes of one partition, and how much of that is saved. The
 /// partition's thread advances it; any thread may save it.
 final class PartitionProgress {
   private static final long SAVE_INTERVAL_NANOS = 500_000_000L;
+  private static final int DEFERRED_COUNT_MAX = 10_000;
 
   private final Scheduler scheduler;
   private final Predicate<ChangePosition> store;
 
   /// Keeps an older position from overwriting a newer one.
   private final ReentrantLock saving = new ReentrantLock();
+
+  /// For each key with unhandled siblings, the position before them, oldest first.
+  private final LinkedHashMap<Key, ChangePosition> deferred = new LinkedHashMap<>();
+
+  /// The position before the first change that did not fit into [#deferred].
+  private @Nullable ChangePosition overflow;
 
   private volatile ChangePosition handled;
   private volatile ChangePosition saved;
@@ -28,13 +42,44 @@ final class PartitionProgress {
     saved = start;
   }
 
-  /// Returns whether the position is still `start` or `now`, whose meaning changes with time.
-  boolean isSymbolic() {
-    return saved.kind() != ChangePosition.Kind.OF_TABLE;
+  /// Returns whether the position before a change must be saved before the change is handled. The
+  /// meaning of `start` and `now` changes with time, and the replica of the saved position would
+  /// not correct an older value that another replica has delivered.
+  boolean mustSave(ChangePosition before) {
+    return saved.kind() != ChangePosition.Kind.OF_TABLE || origin(saved) != origin(before);
   }
 
+  private static long origin(ChangePosition position) {
+    try {
+      return position.partitions().isEmpty()
+          ? 0
+          : PartitionPosition.read(position.partitions().values().iterator().next()).origin();
+    } catch (MalformedException unused) {
+      return 0;
+    }
+  }
+
+  /// Advances the position, but not beyond a deferred change.
   void advanceTo(ChangePosition position) {
-    handled = position;
+    handled =
+        deferred.isEmpty()
+            ? requireNonNullElse(overflow, position)
+            : deferred.firstEntry().getValue();
+  }
+
+  /// Keeps a change that the handler could not process for the partition's next owner.
+  void defer(Key key, ChangePosition before) {
+    resolve(key);
+    if (overflow == null && deferred.size() < DEFERRED_COUNT_MAX) {
+      deferred.put(key, before);
+    } else if (overflow == null) {
+      overflow = before;
+    }
+  }
+
+  /// Records that a later change of a key has replaced its deferred one.
+  void resolve(Key key) {
+    deferred.remove(key);
   }
 
   boolean isSaveDue() {

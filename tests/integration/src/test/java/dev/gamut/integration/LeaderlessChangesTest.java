@@ -21,7 +21,9 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.testkit.GamutCluster;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -140,6 +142,18 @@ final class LeaderlessChangesTest {
     }
     program.interrupt();
     program.join();
+
+    table.put("end", "2", seen(table, "end"));
+    Thread corrected =
+        Thread.ofVirtual()
+            .start(() -> gamut.consumer("taken").run(table, change -> seen.add(values(change))));
+    List<String> again = new ArrayList<>();
+    while (!again.contains("2")) {
+      again.add(seen.take());
+    }
+    corrected.interrupt();
+    corrected.join();
+    assertTrue(again.contains("bread | milk"), again::toString);
   }
 
   @Test
