@@ -69,6 +69,10 @@ public final class AsyncTable {
     return new AsyncTable(gamut, name, deadline, one, intent, only);
   }
 
+  @Nullable SessionView session() {
+    return session;
+  }
+
   /// See [Table#withIntent].
   AsyncTable withIntent(Intent other, @Nullable TableId id) {
     return new AsyncTable(gamut, name, deadline, session, other, id);

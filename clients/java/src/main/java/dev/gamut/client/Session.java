@@ -29,6 +29,7 @@ public final class Session {
   private final Gamut gamut;
   private final ReentrantLock lock = new ReentrantLock();
   private final SessionMarks marks;
+  private final SessionView view = newView();
 
   Session(Gamut gamut, SessionToken token) {
     this.gamut = gamut;
@@ -53,6 +54,10 @@ public final class Session {
   }
 
   SessionView view() {
+    return view;
+  }
+
+  private SessionView newView() {
     return new SessionView() {
       @Override
       public void enter(long instance) {

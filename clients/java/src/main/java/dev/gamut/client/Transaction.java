@@ -6,6 +6,7 @@ import dev.gamut.base.Text;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +41,7 @@ public final class Transaction {
   private final long endNanos;
   private final Map<ItemKey, Touched> items = new HashMap<>();
   private final Set<String> tables = new HashSet<>();
+  private final Set<SessionView> sessions = new LinkedHashSet<>();
   private int writeCount;
   private boolean isEnded;
   private @Nullable GamutException trouble;
@@ -94,6 +97,10 @@ public final class Transaction {
       if (fault != null) {
         throw new GamutException.BadRequestException("not applied: " + fault);
       }
+    }
+    SessionView session = table.async().session();
+    if (session != null) {
+      sessions.add(session);
     }
     return new TransactionTable<>(this, table, codec);
   }
@@ -273,7 +280,10 @@ public final class Transaction {
     if (parts.isEmpty() || (parts.size() == 1 && !isWritten && !isRefused)) {
       return true;
     }
-    Call.Transact transact = new Call.Transact(parts, terms());
+    WriteTerms terms = terms();
+    Call.Transact transact =
+        new Call.Transact(
+            parts, sessions.stream().reduce(SessionPair::new).map(terms::in).orElse(terms));
     Reply reply = gamut.call(transact);
     if (!(reply instanceof Reply.Written(Outcome outcome, var unused))) {
       trouble = Results.failure(reply);

@@ -13,7 +13,9 @@ import dev.gamut.client.Session;
 import dev.gamut.client.Table;
 import dev.gamut.model.Level;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -59,6 +61,24 @@ final class SessionTest {
     }
     assertTrue(session.token().length() < 1_024);
     assertThrows(IllegalArgumentException.class, () -> gamut.session("x" + session.token()));
+  }
+
+  @Test
+  void aTransactionBelongsToTheSessionsOfItsTables() {
+    List<Session> sessions = List.of(gamut.session(), gamut.session());
+    for (int i = 0; i < 50; i++) {
+      String value = "v" + i;
+      gamut.transaction(
+          tx -> {
+            tx.in(sessions.getFirst().table("stock")).put("first", Value.text(value));
+            tx.in(sessions.getLast().table("stock")).put("second", Value.text(value));
+          });
+      for (Session session : sessions) {
+        assertEquals(
+            value,
+            other.session(session.token()).table("stock").get("second").text().orElseThrow());
+      }
+    }
   }
 
   @Test

@@ -2,9 +2,13 @@ package dev.gamut.client.core;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
+import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Receipt;
+import dev.gamut.model.SessionMark;
+import dev.gamut.model.SessionNeed;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// A session as the operations of its calls see it, on the client's loop. An observer of a call
 /// takes the place of its session, because that sees all its operations.
@@ -37,6 +41,15 @@ public interface SessionView {
 
   /// What a request to a partition says of the session: a [dev.gamut.model.SessionNeed].
   Bytes needOf(PartitionId partition);
+
+  /// Returns what it has seen of a partition, or null if its token no longer records that.
+  default @Nullable SessionMark markOf(PartitionId partition) {
+    try {
+      return isSession() ? SessionNeed.decode(needOf(partition)).mark() : SessionMark.NONE;
+    } catch (MalformedException e) {
+      throw new IllegalStateException("a session cannot decode its own state", e);
+    }
+  }
 
   /// The partition with the greatest number that it has seen; partition 0 for none. They are
   /// counted up, so that a catalog without it is older than what the session has seen.

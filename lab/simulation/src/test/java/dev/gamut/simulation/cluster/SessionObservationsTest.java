@@ -21,6 +21,8 @@ import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.IndexRange;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
@@ -31,8 +33,11 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.wire.CatalogChange;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -189,6 +194,74 @@ final class SessionObservationsTest {
     Reply reply = cluster.call(new Call.Scan("t", others, PageRequest.first(9), terms));
     assertInstanceOf(Reply.Page.class, reply, reply::toString);
     assertTrue(cluster.world.nowNanos() - start < TIMEOUT_NANOS / 4);
+  }
+
+  private Reply scan() {
+    return cluster.call(
+        new Call.Scan(
+            "t",
+            new ScanRange.All(),
+            PageRequest.first(9),
+            ReadTerms.within(TIMEOUT_NANOS).in(session)));
+  }
+
+  private Reply query(int value) {
+    IndexRange range = IndexRange.equalTo("numbers", List.of(value));
+    return cluster.call(
+        new Call.Query(
+            "t", range, PageRequest.first(9), ReadTerms.within(TIMEOUT_NANOS).in(session)));
+  }
+
+  private void putNumber(int value) {
+    write(new Call.Put("t", KEY, Value.document("{\"n\":" + value + "}"), ALWAYS, TERMS));
+  }
+
+  @Test
+  void theFailedConditionOfATransactionShowsAWrite() {
+    create(TableSpec.consensus("home"));
+    create(TableSpec.consensus("t"));
+    isolateThirdNode();
+    put("new", TERMS);
+    List<Call.Part> parts =
+        Stream.of("home", "t")
+            .map(
+                table ->
+                    Call.Part.of(ConvertingCluster.put(table, "k", "x", new Condition.Absent())))
+            .toList();
+    assertInstanceOf(Outcome.Aborted.class, write(new Call.Transact(parts, TERMS.in(session))));
+    assertSessionSkips(null, "new");
+  }
+
+  @Test
+  void absenceFromAGlobalIndexShowsADelete() {
+    create(TableSpec.consensus("t").withChanges(Duration.ofHours(1)));
+    cluster.change(new CatalogChange.CreateIndex("t", IndexSpec.global("numbers", "n")));
+    putNumber(1);
+    cluster.world.network().partition(List.of(cluster.copier.machine()), List.of(node(3)));
+    isolateThirdNode();
+    write(new Call.Delete("t", KEY, ALWAYS, TERMS));
+    cluster.world.runFor(20 * SECOND);
+    assertEquals(List.of(), assertInstanceOf(Reply.Queried.class, query(1)).rows());
+    assertSessionSkips("{\"n\":1}", null);
+  }
+
+  @Test
+  void scansAndQueriesOfAnUntrackedPartitionSeeEveryAcknowledgedWrite() {
+    create(TableSpec.leaderless("t"));
+    cluster.change(new CatalogChange.CreateIndex("t", IndexSpec.local("numbers", "n")));
+    isolateThirdNode();
+    putNumber(1);
+    SessionToken overflowed = new SessionToken(HybridTime.ZERO, new LinkedHashMap<>(), true, false);
+    session = new SessionMarks(overflowed);
+    write(new Call.Delete("t", Key.of("other"), ALWAYS, TERMS.in(session)));
+    assertNull(session.markOf(cluster.table("t").partitions().getFirst().id()));
+    reachOnlyThirdNode();
+    assertInstanceOf(Reply.Failed.class, scan());
+    assertInstanceOf(Reply.Failed.class, query(1));
+    separate(List.of(node(3)), List.of(node(1), node(2)));
+    assertEquals(1, assertInstanceOf(Reply.Page.class, scan()).rows().size());
+    session = new SessionMarks(overflowed);
+    assertEquals(1, assertInstanceOf(Reply.Queried.class, query(1)).rows().size());
   }
 
   private Reply scanTwoReplicas(Level level) {

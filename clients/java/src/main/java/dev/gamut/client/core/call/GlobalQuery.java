@@ -186,9 +186,15 @@ final class GlobalQuery extends TimedTask {
     return within(terms.level().equals(Level.eventual()) ? Level.eventual() : Level.OF_TABLE);
   }
 
+  /// A session that has read the state is known to have observed the index, which can be ahead of
+  /// the table's followers. Its later reads of the table therefore go to the leaders.
   private void readState() {
+    SessionView session = terms.session();
+    Level level = terms.level().equals(Level.eventual()) ? Level.eventual() : Level.linearizable();
+    ReadTerms ofState =
+        session != null && session.isSession() ? within(level).in(session) : ofRows();
     askRows(
-        new Call.Get(rows.name(), IndexRows.STATE, ofRows()),
+        new Call.Get(rows.name(), IndexRows.STATE, ofState),
         reply -> {
           if (!(reply instanceof Reply.Read read)) {
             fail(reply);

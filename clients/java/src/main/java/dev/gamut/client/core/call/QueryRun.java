@@ -87,7 +87,21 @@ final class QueryRun {
         parts.add(new Part(partition, start));
       }
     }
-    proceed();
+    ResponseCollector<Part> tracked = new ResponseCollector<>(parts.size(), all -> proceed());
+    for (int i = 0; i < parts.size(); i++) {
+      track(parts.get(i), tracked.part(i));
+    }
+  }
+
+  private void track(Part part, Consumer<Part> tracked) {
+    UntrackedPartition untracked =
+        UntrackedPartition.find(plan.table(), part.partition.from(), terms);
+    if (untracked == null) {
+      tracked.accept(part);
+    } else {
+      untracked.track(
+          dispatcher, deadlineNanos, () -> tracked.accept(part), reply -> answered(part, reply));
+    }
   }
 
   /// Takes what is next in the index, once every partition has said what it has next.

@@ -61,6 +61,7 @@ final class ScanRun {
     final List<Result.EncodedItem> items = new ArrayList<>();
     @Nullable PendingOperation asking;
     @Nullable QuorumPage quorum;
+    @Nullable UntrackedPartition untracked;
     @Nullable Reply failure;
     boolean isComplete;
 
@@ -76,7 +77,11 @@ final class ScanRun {
     }
 
     boolean isOpen() {
-      return asking == null && quorum == null && failure == null && !isComplete;
+      return asking == null
+          && quorum == null
+          && untracked == null
+          && failure == null
+          && !isComplete;
     }
   }
 
@@ -146,6 +151,19 @@ final class ScanRun {
   }
 
   private void ask(Step step) {
+    step.untracked = UntrackedPartition.find(plan.table(), step.from, terms);
+    if (step.untracked == null) {
+      read(step);
+    } else {
+      step.untracked.track(
+          dispatcher,
+          deadlineNanos,
+          () -> unlessDone(() -> read(step)),
+          reply -> unlessDone(() -> answered(step, reply)));
+    }
+  }
+
+  private void read(Step step) {
     Operation.Scan scan =
         new Operation.Scan(step.from, step.to, plan.filter(), countLeft, (int) sizeLeft, keysOnly);
     PendingOperation.Where where =
@@ -201,6 +219,7 @@ final class ScanRun {
     Route by = step.asking == null ? null : step.asking.answeredBy;
     step.asking = null;
     step.quorum = null;
+    step.untracked = null;
     if (reply instanceof Reply.Part(Result.Page page)) {
       step.items.addAll(page.items());
       advance(step, page, by == null ? null : by.descriptor());

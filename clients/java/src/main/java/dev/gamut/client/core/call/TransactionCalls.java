@@ -9,6 +9,7 @@ import dev.gamut.base.Version;
 import dev.gamut.channel.TimedTask;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.call.ClientCore.Asked;
@@ -17,6 +18,7 @@ import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
 import dev.gamut.model.Condition;
+import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
@@ -97,8 +99,53 @@ final class TransactionCalls {
           if (session != null && decided != null) {
             tell(session, partitions.get(home), decided, partitions);
           }
-          answered(asked, transact, reply, name != null, began);
+          observeAbort(
+              asked, transact, reply, () -> answered(asked, transact, reply, name != null, began));
         });
+  }
+
+  /// Makes a session as current as the conditions that may have failed. The response to an aborted
+  /// transaction has no positions of its participants, so their leaders are asked.
+  private void observeAbort(Asked asked, Call.Transact transact, Reply reply, Runnable then) {
+    SessionView session = transact.terms().session();
+    if (session == null
+        || !session.isSession()
+        || !(reply instanceof Reply.Written(Outcome.Aborted aborted, var unused))
+        || aborted.isUnavailable()) {
+      then.run();
+      return;
+    }
+    CatalogView view = requireNonNull(dispatcher.catalog().view());
+    ReadTerms terms =
+        new ReadTerms(Level.linearizable(), false, transact.timeoutNanos()).in(session);
+    Map<PartitionId, PendingOperation.Spec> reads = new LinkedHashMap<>();
+    for (int i = 0; i < transact.parts().size(); i++) {
+      Call.Part part = transact.parts().get(i);
+      TableView table = view.table(part.table());
+      boolean mayHaveFailed =
+          aborted.step() == i || (aborted.step() < 0 && !(part.read() instanceof Condition.Always));
+      if (table != null && table.table().isCut() && mayHaveFailed) {
+        Bytes key = table.place(part.key());
+        reads.put(
+            table.table().locate(key).id(),
+            table.spec(key, new Operation.Get(key), terms, asked.deadlineNanos()));
+      }
+    }
+    ResponseCollector<Reply> all = new ResponseCollector<>(reads.size(), replies -> then.run());
+    int index = 0;
+    for (Map.Entry<PartitionId, PendingOperation.Spec> read : reads.entrySet()) {
+      Consumer<Reply> done = all.part(index++);
+      dispatcher.submit(
+          read.getValue(),
+          found -> {
+            if (!(found instanceof Reply.Read)) {
+              // Without a position, the partition becomes untracked.
+              session.sawTransaction(
+                  PartitionId.CATALOG, Version.NONE.dot(), Map.of(read.getKey(), 0L));
+            }
+            done.accept(found);
+          });
+    }
   }
 
   /// Tells a session which partitions it has written to or read.

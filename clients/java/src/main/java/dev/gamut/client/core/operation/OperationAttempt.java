@@ -7,12 +7,15 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.channel.ChannelRequest;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.client.core.SessionView;
+import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.wire.Attempts;
 import dev.gamut.wire.Envelope;
@@ -118,7 +121,7 @@ final class OperationAttempt extends ChannelRequest {
   /// then sent as untracked, so that only the leader serves a `session` read.
   private Bytes need(SessionView session, PartitionId partition) {
     Bytes need = session.needOf(partition);
-    if (need.isEmpty() || !mayReadReplacedTable(session)) {
+    if (need.isEmpty() || !needsLeader(session)) {
       return need;
     }
     try {
@@ -131,7 +134,7 @@ final class OperationAttempt extends ChannelRequest {
   }
 
   /// A cutover locks every replica of a leaderless table, so none of them misses it.
-  private boolean mayReadReplacedTable(SessionView session) {
+  private boolean needsLeader(SessionView session) {
     PendingOperation.Where where = pending.where;
     CatalogView view = pending.dispatcher.catalog().view();
     if (where == null
@@ -144,12 +147,30 @@ final class OperationAttempt extends ChannelRequest {
     CatalogView.TableView table = view.table(where.table());
     return table == null
         || !table.table().id().equals(where.id())
-        || view.mayBeOutdatedFor(session, table);
+        || view.mayBeOutdatedFor(session, table)
+        || hasReadGlobalIndex(session, view.catalog(), table.table());
+  }
+
+  /// An item's absence from a global index can reflect a write to any partition of the table.
+  private static boolean hasReadGlobalIndex(SessionView session, Catalog catalog, Table table) {
+    for (IndexSpec index : table.indexes()) {
+      Table rows = index.scope() == IndexSpec.Scope.GLOBAL ? catalog.tableOf(table, index) : null;
+      if (rows != null && rows.isCut()) {
+        Bytes state = IndexRows.STATE.place(rows.spec().partitionBy());
+        if (!SessionMark.NONE.equals(session.markOf(rows.locate(state).id()))) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /// Returns the receipt as the session must record it. A node returns no mark if the read of an
   /// untracked partition fell back to a weaker level, but this session does track the partition.
   Receipt forSession(Receipt receipt) {
+    if (staysUntracked()) {
+      return receipt.seeing(SessionMark.NONE);
+    }
     PartitionDescriptor partition = route == null || !omitsMark ? null : route.descriptor();
     if (partition == null || !receipt.seen().isEmpty()) {
       return receipt;
@@ -159,6 +180,24 @@ final class OperationAttempt extends ChannelRequest {
     long written = read.origin() == partition.origin() ? read.sequence() : 0;
     return receipt.seeing(
         SessionMark.of(partition.origin(), Math.max(receipt.position(), written)));
+  }
+
+  /// The mark of one key must not replace the mark of a leaderless partition that the token has
+  /// dropped. Without a mark, reads use a quorum that has every acknowledged write.
+  private boolean staysUntracked() {
+    SessionView session = pending.terms.session();
+    PartitionDescriptor partition = route == null ? null : route.descriptor();
+    if (session == null
+        || partition == null
+        || !partition.isLeaderless()
+        || session.markOf(partition.id()) != null) {
+      return false;
+    }
+    CatalogView view = pending.dispatcher.catalog().view();
+    Table table = view == null ? null : view.catalog().table(partition.table());
+    return table != null
+        && !table.spec().strategy().isOfSites()
+        && !table.spec().quorums().sloppy();
   }
 
   /// Whether this attempt and all before it went to the client's site alone. A node that passes it

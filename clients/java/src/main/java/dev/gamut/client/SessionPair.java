@@ -1,0 +1,23 @@
+package dev.gamut.client;
+
+import dev.gamut.base.Dot;
+import dev.gamut.base.PartitionId;
+import dev.gamut.client.core.DelegatingSessionView;
+import dev.gamut.client.core.SessionView;
+import dev.gamut.model.Receipt;
+import java.util.Map;
+
+/// Records a transaction in two sessions, because it has used tables of both.
+record SessionPair(SessionView session, SessionView other) implements DelegatingSessionView {
+  @Override
+  public void saw(Receipt receipt) {
+    session.saw(receipt);
+    other.saw(receipt);
+  }
+
+  @Override
+  public void sawTransaction(PartitionId home, Dot decided, Map<PartitionId, Long> origins) {
+    session.sawTransaction(home, decided, origins);
+    other.sawTransaction(home, decided, origins);
+  }
+}

@@ -1,0 +1,103 @@
+package dev.gamut.client.core.call;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.client.core.DelegatingSessionView;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SessionView;
+import dev.gamut.client.core.operation.CatalogView.TableView;
+import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.model.Level;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Receipt;
+import dev.gamut.model.SessionMark;
+import dev.gamut.model.SessionNeed;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Restores the mark of a leaderless partition that a session's token has dropped, before one
+/// replica serves a scan or query. The new mark covers all writes of a read quorum, and so every
+/// acknowledged one. The session records nothing unless the whole quorum responds.
+final class UntrackedPartition implements DelegatingSessionView {
+  private final SessionView session;
+  private final TableView table;
+  private final PartitionDescriptor partition;
+  private final List<Receipt> receipts = new ArrayList<>();
+  private int failures;
+  private boolean isDone;
+
+  private UntrackedPartition(SessionView session, TableView table, PartitionDescriptor partition) {
+    this.session = session;
+    this.table = table;
+    this.partition = partition;
+  }
+
+  /// Returns the partition of a key, or null if a read with these terms needs no new mark.
+  static @Nullable UntrackedPartition find(TableView table, Bytes key, ReadTerms terms) {
+    SessionView session = terms.session();
+    if (session == null
+        || table.table().spec().strategy() != StrategyKind.LEADERLESS
+        || terms.level().rungs().getFirst().kind() != Level.Kind.SESSION) {
+      return null;
+    }
+    PartitionDescriptor partition = table.table().locate(key);
+    return session.markOf(partition.id()) == null
+        ? new UntrackedPartition(session, table, partition)
+        : null;
+  }
+
+  /// Reads one key from each replica for its receipt, and then runs one of the actions.
+  void track(
+      OperationDispatcher dispatcher,
+      long deadlineNanos,
+      Runnable tracked,
+      Consumer<Reply> failed) {
+    int count = partition.replicas().size();
+    int quorum = table.table().spec().quorums().regularReaders(count);
+    Operation scan = new Operation.Scan(partition.from(), partition.to(), Bytes.EMPTY, 1, 1, true);
+    ReadTerms terms =
+        new ReadTerms(Level.eventual(), false, Math.max(1, deadlineNanos - dispatcher.now()))
+            .in(this);
+    for (NodeId replica : partition.replicas()) {
+      dispatcher.submit(
+          table.spec(partition.from(), scan, terms, deadlineNanos).at(replica),
+          reply -> {
+            if (isDone) {
+              return;
+            }
+            if (receipts.size() >= quorum) {
+              isDone = true;
+              receipts.forEach(session::saw);
+              tracked.run();
+            } else if (!(reply instanceof Reply.Part(Result.Page unused))
+                && ++failures > count - quorum) {
+              isDone = true;
+              failed.accept(reply);
+            }
+          });
+    }
+  }
+
+  @Override
+  public SessionView session() {
+    return session;
+  }
+
+  @Override
+  public Bytes needOf(PartitionId unused) {
+    return new SessionNeed(HybridTime.ZERO, SessionMark.NONE).encode();
+  }
+
+  @Override
+  public void saw(Receipt receipt) {
+    receipts.add(receipt);
+  }
+}
