@@ -31,6 +31,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Applies upserts and deletes so that repeating them gives the same result, under every strategy.
@@ -49,7 +50,12 @@ public final class Upserts {
   private final LongSupplier remainingNanos;
 
   /// @param value [Value#TOMBSTONE] for a delete
-  public record Write(Key key, Value value) {}
+  /// @param fence returns the options with the writer's fencing token, if the table orders writes
+  public record Write(Key key, Value value, Supplier<WriteOptions> fence) {
+    public Write(Key key, Value value) {
+      this(key, value, () -> WriteOptions.DEFAULT);
+    }
+  }
 
   /// The cluster has not confirmed some writes in time. They may have been applied.
   public static final class TimeoutException extends IOException {
@@ -103,10 +109,19 @@ public final class Upserts {
       Map<Key, ArrayDeque<Integer>> pending,
       BiConsumer<Integer, Optional<String>> ended)
       throws InterruptedException {
-    ConflictPolicy policy = policy();
-    Map<Integer, CompletableFuture<WriteResult>> round = send(writes, pending.values(), policy);
-    // A write that waited for the cutover of a migration may have needed a context.
-    if (policy == ConflictPolicy.LAST_WRITER_WINS && policy() != policy) {
+    TableSpec spec = table.spec();
+    if (spec.strategy().ordersWrites()) {
+      // Obtaining a token can fail, which must not happen while writes are in flight.
+      pending.values().stream()
+          .limit(ROUND_COUNT_MAX)
+          .forEach(
+              queue -> {
+                var unused = writes.get(queue.element()).fence().get();
+              });
+    }
+    Map<Integer, CompletableFuture<WriteResult>> round = send(writes, pending.values(), spec);
+    // A write that waited for the cutover of a migration may have needed a context, or no fence.
+    if (policy(spec) == ConflictPolicy.LAST_WRITER_WINS && !acceptsSameWrites(spec, table.spec())) {
       return null;
     }
     String trouble = null;
@@ -129,8 +144,12 @@ public final class Upserts {
     return trouble;
   }
 
-  private ConflictPolicy policy() {
-    TableSpec spec = table.spec();
+  private boolean acceptsSameWrites(TableSpec one, TableSpec other) {
+    return policy(one) == policy(other)
+        && one.strategy().ordersWrites() == other.strategy().ordersWrites();
+  }
+
+  private ConflictPolicy policy(TableSpec spec) {
     ConflictPolicy policy =
         spec.strategy().hasQuorums() ? spec.quorums().conflict() : ConflictPolicy.LAST_WRITER_WINS;
     Invariant.require(
@@ -142,8 +161,9 @@ public final class Upserts {
 
   /// Sends the first pending write of some keys, and returns when all of them have ended.
   private Map<Integer, CompletableFuture<WriteResult>> send(
-      List<Write> writes, Collection<ArrayDeque<Integer>> pending, ConflictPolicy policy)
+      List<Write> writes, Collection<ArrayDeque<Integer>> pending, TableSpec spec)
       throws InterruptedException {
+    ConflictPolicy policy = policy(spec);
     Semaphore window = new Semaphore(IN_FLIGHT_MAX);
     Map<Integer, CompletableFuture<WriteResult>> round = new LinkedHashMap<>();
     long bytes = 0;
@@ -153,7 +173,9 @@ public final class Upserts {
       // Without the context of a read, a write would become a sibling of the old value.
       CompletableFuture<WriteResult> sent =
           policy == ConflictPolicy.LAST_WRITER_WINS
-              ? send(write, WriteOptions.DEFAULT)
+              ? send(
+                  write,
+                  spec.strategy().ordersWrites() ? write.fence().get() : WriteOptions.DEFAULT)
               : inTime(async -> async.get(write.key()))
                   .thenCompose(old -> send(write, WriteOptions.seen(old.context())));
       round.put(queue.element(), sent.whenComplete((result, failure) -> window.release()));

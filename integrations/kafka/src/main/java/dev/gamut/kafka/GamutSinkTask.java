@@ -36,12 +36,16 @@ import org.slf4j.LoggerFactory;
 /// Connect polls the broker. Its older records would overwrite those of the new owner. A call of
 /// [#put] therefore stops writing at a time limit. If a call or the interval between two calls
 /// takes twice that long, the task defers all records until the consumer has had time to notice.
+/// Tables that order their writes also reject those of a former owner ([SinkFences]).
 public final class GamutSinkTask extends SinkTask {
   private static final Logger LOG = LoggerFactory.getLogger(GamutSinkTask.class);
 
   private static final Duration DEFERRAL = Duration.ofSeconds(3);
 
   private static final int REPORT_ATTEMPTS = 3;
+
+  /// A fenced task waits for this many deferrals for Kafka to revoke its partitions.
+  private static final int FENCED_ATTEMPTS_MAX = 100;
 
   private final LongSupplier clockNanos;
   private final PendingRecords pending = new PendingRecords();
@@ -52,6 +56,8 @@ public final class GamutSinkTask extends SinkTask {
 
   private @Nullable SinkConfig config;
   private @Nullable Gamut gamut;
+  private @Nullable SinkFences fences;
+  private int fencedAttempts;
   private Duration timeLimit = Duration.ZERO;
   private long activeNanos;
   private long resumeNanos;
@@ -78,6 +84,7 @@ public final class GamutSinkTask extends SinkTask {
     config = new SinkConfig(properties);
     timeLimit = config.timeLimit();
     gamut = config.connect();
+    fences = new SinkFences(gamut, properties.getOrDefault("name", ""));
     activeNanos = clockNanos.getAsLong();
     resumeNanos = activeNanos;
     limitNextPoll();
@@ -86,6 +93,7 @@ public final class GamutSinkTask extends SinkTask {
   @Override
   public void open(Collection<TopicPartition> partitions) {
     pending.assign(partitions);
+    requireNonNull(fences).forget(partitions);
   }
 
   @Override
@@ -114,6 +122,7 @@ public final class GamutSinkTask extends SinkTask {
       write(records, startNanos + timeLimit.toNanos());
       pending.complete();
       ended.clear();
+      fencedAttempts = 0;
     } finally {
       deferIfStalled();
       limitNextPoll();
@@ -158,7 +167,12 @@ public final class GamutSinkTask extends SinkTask {
                 settings.table(record.topic()),
                 unused -> new Batch(new ArrayList<>(), new ArrayList<>()));
         batch.records().add(record);
-        batch.writes().add(write);
+        TopicPartition origin = PendingRecords.origin(record);
+        batch
+            .writes()
+            .add(
+                new Upserts.Write(
+                    write.key(), write.value(), () -> requireNonNull(fences).of(origin)));
       } catch (DataException | IllegalArgumentException e) {
         bad.add(bad(record, e.getMessage()));
       }
@@ -184,6 +198,12 @@ public final class GamutSinkTask extends SinkTask {
               requireNonNull(config).reloadsToken(),
               () -> endNanos - clockNanos.getAsLong())
           .apply(batch.writes(), (index, fault) -> ended.put(batch.records().get(index), fault));
+    } catch (GamutException.FencedException e) {
+      resumeNanos = clockNanos.getAsLong() + DEFERRAL.toNanos();
+      String cause = "another task has taken over a partition that is written to table " + table;
+      throw ++fencedAttempts < FENCED_ATTEMPTS_MAX
+          ? new RetriableException(cause + "; waiting for Kafka to revoke it", e)
+          : new ConnectException(cause + ", but Kafka has not revoked it; restart this task", e);
     } catch (Upserts.TimeoutException e) {
       throw new RetriableException(e.getMessage(), e);
     } catch (InterruptedException e) {

@@ -54,7 +54,7 @@ final class PendingRecords {
     return skipped.contains(partition);
   }
 
-  private static TopicPartition origin(SinkRecord record) {
+  static TopicPartition origin(SinkRecord record) {
     return new TopicPartition(record.originalTopic(), record.originalKafkaPartition());
   }
 }

@@ -161,6 +161,29 @@ final class SinkTest {
   }
 
   @Test
+  void aFormerOwnerCannotOverwriteTheValuesOfTheNewOne() {
+    Table table = GAMUT.createTable(TableSpec.consensus("fenced").withPartitions(1));
+    List<TopicPartition> partition = List.of(new TopicPartition("topic", 0));
+    IntStream.rangeClosed(1, 3).forEach(i -> add("a", String.valueOf(i)));
+    GamutSinkTask former = new GamutSinkTask(clockNanos::get);
+    start(former, "fenced");
+    try {
+      former.put(records.subList(0, 1));
+      put("fenced", "json", "none");
+      assertThrows(RetriableException.class, () -> former.put(records.subList(1, 2)));
+      assertEquals("3", table.get("a").text().orElseThrow());
+      former.close(partition);
+      former.open(partition);
+      pass(5);
+      add("a", "4");
+      former.put(records.subList(3, 4));
+    } finally {
+      former.stop();
+    }
+    assertEquals("4", table.get("a").text().orElseThrow());
+  }
+
+  @Test
   void aTaskThatStallsBetweenBatchesDefersTheNextOne() {
     Table table = GAMUT.createTable(TableSpec.consensus("deferred").withPartitions(1));
     add("a", "1");
