@@ -86,6 +86,13 @@ final class SeededNodes implements AutoCloseable {
     links.forEach((node, own) -> own.become(node == index ? toAll : Map.of(address(index), cut)));
   }
 
+  /// Drops all messages between two nodes.
+  void cut(int first, int second) {
+    SiteLinks.Condition cut = new SiteLinks.Condition(0, true);
+    Objects.requireNonNull(links.get(first)).become(Map.of(address(second), cut));
+    Objects.requireNonNull(links.get(second)).become(Map.of(address(first), cut));
+  }
+
   void heal() {
     links.values().forEach(own -> own.become(Map.of()));
   }

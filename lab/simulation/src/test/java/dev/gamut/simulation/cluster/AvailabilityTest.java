@@ -26,6 +26,7 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.node.Node;
+import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -174,6 +175,21 @@ final class AvailabilityTest {
     cluster.world.network().mend(cut);
     cluster.world.runFor(3 * SECOND);
     assertFalse(reportsCutLink());
+  }
+
+  @Test
+  void aNodeIsUnhealthyWhileItsDiskHangs() {
+    NodeId node = new NodeId(2);
+    cluster.create(TableSpec.consensus("t").withPartitions(1).withReplicas(3));
+    cluster.world.runFor(SECOND);
+    cluster.machine(node).disk().stall(cluster.world.fault(FaultKind.DISK_STALLED));
+    cluster.client.submit(put("t", "k"), _ -> {});
+    cluster.world.runFor(8 * SECOND);
+    assertEquals(
+        List.of("serving", "disk stalled", "serving"),
+        nodes().stream().map(each -> running(each).health()).toList());
+    cluster.machine(node).releaseDisk();
+    await(() -> running(node).health().equals("serving"));
   }
 
   private boolean reportsCutLink() {

@@ -3,11 +3,15 @@ package dev.gamut.simulation.cluster;
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
 import dev.gamut.model.Member;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
@@ -15,7 +19,11 @@ import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
 import dev.gamut.simulation.workload.RunParameters;
+import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.simulation.world.SimulatedMachine;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,22 +35,7 @@ final class SiteFailureTest {
   @ParameterizedTest
   @ValueSource(ints = {4, 7})
   void theCatalogAndTablesSurviveTheLargestSite(int nodes) {
-    ConvertingCluster cluster =
-        new ConvertingCluster(
-            new RunParameters(
-                nodes,
-                1,
-                1,
-                1,
-                1,
-                1,
-                1,
-                1,
-                StrategyKind.MULTI_LEADER,
-                PartitionBy.HASH,
-                Quorums.majorities(1),
-                false,
-                true));
+    ConvertingCluster cluster = inThreeSites(nodes);
     cluster.create(TableSpec.consensus("old").withPartitions(8).withReplicas(3));
     cluster.world.runFor(10 * SECOND);
     requireNonNull(Member.sites(cluster.catalog().members()).get("s0")).forEach(cluster::stop);
@@ -50,6 +43,41 @@ final class SiteFailureTest {
     cluster.create(TableSpec.consensus("new").withPartitions(8).withReplicas(3));
     assertWritable(cluster, "old");
     assertWritable(cluster, "new");
+  }
+
+  /// Dialing the six unreachable nodes in turn would take longer than a call may.
+  @ParameterizedTest
+  @ValueSource(strings = {"", "s2"})
+  void aNewClientInTheLastSiteDoesNotWaitForTheOthers(String site) {
+    ConvertingCluster cluster = inThreeSites(9);
+    cluster.create(
+        TableSpec.multiLeader("carts").lastWriterWins().withPartitions(1).withReplicas(3));
+    cluster.world.runFor(SECOND);
+    List<SimulatedMachine> machines = cluster.cluster.machines();
+    NetworkPartition _ =
+        cluster.world.network().partition(machines.subList(0, 6), machines.subList(6, 9));
+    cluster.world.runFor(5 * SECOND);
+    for (List<String> seeds : List.of(List.of("n9:1"), cluster.cluster.addresses())) {
+      for (Call call :
+          List.of(
+              new Call.GetTable("carts", 5 * SECOND),
+              new Call.GrantClient(60_000, 5 * SECOND),
+              new Call.Put(
+                  "carts", Key.of("k"), Value.text("v"), new Condition.Always(), 5 * SECOND))) {
+        ProgramClient client =
+            new ProgramClient(
+                cluster.world,
+                "c" + cluster.world.machines().size(),
+                ClientConfig.of(seeds).withSite(site),
+                _ -> {});
+        NetworkPartition _ =
+            cluster.world.network().partition(machines.subList(0, 6), List.of(client.machine()));
+        Reply reply = client.await(call);
+        assertFalse(
+            reply instanceof Reply.Failed || reply instanceof Reply.Written(Outcome.Unknown _, _),
+            seeds + " " + call + ": " + reply);
+      }
+    }
   }
 
   @Test
@@ -67,6 +95,24 @@ final class SiteFailureTest {
     cluster.world.runFor(5 * SECOND);
     assertEquals(old, cluster.table("old"));
     IntStream.range(0, 30).forEach(i -> assertEquals("v", cluster.read("new", "k" + i)));
+  }
+
+  private static ConvertingCluster inThreeSites(int nodes) {
+    return new ConvertingCluster(
+        new RunParameters(
+            nodes,
+            1,
+            1,
+            1,
+            1,
+            1,
+            1,
+            1,
+            StrategyKind.MULTI_LEADER,
+            PartitionBy.HASH,
+            Quorums.majorities(1),
+            false,
+            true));
   }
 
   private static void assertWritable(ConvertingCluster cluster, String table) {

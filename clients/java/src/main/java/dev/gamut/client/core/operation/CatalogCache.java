@@ -146,6 +146,12 @@ public final class CatalogCache extends TimedTask {
       return;
     }
     List<RequestChannel> sources = sources(nowNanos);
+    for (RequestChannel source : sources) {
+      if (failures == 0 && source.isOpen() && source.isInReach(nowNanos)) {
+        ask(source, nowNanos);
+        return;
+      }
+    }
     for (int i = 0; i < sources.size(); i++) {
       RequestChannel source = sources.get((failures + i) % sources.size());
       if (source.isUsable(nowNanos)) {
@@ -196,6 +202,10 @@ public final class CatalogCache extends TimedTask {
         refuse(unavailable());
       } else {
         failed(now);
+        RequestChannel source = answered == null ? null : answered.node;
+        if (source != null && !source.isOpen() && !source.isRefusing()) {
+          probeAll(now);
+        }
       }
       return;
     }
@@ -208,6 +218,28 @@ public final class CatalogCache extends TimedTask {
     }
     if (view != null || !sites.isProbing()) {
       settle(now);
+    }
+  }
+
+  /// Contacts all nodes concurrently, and redirects the question to the first that responds. Behind
+  /// a network partition, dialing them in turn would take one timeout for each.
+  private void probeAll(long nowNanos) {
+    Operation.NodeRead probe =
+        new Operation.GetCatalog(view == null ? -1 : view.catalog().version());
+    long deadline = nowNanos + dispatcher.config().attemptTimeoutNanos();
+    for (RequestChannel source : sources(nowNanos)) {
+      if (isUnsent(question) && source.isUsable(nowNanos) && source.isInReach(nowNanos)) {
+        dispatcher.askNode(
+            source,
+            probe,
+            deadline,
+            reply -> {
+              if (reply instanceof Reply.Part && question != null && isUnsent(question)) {
+                dispatcher.cancel(question);
+                ask(source, dispatcher.now());
+              }
+            });
+      }
     }
   }
 

@@ -230,6 +230,13 @@ public final class Route {
     if (descriptor == null && pending.latest == null) {
       // Any node names the catalog leader, and dialing across a network partition takes seconds.
       RequestChannel open = next(nowNanos, peer -> peer.isOpen() && peer.isInReach(nowNanos));
+      open =
+          open != null
+              ? open
+              : next(
+                  nowNanos,
+                  peer ->
+                      near.contains(peer) && peer.isInReach(nowNanos) && peer.isUsable(nowNanos));
       if (open != null) {
         return open;
       }
