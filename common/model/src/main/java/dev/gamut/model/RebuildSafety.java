@@ -3,7 +3,9 @@ package dev.gamut.model;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// What is at stake when a replica of a leaderless partition is written off, to be rebuilt from the
@@ -43,7 +45,7 @@ public final class RebuildSafety {
   }
 
   /// Like [#risk], but also counts a handoff node that is handing off its writes in a move. The
-  /// catalog checks only [#risk], because nodes of all releases must reach the same decision.
+  /// catalog checks only [#risk] while nodes of release 0.5.0 must reach the same decision.
   public static @Nullable String riskWithHints(
       TableSpec spec, PartitionDescriptor partition, NodeId node) {
     String risk = risk(spec, partition, node);
@@ -61,8 +63,17 @@ public final class RebuildSafety {
 
   private static @Nullable String unacknowledged(
       TableSpec spec, PartitionDescriptor partition, List<NodeId> gone) {
-    return gone.size() < spec.quorums().write() || spec.quorums().conditionalOnly()
-        ? null
+    int copies = GuaranteedCopies.in(spec, partition.id());
+    Set<NodeId> all = new LinkedHashSet<>(gone);
+    all.addAll(GuaranteedCopies.discarded(spec, partition.id()));
+    if (gone.isEmpty() || all.size() < copies || spec.quorums().conditionalOnly()) {
+      return null;
+    }
+    return gone.size() < spec.quorums().write()
+        ? Text.format(
+            "the replicas of %s have not synchronized since a rebuild or a change of W: data on %s"
+                + " may exist nowhere else",
+            partition.id(), gone)
         : Text.format(
             "writes to %s are acknowledged with W=%d: data on %s may exist nowhere else",
             partition.id(), spec.quorums().write(), gone);

@@ -66,6 +66,8 @@ public final class TableCopy {
                   Cutover.OPTION,
                   NameGeneration.OPTION,
                   FormerNames.OPTION,
+                  GuaranteedCopies.OPTION,
+                  GuaranteedCopies.DISCARDED,
                   REVERTS),
               TableRestore.OPTIONS.stream())
           .toList();
@@ -376,6 +378,8 @@ public final class TableCopy {
             TableIdentity.OPTION,
             CopyRules.PLANNED_FOR,
             Cutover.OPTION,
+            GuaranteedCopies.OPTION,
+            GuaranteedCopies.DISCARDED,
             UNTIL)) {
       left = with(left, own, 0);
     }

@@ -399,6 +399,38 @@ public sealed interface CatalogChange extends Operation
   /// A replica that is being rebuilt has taken over all that it must, in that epoch.
   record Rebuilt(PartitionId partition, long epoch, NodeId node) implements ReplicaChange {}
 
+  /// A step that follows a change of W; see [dev.gamut.model.GuaranteedCopies].
+  sealed interface QuorumStep extends OfNodes {
+    int NUMBER = 68;
+
+    /// Returns the catalog version of that change. After a later one, the step has no effect.
+    long since();
+
+    default void writeTo(ByteWriter out) {
+      out.u8(NUMBER).varint(since());
+      switch (this) {
+        case Synchronized step -> out.u8(0).varint(step.partition().value()).varint(step.epoch());
+        case ForceWriteQuorum step -> out.u8(1).text(step.table());
+      }
+    }
+
+    static QuorumStep readFields(ByteReader in) throws MalformedException {
+      long since = in.varint();
+      return in.bool()
+          ? new ForceWriteQuorum(in.text(), since)
+          : in.valid(
+              "a partition",
+              from -> new Synchronized(new PartitionId(from.varint()), from.varint(), since));
+    }
+  }
+
+  /// Reports that every replica of a partition has the writes that had fewer than W copies.
+  record Synchronized(PartitionId partition, long epoch, long since)
+      implements QuorumStep, ReplicaChange {}
+
+  /// Applies a lowered W although unreachable replicas could serve reads that miss its writes.
+  record ForceWriteQuorum(String table, long since) implements QuorumStep {}
+
   private static boolean isCopiedTo(@Nullable Table copy, TableSpec wanted) {
     return copy != null
         && TableCopy.forNew(copy.spec()).named(wanted.name()).equals(TableCopy.forNew(wanted));

@@ -28,7 +28,7 @@ public sealed interface Operation
         Operation.OfCopy,
         Operation.KeepChanges {
   /// The number of the last operation that this release knows.
-  int LAST_NUMBER = 67;
+  int LAST_NUMBER = 68;
 
   /// The number of the last operation of release 0.5.0. Later ones need a higher cluster version.
   int LAST_NUMBER_OF_0_5 = 64;
@@ -79,6 +79,7 @@ public sealed interface Operation
       case CatalogChange.AdvanceMove unused -> OperationKind.ADVANCE_MOVE;
       case CatalogChange.RebuildReplica unused -> OperationKind.REBUILD_REPLICA;
       case CatalogChange.Rebuilt unused -> OperationKind.REBUILT;
+      case CatalogChange.QuorumStep unused -> OperationKind.REBUILT;
       case CatalogChange.AnnounceMember unused -> OperationKind.ANNOUNCE_MEMBER;
       case CatalogChange.AcceptReplicas unused -> OperationKind.ANNOUNCE_MEMBER;
       case CatalogChange.RaiseClusterVersion unused -> OperationKind.ANNOUNCE_MEMBER;

@@ -70,6 +70,7 @@ final class OperationCodec {
       case Operation.ScanStored scan -> writeStored(scan, out.u8(53));
       case CatalogChange.RenameTable(String from, String to) -> out.u8(56).text(from).text(to);
       case CatalogChange.PrepareNameChange of -> of.writeTo(out);
+      case CatalogChange.QuorumStep of -> of.writeTo(out);
       case CatalogChange.OfRestore(RestoreStep step) -> step.write(out.u8(step.operation()));
       case CatalogChange.SetFlag(Flag flag) -> flag.write(out.u8(22));
       case CatalogChange.RemoveFlag(String flag) -> out.u8(23).text(flag);
@@ -361,6 +362,7 @@ final class OperationCodec {
       case 53 -> readStored(in);
       case Operation.Put.EXPIRING_NUMBER -> readExpiringPut(in);
       case CatalogChange.PrepareNameChange.NUMBER -> CatalogChange.PrepareNameChange.readFields(in);
+      case CatalogChange.QuorumStep.NUMBER -> CatalogChange.QuorumStep.readFields(in);
       case 56 -> new CatalogChange.RenameTable(in.text(), in.text());
       case 57, 65 -> new CatalogChange.OfRestore(RestoreStep.read(kind, in));
       case 59 -> new CatalogChange.AcceptReplicas(readNode(in), in.varint());

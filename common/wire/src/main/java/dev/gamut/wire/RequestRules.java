@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import dev.gamut.base.Text;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.FollowedTables;
+import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Level;
 import dev.gamut.model.LevelOffer;
 import dev.gamut.model.PartitionBy;
@@ -111,8 +112,9 @@ public final class RequestRules {
     }
     int asked = quorum > 1 ? quorum : 0;
     return switch (level) {
-      case REGULAR, BOUNDED -> Math.max(asked, quorums.regularReaders(count));
-      case ATOMIC -> Math.max(asked, Math.max(quorums.write(), quorums.regularReaders(count)));
+      case REGULAR, BOUNDED -> Math.max(asked, GuaranteedCopies.regularReaders(table));
+      case ATOMIC ->
+          Math.max(asked, Math.max(quorums.write(), GuaranteedCopies.regularReaders(table)));
       case OF_TABLE, EVENTUAL, SESSION -> asked;
       case CAUSAL, LINEARIZABLE -> 0;
     };

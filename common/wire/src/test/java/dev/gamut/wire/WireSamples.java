@@ -123,9 +123,12 @@ final class WireSamples {
               ModelSamples.partition(entropy), ModelSamples.node(entropy));
       case 4 -> new CatalogChange.AcceptReplicas(ModelSamples.node(entropy), number(entropy));
       default ->
-          entropy.below(2) == 0
-              ? new CatalogChange.RaiseClusterVersion(number(entropy), ClusterVersion.LATEST)
-              : new CatalogChange.MemberJoined(ModelSamples.node(entropy));
+          switch (entropy.below(4)) {
+            case 0 -> new CatalogChange.RaiseClusterVersion(number(entropy), ClusterVersion.LATEST);
+            case 1 -> new CatalogChange.Synchronized(new PartitionId(7), 2, number(entropy));
+            case 2 -> new CatalogChange.ForceWriteQuorum("t", number(entropy));
+            default -> new CatalogChange.MemberJoined(ModelSamples.node(entropy));
+          };
     };
   }
 

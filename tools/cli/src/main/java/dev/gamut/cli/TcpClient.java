@@ -99,12 +99,19 @@ public final class TcpClient implements AutoCloseable {
 
   private Reply administer(CatalogChange change, long timeoutNanos) {
     long nanos =
-        change.removesName()
+        change.removesName() || change instanceof CatalogChange.AlterTable
             ? Math.min(NAME_CHANGE_STEPS * timeoutNanos, TIMEOUT_NANOS_MAX)
             : timeoutNanos;
     Reply reply = gamut.call(new AdminCall(change, isForced, nanos));
     if (!(reply instanceof Reply.Confirmed confirmed)) {
       return reply;
+    }
+    if (!confirmed.isInForce() && change instanceof CatalogChange.AlterTable) {
+      throw CommandException.unknown(
+          "writes still need the previous W, because reads on the unreachable nodes "
+              + confirmed.unreachable()
+              + " could miss writes with fewer copies",
+          "The lower W applies when they reconnect. If they are stopped, repeat with --force.");
     }
     if (!confirmed.isInForce()) {
       throw CommandException.unknown(

@@ -1,6 +1,7 @@
 package dev.gamut.client.core;
 
 import dev.gamut.base.Invariant;
+import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Level;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
@@ -79,7 +80,7 @@ public record ReadTerms(
       return new ReadTerms(Level.linearizable(), receiptWanted, 0, timeoutNanos, session);
     }
     int replicas = table.replicaCount();
-    int readers = isDecided ? replicas / 2 + 1 : table.quorums().regularReaders(replicas);
+    int readers = isDecided ? replicas / 2 + 1 : GuaranteedCopies.regularReaders(table);
     return new ReadTerms(Level.OF_TABLE, receiptWanted, readers, timeoutNanos, session);
   }
 

@@ -1,6 +1,7 @@
 package dev.gamut.client.core;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
 import java.util.Collection;
@@ -31,10 +32,15 @@ public record ReplicaCoverage(TableSpec spec, PartitionDescriptor partition) {
   /// Returns whether the unread nodes of each site are too few to have acknowledged a write alone.
   private boolean hasQuorumWrites(Collection<NodeId> unread) {
     int majority = partition.countInSite(spec) / 2 + 1;
-    int write = spec.quorums().conditionalOnly() ? majority : spec.quorums().write();
+    int write =
+        spec.quorums().conditionalOnly() ? majority : GuaranteedCopies.in(spec, partition.id());
+    long discarded =
+        GuaranteedCopies.discarded(spec, partition.id()).stream()
+            .filter(node -> !unread.contains(node))
+            .count();
     long handoff = handoffNodes().stream().filter(unread::contains).count();
     return partition.sites(spec).stream()
         .map(site -> site.stream().filter(unread::contains).count())
-        .allMatch(replicas -> replicas + handoff < write);
+        .allMatch(replicas -> replicas + handoff < Math.max(1, write - discarded));
   }
 }

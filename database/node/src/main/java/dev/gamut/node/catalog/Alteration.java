@@ -5,7 +5,6 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
-import dev.gamut.model.AlterationRules;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.CopyRules;
@@ -66,7 +65,11 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
       case CatalogChange.RemoveUser(String user) ->
           catalog.users().containsKey(user) ? made(catalog.withoutUser(version, user)) : NOTHING;
       case CatalogChange.AlterTable(String table, TableAlteration altered) ->
-          alter(catalog, version, table, found -> AlterationRules.apply(catalog, found, altered));
+          alter(
+              catalog,
+              version,
+              table,
+              found -> QuorumChanges.alter(catalog, version, found, altered));
       case CatalogChange.CopyTable(TableSpec wanted) -> copy(catalog, entry, wanted);
       case CatalogChange.ProceedCopy step -> made(TableCopies.proceed(catalog, entry, step));
       case CatalogChange.RenameTable(String from, String to) ->
@@ -82,6 +85,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
       case CatalogChange.ResizePartition of -> made(ReplicaMoves.resize(catalog, version, of));
       case CatalogChange.AdvanceMove move -> made(ReplicaMoves.advance(catalog, version, move));
       case CatalogChange.Rebuilt rebuilt -> made(ReplicaMoves.rebuilt(catalog, version, rebuilt));
+      case CatalogChange.QuorumStep step -> made(QuorumChanges.apply(catalog, version, step));
       case CatalogChange.AnnounceMember(Member member) -> announce(catalog, version, member);
       case CatalogChange.AcceptReplicas accept -> made(ReplicaAssignments.accept(catalog, accept));
       case CatalogChange.RaiseClusterVersion raise -> made(raise(catalog, version, raise));

@@ -2,12 +2,14 @@ package dev.gamut.node.catalog;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Member;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
@@ -30,7 +32,7 @@ final class ReplicaMoves {
   private final Catalog catalog;
   private final long version;
   private final PartitionDescriptor partition;
-  private final Table table;
+  private Table table;
   private final List<NodeId> replicas;
   private final List<NodeId> fallbacks;
   private final List<Long> origins;
@@ -122,6 +124,9 @@ final class ReplicaMoves {
   /// that it comes from when that turns out to be lost.
   static Catalog begin(Catalog catalog, long version, CatalogChange.MoveReplica of) {
     ReplicaMoves moving = of(catalog, version, of.partition());
+    if (of.lost()) {
+      moving.discard(of.from());
+    }
     Move under = moving.partition.peers().move();
     if (under == null) {
       return isRetirement(catalog, moving.partition, of)
@@ -190,7 +195,12 @@ final class ReplicaMoves {
       case RETIRING -> of.back() ? moving.restoreHandoffNode(under) : moving.join(under);
       case JOINING -> of.back() ? moving.withdraw(under) : moving.replace(under);
       // Given up again, it is not waited for: the node may be lost.
-      case WITHDRAWING -> moving.left(under.origin());
+      case WITHDRAWING -> {
+        if (of.back()) {
+          moving.discard(under.guest());
+        }
+        yield moving.left(under.origin());
+      }
       case LEAVING -> of.back() ? catalog : moving.left(under.origin());
       case ADDING, REMOVING -> catalog;
     };
@@ -322,9 +332,13 @@ final class ReplicaMoves {
           "%s has no replica of %s; its replicas are on %s",
           of.node(), partition.id(), partition.participants());
     }
-    return of.forced()
-        ? RebuildSafety.nothingLeft(partition, of.node())
-        : RebuildSafety.risk(tableOf(catalog, of.partition()).spec(), partition, of.node());
+    if (of.forced()) {
+      return RebuildSafety.nothingLeft(partition, of.node());
+    }
+    TableSpec spec = tableOf(catalog, of.partition()).spec();
+    return catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+        ? RebuildSafety.riskWithHints(spec, partition, of.node())
+        : RebuildSafety.risk(spec, partition, of.node());
   }
 
   /// The catalog after a replica was written off that may be: another begins in its place.
@@ -335,7 +349,14 @@ final class ReplicaMoves {
         : catalog;
   }
 
+  private void discard(NodeId node) {
+    if (catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      table = GuaranteedCopies.afterDiscarding(table, partition, node, version);
+    }
+  }
+
   private Catalog rebuildLost(NodeId node) {
+    discard(node);
     Move under = partition.peers().move();
     if (under != null && under.guest().equals(node)) {
       return switch (under.stage()) {

@@ -287,6 +287,7 @@ public final class Access {
       case CatalogChange.OfRestore(RestoreStep step) -> ofRestore(user, step);
       case CatalogChange.DropTable(String table) -> of(user, Right.ADMINISTER, table);
       case CatalogChange.AlterTable(String table, _) -> of(user, Right.ADMINISTER, table);
+      case CatalogChange.ForceWriteQuorum(String table, _) -> of(user, Right.ADMINISTER, table);
       case CatalogChange.CreateIndex(String table, _) -> of(user, Right.ADMINISTER, table);
       case CatalogChange.DropIndex(String table, _) -> of(user, Right.ADMINISTER, table);
       // Whoever writes to a table first has it split, and a reader asks whether somebody has.
@@ -308,6 +309,7 @@ public final class Access {
           CatalogChange.RemoveMember _ ->
           ofCluster(user);
       case CatalogChange.Rebuilt _,
+          CatalogChange.Synchronized _,
           BackupChange.Report _,
           CatalogChange.ForgetTable _,
           CatalogChange.ResizePartition _,

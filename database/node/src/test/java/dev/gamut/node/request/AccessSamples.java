@@ -195,6 +195,8 @@ final class AccessSamples {
     all.add(new Sample(new CatalogChange.AdvanceMove(PARTITION, 1, true), Need.CLUSTER));
     all.add(new Sample(new CatalogChange.RebuildReplica(PARTITION, NODE, 1, true), Need.CLUSTER));
     all.add(new Sample(new CatalogChange.Rebuilt(PARTITION, 1, NODE), Need.NODE));
+    all.add(new Sample(new CatalogChange.Synchronized(PARTITION, 1, 2), Need.NODE));
+    all.add(new Sample(new CatalogChange.ForceWriteQuorum("carts", 2), Need.ADMINISTER));
     all.add(new Sample(new CatalogChange.ForgetTable(new TableId(1)), Need.NODE));
     addOfCopies(all);
     all.add(new Sample(new CatalogChange.AnnounceMember(member()), Need.NODE));

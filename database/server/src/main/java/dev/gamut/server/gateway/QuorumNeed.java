@@ -7,6 +7,7 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
+import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Level;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
@@ -69,10 +70,15 @@ final class QuorumNeed {
   private static int readers(TableSpec spec, Level.Kind level) {
     Quorums quorums = spec.quorums();
     boolean isDecided = !spec.strategy().hasQuorums() || quorums.conditionalOnly();
-    int regular = isDecided ? majority(spec) : quorums.regularReaders(spec.replicaCount());
+    int regular = isDecided ? majority(spec) : GuaranteedCopies.regularReaders(spec);
     return switch (level) {
-      case OF_TABLE -> isDecided ? majority(spec) : quorums.read();
-      case LINEARIZABLE -> majority(spec);
+      case OF_TABLE ->
+          isDecided
+              ? majority(spec)
+              : quorums.isRegular(quorums.read(), spec.replicaCount())
+                  ? Math.max(quorums.read(), regular)
+                  : quorums.read();
+      case LINEARIZABLE -> Math.max(majority(spec), quorums.sloppy() ? 0 : regular);
       case REGULAR, BOUNDED, CAUSAL -> regular;
       case ATOMIC -> Math.max(regular, quorums.write());
       case SESSION, EVENTUAL -> 0;

@@ -174,6 +174,14 @@ final class LedgerRoutesTest {
   }
 
   @Test
+  void aKeyThatWasDeletedSinceStaysDeletedUnlessItIsToBeOverwritten() throws Exception {
+    JsonNode lost = get(200, SESSIONS + "/conflicts?key=k5").at("/values/0");
+    json(200, send(0, "delete", SESSIONS + "/items/k5", ""));
+    assertEquals("condition_not_met", restore(412, body(lost, false)).get("code").stringValue());
+    restore(200, body(lost, true));
+  }
+
+  @Test
   void keysNeedNotBeText() throws Exception {
     JsonNode found = get(200, SESSIONS + "/conflicts?key=_wA&encoding=base64url");
     assertEquals("/wA=", found.at("/values/0/keyBase64").stringValue());

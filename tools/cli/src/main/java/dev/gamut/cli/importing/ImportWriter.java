@@ -11,6 +11,7 @@ import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Context;
+import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
@@ -107,7 +108,7 @@ final class ImportWriter implements ImportRun.Target {
   /// quorum does.
   static int readQuorum(TableSpec table) {
     Quorums quorums = table.quorums();
-    int wanted = quorums.regularReaders(table.replicaCount());
+    int wanted = GuaranteedCopies.regularReaders(table);
     return quorums.conditionalOnly() || quorums.read() >= wanted ? 0 : wanted;
   }
 

@@ -11,10 +11,12 @@ import dev.gamut.cli.data.DataCommand;
 import dev.gamut.cli.data.Tables;
 import dev.gamut.cli.table.TableCommand.OptionFlags;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
 import dev.gamut.model.AlterationRules;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.CopyRules;
 import dev.gamut.model.Cutover;
+import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
@@ -22,6 +24,7 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.server.diagnosis.TableText;
 import dev.gamut.wire.CatalogChange;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -131,7 +134,8 @@ final class AlterCommand extends DataCommand.OfTable {
       description =
           "Migrate even if clients use features that the target table rejects, disk space is low,"
               + " or a former leader has not reported its writes. On its own, lets a running"
-              + " migration proceed without that report.")
+              + " migration proceed without that report. With --write-quorum, lowers W although"
+              + " unreachable replicas could serve stale reads.")
   private boolean force;
 
   @Option(
@@ -183,18 +187,25 @@ final class AlterCommand extends DataCommand.OfTable {
           client, catalog, table, usable(() -> change.ofCopy(table.spec(), catalog.members())));
     }
     List<String> warnings =
-        table == null ? List.of() : implied(table, usable(() -> change.of(table.spec())));
+        new ArrayList<>(
+            table == null ? List.of() : implied(table, usable(() -> change.of(table.spec()))));
     if (dryRun) {
       validate(client, catalog, change);
       output.sayDone(tableName + " would get " + change, change.fields(), warnings);
       return ExitCode.DONE;
     }
+    client.forceNameChanges(force);
     client.change(
         new Call.Change(
             new CatalogChange.AlterTable(tableName, change), connection.timeoutNanos()));
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("table", tableName);
     fields.putAll(change.fields());
+    if (change.options().containsKey("writeQuorum") && !isSynchronized(client)) {
+      warnings.add(
+          "until all replicas have synchronized, quorum reads, backups and rebuilds assume the"
+              + " lower of the old and the new W");
+    }
     String replicas = change.options().get("replicas");
     boolean isDone = replicas == null || isResized(client, replicas);
     if (!isDone) {
@@ -203,6 +214,12 @@ final class AlterCommand extends DataCommand.OfTable {
     String goesOn = isDone ? "" : ". " + CatalogWait.GOES_ON;
     output.sayDone(tableName + ": " + change + goesOn, fields, warnings);
     return isDone ? ExitCode.DONE : ExitCode.UNKNOWN;
+  }
+
+  private boolean isSynchronized(TcpClient client) throws InterruptedException {
+    return client.ask(new Call.RecallTable(tableName, connection.timeoutNanos()))
+            instanceof Reply.TableIs(Table table)
+        && GuaranteedCopies.of(table.spec()).isSynchronized();
   }
 
   private List<String> implied(Table table, TableSpec altered) {

@@ -112,10 +112,20 @@ final class CatalogCalls {
         : unknown;
   }
 
+  private void finish(Asked asked, CatalogChange change, Reply.Confirmed confirmed) {
+    if (change instanceof CatalogChange.AlterTable(String table, var alteration)
+        && alteration.options().containsKey("writeQuorum")) {
+      new WriteQuorumChange(dispatcher, this, asked, table, confirmed).proceed();
+    } else {
+      asked.answer(confirmed);
+    }
+  }
+
   /// Replies once the change is known wherever later calls depend on it: to all nodes, to this
   /// client, or both.
   private void acknowledge(Asked asked, CatalogChange change, long version) {
-    Consumer<List<NodeId>> done = nodes -> asked.answer(new Reply.Confirmed(version, nodes, true));
+    Consumer<List<NodeId>> done =
+        nodes -> finish(asked, change, new Reply.Confirmed(version, nodes, true));
     CatalogBarrier barrier = new CatalogBarrier(dispatcher, version, asked.deadlineNanos(), done);
     Runnable atOnce = () -> done.accept(List.of());
     Runnable afterAllNodes = () -> barrier.await(List.of());

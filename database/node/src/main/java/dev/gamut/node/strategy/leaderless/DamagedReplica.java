@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// decide that.
 public final class DamagedReplica extends SilentReplica {
   private final ReplicaHost host;
-  private final TableSpec table;
+  private TableSpec table;
   private final boolean lost;
   private @Nullable String toldWhyNot;
 
@@ -40,6 +40,11 @@ public final class DamagedReplica extends SilentReplica {
     call.refuse(
         Result.Reason.RECOVERING,
         descriptor().id() + " is damaged on this node; the other replicas serve its requests");
+  }
+
+  @Override
+  public void alter(TableSpec changed) {
+    table = changed;
   }
 
   @Override

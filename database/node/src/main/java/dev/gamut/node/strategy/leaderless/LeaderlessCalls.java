@@ -71,6 +71,7 @@ final class LeaderlessCalls {
   private LeaderlessReceipts receipts;
   private final ItemTransferReader items;
   private final QuorumRounds rounds;
+  final QuorumSync sync;
   private final Consumer<NodeCall> firstTime;
   private final Supplier<Frontier> common;
   private final Map<Long, Asked> asked = new LinkedHashMap<>();
@@ -109,7 +110,8 @@ final class LeaderlessCalls {
     this.items = items;
     this.rounds = new QuorumRounds(host, LeaderlessRoles.members(table, descriptor), items);
     this.expiry = Expiry.byClock(host);
-    this.terms = new LeaderlessCapabilities(table, descriptor, host.self());
+    this.sync = new QuorumSync(host, descriptor, machine, rounds, asked.keySet());
+    this.terms = sync.follow(table, descriptor);
     this.scans = scans(descriptor);
     this.receipts = new LeaderlessReceipts(host.self(), descriptor, expiry, this.common);
   }
@@ -131,7 +133,7 @@ final class LeaderlessCalls {
   void reconfigure(PartitionDescriptor next) {
     descriptor = next;
     rounds.reconfigure(LeaderlessRoles.members(table, next));
-    terms = new LeaderlessCapabilities(table, next, host.self());
+    terms = sync.follow(table, next);
     scans = scans(next);
     receipts = new LeaderlessReceipts(host.self(), next, expiry, common);
   }
@@ -139,7 +141,7 @@ final class LeaderlessCalls {
   /// Calls that come from now on are for other quorums.
   void alter(TableSpec changed) {
     table = changed;
-    terms = new LeaderlessCapabilities(table, descriptor, host.self());
+    terms = sync.follow(table, descriptor);
   }
 
   LeaderlessReceipts receipts() {
@@ -161,6 +163,7 @@ final class LeaderlessCalls {
   /// Calls are admitted from now on; returns those that came too early.
   List<NodeCall> open() {
     open = true;
+    sync.start();
     long keptMillis = host.limits().namesKeptNanos() / 1_000_000;
     machine.sequences().rememberSince(() -> host.wallMillis() - keptMillis);
     List<NodeCall> now = early;
@@ -477,6 +480,7 @@ final class LeaderlessCalls {
   void close() {
     closed = true;
     rounds.close();
+    sync.close();
     early.forEach(call -> call.refuse(Result.Reason.DRAINING, "the replica is stopping"));
     early = List.of();
     asked.values().forEach(LeaderlessCalls::close);

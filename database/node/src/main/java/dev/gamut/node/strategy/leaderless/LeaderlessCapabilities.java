@@ -16,11 +16,20 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.RequestShape;
 import dev.gamut.wire.Result;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The abilities of leaderless tables: which levels they offer, how many replicas a read needs, and
 /// which requests Paxos decides.
-record LeaderlessCapabilities(TableSpec table, PartitionDescriptor descriptor, NodeId self) {
+///
+/// @param copies the number of replicas that have each acknowledged write, at least
+/// @param heldWrite the former W while writes must still use it, and otherwise 0
+record LeaderlessCapabilities(
+    TableSpec table,
+    PartitionDescriptor descriptor,
+    NodeId self,
+    int copies,
+    IntSupplier heldWrite) {
   /// Of which quorums are counted.
   int replicaCount() {
     return descriptor.countInSite(table);
@@ -50,10 +59,13 @@ record LeaderlessCapabilities(TableSpec table, PartitionDescriptor descriptor, N
     // A handoff node has only what the replicas lack.
     boolean isReplica = descriptor.replicas().contains(self);
     int usual = isOfOne && isReplica ? 1 : quorums.read();
-    int durable = kind == Level.Kind.ATOMIC ? quorums.write() : 0;
+    int durable = kind == Level.Kind.ATOMIC ? writeQuorum() : 0;
     int wanted = asked.quorum() == 0 ? usual : asked.quorum();
+    if (kind == Level.Kind.OF_TABLE && quorums.isRegular(wanted, count)) {
+      least = regularReaders();
+    }
     int quorum = Math.max(durable, Math.max(least, wanted));
-    boolean isRegular = quorums.isRegular(quorum, count);
+    boolean isRegular = quorums.isRegular(quorum, count) && quorum >= regularReaders();
     Level.Kind given =
         switch (kind) {
           case ATOMIC, CAUSAL, SESSION -> kind;
@@ -69,13 +81,17 @@ record LeaderlessCapabilities(TableSpec table, PartitionDescriptor descriptor, N
 
   /// Returns the number of replicas among which one has every acknowledged write.
   private int regularReaders() {
-    return table.quorums().regularReaders(replicaCount());
+    return replicaCount() + 1 - copies;
+  }
+
+  private int writeQuorum() {
+    return Math.max(table.quorums().write(), heldWrite.getAsInt());
   }
 
   /// Returns the write quorum of a request: its own, or else the table's.
   int writeQuorum(NodeCall call) {
     int own = call.request().envelope().quorum();
-    return own == 0 ? table.quorums().write() : own;
+    return own > 0 && own < table.quorums().write() ? own : Math.max(own, writeQuorum());
   }
 
   private boolean hasRegularReads() {
@@ -106,7 +122,7 @@ record LeaderlessCapabilities(TableSpec table, PartitionDescriptor descriptor, N
     if (quorums.sloppy() || quorums.conditionalOnly()) {
       return new QuorumRounds.Goal(majority(), isWrite ? majority() : 0);
     }
-    return new QuorumRounds.Goal(majority(), quorums.write());
+    return new QuorumRounds.Goal(majority(), writeQuorum());
   }
 
   Result.Refused tooFewReaders() {

@@ -52,6 +52,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   public static final int PAXOS = 1;
   public static final int MOVING = 2;
+  static final int SYNC = 3;
 
   private final ReplicaHost host;
   private PartitionDescriptor descriptor;
@@ -320,10 +321,14 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   @Override
   public void receive(NodeId from, ByteReader message) throws MalformedException {
-    if (!calls.isOpen() || gate.isBeingFilled()) {
+    int channel = message.u8();
+    if (!calls.isOpen()
+        || gate.isBeingFilled()
+        || (channel != SYNC && calls.sync.isOutdated(from))) {
       return;
     }
-    switch (message.u8()) {
+    switch (channel) {
+      case SYNC -> calls.sync.receive(from, message);
       case PLAIN -> receivePlain(from, message.remaining(), LeaderlessCodec.read(message));
       case PAXOS -> {
         if (LeaderlessRoles.promises(descriptor, host.self())) {

@@ -303,7 +303,9 @@ public final class AntiEntropy {
       common = all;
       state.add(new LeaderlessEffect.SeenByAll(all));
     }
-    if (horizon.pass(common, everything(), clock.last())) {
+    // A retiring handoff node states no clock floor, and takes writes again if its move is
+    // canceled.
+    if (leaver == null && horizon.pass(common, everything(), clock.last())) {
       state.add(new LeaderlessEffect.TombstonesCollectable(horizon.passed()));
     }
   }

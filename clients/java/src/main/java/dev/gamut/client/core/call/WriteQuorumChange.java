@@ -1,0 +1,101 @@
+package dev.gamut.client.core.call;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.channel.TimedTask;
+import dev.gamut.client.core.AdminCall;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.GuaranteedCopies;
+import dev.gamut.model.Member;
+import dev.gamut.model.Table;
+import dev.gamut.wire.CatalogChange;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Completes an alteration of W, once the reachable nodes have applied it.
+///
+/// If all replicas are reachable, it waits for up to half of the remaining time until they have
+/// synchronized ([GuaranteedCopies]). If unreachable ones keep a lower W from applying, it forces
+/// that or reports the change as not in force.
+final class WriteQuorumChange extends TimedTask {
+  private static final long POLL_NANOS = 50_000_000;
+
+  private final OperationDispatcher dispatcher;
+  private final CatalogCalls calls;
+  private final ClientCore.Asked asked;
+  private final String tableName;
+  private final Reply.Confirmed altered;
+  private final long untilNanos;
+
+  WriteQuorumChange(
+      OperationDispatcher dispatcher,
+      CatalogCalls calls,
+      ClientCore.Asked asked,
+      String tableName,
+      Reply.Confirmed altered) {
+    this.dispatcher = dispatcher;
+    this.calls = calls;
+    this.asked = asked;
+    this.tableName = tableName;
+    this.altered = altered;
+    this.untilNanos = dispatcher.now() + (asked.deadlineNanos() - dispatcher.now()) / 2;
+  }
+
+  void proceed() {
+    Catalog catalog = requireNonNull(dispatcher.catalog().view()).catalog();
+    Table table = catalog.table(tableName);
+    if (table == null || dispatcher.isClosed()) {
+      asked.answer(altered);
+      return;
+    }
+    GuaranteedCopies state = GuaranteedCopies.of(table.spec());
+    List<NodeId> absent = new ArrayList<>(altered.unreachable());
+    catalog.members().stream()
+        .filter(member -> member.state() == Member.State.LOST)
+        .forEach(member -> absent.add(member.id()));
+    if (state.isSynchronized()) {
+      confirm(catalog.version());
+    } else if (!state.isLoweringBlocked(table, absent)) {
+      poll(table, absent);
+    } else if (asked.call() instanceof AdminCall admin && admin.isForced()) {
+      calls.commit(
+          asked, new CatalogChange.ForceWriteQuorum(tableName, state.since()), this::confirm);
+    } else {
+      asked.answer(new Reply.Confirmed(altered.catalogVersion(), absent, false));
+    }
+  }
+
+  private void poll(Table table, List<NodeId> absent) {
+    long nextNanos = dispatcher.now() + POLL_NANOS;
+    if (nextNanos < untilNanos
+        && table.partitions().stream()
+            .allMatch(each -> Collections.disjoint(each.participants(), absent))) {
+      dispatcher.queue().set(this, nextNanos);
+    } else {
+      asked.answer(altered);
+    }
+  }
+
+  private void confirm(long version) {
+    Consumer<List<NodeId>> done =
+        nodes -> asked.answer(new Reply.Confirmed(altered.catalogVersion(), nodes, true));
+    new CatalogBarrier(dispatcher, version, asked.deadlineNanos(), done)
+        .await(altered.unreachable());
+  }
+
+  @Override
+  public void fire(long nowNanos) {
+    CatalogRefresh.askLeader(
+        dispatcher, untilNanos, unused -> dispatcher.steps().run(asked.done(), this::proceed));
+  }
+
+  @Override
+  public void abandon() {
+    asked.answer(altered);
+  }
+}

@@ -1,0 +1,187 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.model.GuaranteedCopies;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableSpec;
+import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.world.Loop;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Brings an unsynchronized partition ([GuaranteedCopies]) back to W copies of every write.
+///
+/// Each participant repeatedly reports to the others which change of W it knows and, once its
+/// earlier requests have finished, its frontier. The first frontiers together contain every write
+/// with too few copies. A replica that sees all replicas cover them notifies the catalog.
+///
+/// After W was lowered, a node with an older catalog reads too few replicas. Its messages are
+/// therefore ignored, and writes keep the former W until such nodes cannot form a read quorum.
+///
+/// A report is `since varint · wants a report u8 · has frontier u8 · frontier`.
+final class QuorumSync {
+  private static final long INTERVAL_NANOS_MIN = 50_000_000;
+  private static final long INTERVAL_NANOS_MAX = 1_000_000_000;
+
+  private final ReplicaHost host;
+  private final LeaderlessStateMachine machine;
+  private final QuorumRounds rounds;
+  private final Collection<Long> openRequests;
+
+  /// The nodes that know the last change of W.
+  private final Set<NodeId> informed = new TreeSet<>();
+
+  private final Map<NodeId, Frontier> frontiers = new TreeMap<>();
+  private List<Long> earlierRequests = List.of();
+  private Frontier target = Frontier.EMPTY;
+  private PartitionDescriptor descriptor;
+  private GuaranteedCopies state;
+  private Loop.@Nullable Timer timer;
+  private boolean isRunning;
+  private long intervalNanos;
+  private long nextSuggestionNanos = Long.MIN_VALUE;
+
+  /// @param openRequests a live view of the ids of the requests that wait for a quorum
+  QuorumSync(
+      ReplicaHost host,
+      PartitionDescriptor descriptor,
+      LeaderlessStateMachine machine,
+      QuorumRounds rounds,
+      Collection<Long> openRequests) {
+    this.host = host;
+    this.descriptor = descriptor;
+    this.machine = machine;
+    this.rounds = rounds;
+    this.openRequests = openRequests;
+    this.state = GuaranteedCopies.of(machine.table());
+  }
+
+  /// Starts to report, once the replica has recovered.
+  void start() {
+    isRunning = true;
+    update(state, descriptor);
+  }
+
+  /// Follows a change of the catalog, and returns the quorums that result.
+  LeaderlessCapabilities follow(TableSpec table, PartitionDescriptor partition) {
+    update(GuaranteedCopies.of(table), partition);
+    int copies = GuaranteedCopies.in(table, partition.id());
+    return new LeaderlessCapabilities(table, partition, host.self(), copies, this::heldWriteQuorum);
+  }
+
+  private void update(GuaranteedCopies next, PartitionDescriptor partition) {
+    boolean isNewChange = next.since() != state.since();
+    boolean restarts = timer == null || isNewChange || partition.epoch() != descriptor.epoch();
+    state = next;
+    descriptor = partition;
+    if (isNewChange) {
+      informed.clear();
+    }
+    if (state.isSynchronized(descriptor.id())) {
+      stopPolling();
+    } else if (restarts && isRunning) {
+      stopPolling();
+      informed.add(host.self());
+      frontiers.clear();
+      target = Frontier.EMPTY;
+      earlierRequests = List.copyOf(openRequests);
+      intervalNanos = INTERVAL_NANOS_MIN;
+      poll();
+    }
+  }
+
+  /// Returns the former W while writes must still use it, and otherwise 0.
+  private int heldWriteQuorum() {
+    boolean isSafe =
+        timer == null
+            || informed.containsAll(descriptor.replicas())
+            || rounds.isQuorum(informed, state.formerWrite());
+    return isSafe || state.isForced() ? 0 : state.formerWrite();
+  }
+
+  /// Returns whether a node may not know yet that W was lowered.
+  boolean isOutdated(NodeId node) {
+    return timer != null && state.formerWrite() > 0 && !informed.contains(node);
+  }
+
+  void receive(NodeId from, ByteReader in) throws MalformedException {
+    long since = in.varint();
+    boolean wantsReport = in.bool();
+    Frontier frontier = in.bool() ? Frontier.read(in) : null;
+    if (timer == null || since < state.since()) {
+      return;
+    }
+    informed.add(from);
+    if (wantsReport && since == state.since()) {
+      report(from);
+    }
+    record(from, frontier);
+  }
+
+  private void poll() {
+    timer = host.loop().schedule(host.monotonicNanos() + intervalNanos, this::poll);
+    intervalNanos = Math.min(INTERVAL_NANOS_MAX, intervalNanos * 5 / 4);
+    descriptor.participants().stream()
+        .filter(node -> !node.equals(host.self()))
+        .forEach(this::report);
+    record(host.self(), ownFrontier());
+  }
+
+  private @Nullable Frontier ownFrontier() {
+    return machine.hasUnlistedDots() || earlierRequests.stream().anyMatch(openRequests::contains)
+        ? null
+        : machine.seen();
+  }
+
+  private void report(NodeId to) {
+    Frontier frontier = ownFrontier();
+    host.send(
+        to,
+        out -> {
+          out.u8(LeaderlessReplica.SYNC).varint(state.since()).u8(informed.contains(to) ? 0 : 1);
+          out.optional(frontier, present -> present.write(out));
+        });
+  }
+
+  private void record(NodeId node, @Nullable Frontier frontier) {
+    if (frontier != null && frontiers.put(node, frontier) == null) {
+      target = target.join(frontier);
+    }
+    if (host.monotonicNanos() >= nextSuggestionNanos && isSynchronized()) {
+      nextSuggestionNanos = host.monotonicNanos() + INTERVAL_NANOS_MAX;
+      host.suggest(
+          new CatalogChange.Synchronized(descriptor.id(), descriptor.epoch(), state.since()));
+    }
+  }
+
+  private boolean isSynchronized() {
+    return descriptor.replicas().contains(host.self())
+        && !TableCopy.isChangingReplicas(descriptor)
+        && frontiers.keySet().containsAll(descriptor.participants())
+        && descriptor.replicas().stream()
+            .allMatch(replica -> frontiers.getOrDefault(replica, Frontier.EMPTY).coversAll(target));
+  }
+
+  void close() {
+    isRunning = false;
+    stopPolling();
+  }
+
+  private void stopPolling() {
+    if (timer != null) {
+      timer.cancel();
+      timer = null;
+    }
+  }
+}
