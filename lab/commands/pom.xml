@@ -53,6 +53,11 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
+      <artifactId>gamut-contract</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.gamut</groupId>
       <artifactId>gamut-simulation</artifactId>
       <version>${project.version}</version>
     </dependency>

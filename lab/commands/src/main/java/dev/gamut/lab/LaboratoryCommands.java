@@ -12,6 +12,7 @@ import dev.gamut.lab.latency.LatencyCommand.LevelsCommand;
 import dev.gamut.lab.live.LabCommand;
 import dev.gamut.lab.scale.ScaleCommand;
 import dev.gamut.lab.simulate.SimulateCommand;
+import dev.gamut.lab.verify.VerifyCommand;
 import java.util.Map;
 
 /// The commands that prove, measure and teach.
@@ -21,6 +22,7 @@ public final class LaboratoryCommands implements MoreCommands {
     return Map.ofEntries(
         Map.entry("demo", DemoCommand.class),
         Map.entry("lab", LabCommand.class),
+        Map.entry("verify", VerifyCommand.class),
         Map.entry("simulate", SimulateCommand.class),
         Map.entry("fault-test", FaultTestCommand.class),
         Map.entry("scale-test", ScaleCommand.class),

@@ -76,7 +76,7 @@ final class Commands {
               "status hot serve node backup restore failover losses conflicts repair cert user"
                   + " completion version"),
           new Group("Locks and flags", "", "lock elect locks flag"),
-          new Group("Testing", "lab", "lab demo simulate fault-test scale-test check test"),
+          new Group("Testing", "lab", "lab demo verify simulate fault-test scale-test check test"),
           new Group("Benchmarks", "lab", "levels latency capacity bench ycsb"));
 
   private static final Map<String, Class<?>> BUILT_IN =

@@ -65,7 +65,8 @@ final class FaultTest {
 
   /// @param dataMebibytes the size of the [Attachments]
   /// @param isSecure whether the cluster uses TLS and access control
-  record Options(List<Action> actions, int dataMebibytes, boolean isSecure) {}
+  /// @param isContract whether each round is a [ContractRound] instead
+  record Options(List<Action> actions, int dataMebibytes, boolean isSecure, boolean isContract) {}
 
   private final Path directory;
   private final Options options;
@@ -134,17 +135,22 @@ final class FaultTest {
     Path files = Files.createDirectory(directory.resolve("round-" + rounds));
     Duration taskTimeout = Cli.timeoutFor(options.dataMebibytes());
     try {
-      new Round(cluster, clients, workloads(clients), findings, files, taskTimeout, progress)
-          .run(options.actions(), random);
+      if (options.isContract()) {
+        ContractRound.run(cluster, findings, files, random, progress);
+      } else {
+        new Round(cluster, clients, workloads(clients), findings, files, taskTimeout, progress)
+            .run(options.actions(), random);
+      }
     } catch (IOException | HistoryFormatException | RuntimeException e) {
       findings.failure("round-failed", "round " + rounds, e);
     }
     if (findings.violationCount() == 0) {
       Folders.delete(files);
+      String work = options.isContract() ? "calls" : "writes acknowledged";
       progress.accept(
           Text.format(
-              "round %d passed; %,d writes acknowledged so far; a node used up to %s",
-              rounds, findings.countOf("writes acknowledged"), resources.endRound()));
+              "round %d passed; %,d %s so far; a node used up to %s",
+              rounds, findings.countOf(work), work, resources.endRound()));
     }
   }
 }

@@ -51,6 +51,7 @@ import picocli.CommandLine.Option;
       "  gamut fault-test  # one round",
       "  gamut fault-test --minutes 120 --secure --data-size 640",
       "  gamut fault-test --seed 7 --actions kill,convert-bank",
+      "  gamut fault-test --contract --minutes 60",
       "",
       "Exit codes: 0 passed; 1 a violation was found; 2 usage; 4 a port is taken, or the nodes did"
           + " not start."
@@ -59,6 +60,7 @@ public final class FaultTestCommand implements Callable<Integer> {
   /// A logger keeps its level only while it is referenced.
   private static final Logger CLIENT_LOG = Logger.getLogger(Gamut.class.getName());
 
+  private static final int DATA_MEBIBYTES_DEFAULT = 2;
   private static final int DATA_MEBIBYTES_MAX = 4_096;
   private static final int PORT_MAX = 65_535 - TestCluster.PORTS;
 
@@ -109,10 +111,17 @@ public final class FaultTestCommand implements Callable<Integer> {
               + " has "
               + TestCluster.MEMORY_MEBIBYTES
               + " MiB of memory. Default: 2.")
-  private int dataMebibytes = 2;
+  private int dataMebibytes = DATA_MEBIBYTES_DEFAULT;
 
   @Option(names = "--secure", description = "Run the cluster with TLS and access control.")
   private boolean secure;
+
+  @Option(
+      names = "--contract",
+      description =
+          "Instead of the bank and the shop, run the test of `gamut verify` between distant"
+              + " sites, while nodes are killed, paused and partitioned.")
+  private boolean contract;
 
   @Mixin private OutputOptions output = new OutputOptions();
 
@@ -138,6 +147,11 @@ public final class FaultTestCommand implements Callable<Integer> {
               "--data-size must be between 1 and %d, but is %d", DATA_MEBIBYTES_MAX, dataMebibytes),
           "See `gamut fault-test --help`.");
     }
+    if (contract && (!chosen.isEmpty() || dataMebibytes != DATA_MEBIBYTES_DEFAULT)) {
+      throw CommandException.usage(
+          "--contract cannot be combined with --actions or --data-size",
+          "The contract test chooses its own faults and data.");
+    }
     chosen.forEach(name -> CommandException.requireKnown("--actions", name, ActionNames.all()));
     List<Action> actions =
         FaultTest.ACTIONS.stream()
@@ -154,7 +168,9 @@ public final class FaultTestCommand implements Callable<Integer> {
     progress(Text.format("seed %d; starting three nodes in %s", usedSeed, directory));
     FaultTest test =
         new FaultTest(
-            directory, new FaultTest.Options(actions, dataMebibytes, secure), this::progress);
+            directory,
+            new FaultTest.Options(actions, dataMebibytes, secure, contract),
+            this::progress);
     long began = System.nanoTime();
     try (Interruption _ = Interruption.ofThisThread()) {
       test.run(Duration.ofMinutes(minutes), usedSeed, firstPort);

@@ -11,6 +11,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
@@ -36,6 +37,12 @@ public record NodeSockets(@Nullable SSLSocketFactory factory) {
 
   /// Returns a client context that trusts the CAs in a credentials directory.
   public static SSLContext context(Path credentials) throws IOException {
+    return context(credentials, null);
+  }
+
+  /// Returns a client context that trusts the CAs in a directory, and can present a certificate.
+  public static SSLContext context(Path credentials, @Nullable KeyManagerFactory keys)
+      throws IOException {
     try {
       KeyStore authorities = KeyStore.getInstance("PKCS12");
       authorities.load(null, null);
@@ -45,7 +52,7 @@ public record NodeSockets(@Nullable SSLSocketFactory factory) {
       TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
       trust.init(authorities);
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
+      context.init(keys == null ? null : keys.getKeyManagers(), trust.getTrustManagers(), null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot set up encrypted connections: " + e.getMessage(), e);

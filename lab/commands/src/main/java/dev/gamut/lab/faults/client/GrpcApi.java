@@ -1,10 +1,6 @@
 package dev.gamut.lab.faults.client;
 
 import com.google.protobuf.ByteString;
-import com.linecorp.armeria.client.ClientFactory;
-import com.linecorp.armeria.client.ClientFactoryBuilder;
-import com.linecorp.armeria.client.grpc.GrpcClientBuilder;
-import com.linecorp.armeria.client.grpc.GrpcClients;
 import dev.gamut.api.v1.Addition;
 import dev.gamut.api.v1.GamutGrpc.GamutBlockingStub;
 import dev.gamut.api.v1.GetRequest;
@@ -17,40 +13,26 @@ import dev.gamut.api.v1.UpdateRequest;
 import dev.gamut.api.v1.Value;
 import dev.gamut.base.Json;
 import dev.gamut.lab.faults.client.Response.Outcome;
-import dev.gamut.world.Credentials;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// gRPC through the generated stubs, with the `operation_id` field.
 final class GrpcApi implements Api, AutoCloseable {
-  private static final Metadata.Key<String> OUTCOME = trailer("gamut-outcome");
-  private static final Metadata.Key<String> CODE = trailer("gamut-code");
+  private static final Metadata.Key<String> OUTCOME = GrpcStubs.metadata("gamut-outcome");
+  private static final Metadata.Key<String> CODE = GrpcStubs.metadata("gamut-code");
 
   private final Supplier<Endpoint> nodes;
   private final @Nullable Login login;
-  private final ClientFactory connections;
-  private final Map<String, GamutBlockingStub> stubs = new ConcurrentHashMap<>();
+  private final GrpcStubs stubs;
 
   /// @param nodes chooses the node for each attempt
   GrpcApi(Supplier<Endpoint> nodes, @Nullable Login login) {
     this.nodes = nodes;
     this.login = login;
-    ClientFactoryBuilder builder = ClientFactory.builder().workerGroup(1);
-    if (login != null) {
-      builder.tlsCustomizer(
-          tls -> tls.trustManager(login.directory().resolve(Credentials.AUTHORITIES).toFile()));
-    }
-    connections = builder.build();
-  }
-
-  private static Metadata.Key<String> trailer(String name) {
-    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+    stubs = new GrpcStubs(login);
   }
 
   @Override
@@ -125,9 +107,8 @@ final class GrpcApi implements Api, AutoCloseable {
 
   /// Only the trailers prove that a call had no effect; the library creates statuses without them.
   private Response call(Function<GamutBlockingStub, Response> call) throws InterruptedException {
-    GamutBlockingStub stub = stubs.computeIfAbsent(nodes.get().httpUrl(login), this::connect);
     try {
-      return call.apply(stub.withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+      return call.apply(stubs.to(nodes.get().httpUrl(login), TIMEOUT));
     } catch (StatusRuntimeException e) {
       if (Thread.interrupted()) {
         throw new InterruptedException(e.getMessage());
@@ -142,16 +123,8 @@ final class GrpcApi implements Api, AutoCloseable {
     }
   }
 
-  private GamutBlockingStub connect(String url) {
-    GrpcClientBuilder builder = GrpcClients.builder(url + "/").factory(connections);
-    if (login != null) {
-      builder.addHeader("authorization", "Bearer " + login.token());
-    }
-    return builder.build(GamutBlockingStub.class);
-  }
-
   @Override
   public void close() {
-    connections.close();
+    stubs.close();
   }
 }

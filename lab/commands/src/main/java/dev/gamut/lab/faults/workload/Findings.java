@@ -61,8 +61,12 @@ public final class Findings {
     return violationsByKind.values().stream().mapToInt(Integer::intValue).sum();
   }
 
-  public synchronized void count(String event) {
-    counts.merge(event, 1L, Long::sum);
+  public void count(String event) {
+    count(event, 1);
+  }
+
+  public synchronized void count(String event, long times) {
+    counts.merge(event, times, Long::sum);
   }
 
   public synchronized long countOf(String event) {

@@ -1,0 +1,176 @@
+package dev.gamut.lab.verify;
+
+import dev.gamut.base.Text;
+import dev.gamut.cli.CommandException;
+import dev.gamut.cli.ExitCode;
+import dev.gamut.cli.Interruption;
+import dev.gamut.cli.TcpClient;
+import dev.gamut.client.core.Reply;
+import dev.gamut.contract.Contract;
+import dev.gamut.contract.check.Guarantee;
+import dev.gamut.contract.check.Report;
+import dev.gamut.contract.driver.Driver;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Request.Read;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import dev.gamut.lab.verify.driver.Drivers;
+import dev.gamut.model.Member;
+import dev.gamut.wire.NodeStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// One run of the contract test on a user's cluster. The checker assumes that there is no fault, so
+/// the run starts only if every node responds, and is inconclusive if a node fails during it.
+final class Verification {
+  /// How long a process that is being stopped waits for the calls in flight and the cleanup.
+  private static final Duration CLEANUP_TIME = Duration.ofMinutes(3);
+
+  record Options(long seed, Duration load, int rate, List<String> interfaces, Duration deadline) {}
+
+  /// @param doubts the reasons why the report proves nothing
+  /// @param isClean whether all scratch tables were dropped
+  record Outcome(Report report, List<String> doubts, boolean isClean) {
+    ExitCode exit() {
+      if (!doubts.isEmpty()) {
+        return ExitCode.UNKNOWN;
+      }
+      if (!report.violations().isEmpty()) {
+        return ExitCode.REFUSED;
+      }
+      return isClean ? ExitCode.DONE : ExitCode.UNAVAILABLE;
+    }
+  }
+
+  private final TcpClient client;
+  private final Options options;
+  private final Consumer<String> progress;
+  private final ScratchTables tables;
+
+  Verification(TcpClient client, Options options, Consumer<String> progress) {
+    this.client = client;
+    this.options = options;
+    this.progress = progress;
+    tables = new ScratchTables(client, options.deadline().toNanos());
+  }
+
+  Outcome run(Drivers drivers) throws InterruptedException {
+    ClusterTarget target = connect(drivers);
+    long beganNanos = System.nanoTime();
+    progress.accept(
+        Text.format(
+            "verifying %s through %s, in tables named %s*, with seed %d",
+            Text.count(target.sites().size(), "node"),
+            String.join(", ", options.interfaces()),
+            tables.prefix(),
+            options.seed()));
+    CompletableFuture<Boolean> cleaned = new CompletableFuture<>();
+    Report report;
+    try (Interruption _ = new Interruption(() -> stop(target, cleaned))) {
+      try {
+        report = check(target);
+      } finally {
+        cleaned.complete(cleanUp());
+      }
+    }
+    return new Outcome(report, doubts(report, beganNanos), cleaned.join());
+  }
+
+  private ClusterTarget connect(Drivers connections) throws InterruptedException {
+    List<Member> members = new ArrayList<>();
+    for (Reply.MemberStatus node : nodes()) {
+      if (node.status() == null) {
+        throw CommandException.unavailable(
+            node.member().id()
+                + " does not respond at "
+                + node.member().address()
+                + ": "
+                + node.trouble(),
+            "Verification requires every node. Run `gamut status` for a diagnosis.");
+      }
+      members.add(node.member());
+    }
+    List<Driver> drivers = connections.open(members, options.interfaces());
+    drivers.forEach(this::requireReachable);
+    return new ClusterTarget(members, drivers, options.rate(), progress);
+  }
+
+  /// Returns the nodes that can receive replicas of the scratch tables.
+  private List<Reply.MemberStatus> nodes() throws InterruptedException {
+    Set<Member.State> states = EnumSet.of(Member.State.ACTIVE, Member.State.JOINING);
+    return client.members(options.deadline().toNanos()).stream()
+        .filter(node -> states.contains(node.member().state()))
+        .toList();
+  }
+
+  private void requireReachable(Driver driver) {
+    Result probe =
+        driver.call(
+            new Read(tables.prefix() + "none", Request.Path.GET, List.of("k"), "", "", 0, null));
+    if (probe.status() != Status.NO_TABLE) {
+      throw CommandException.unavailable(
+          "cannot use " + driver.name() + ": " + probe.message(),
+          "Connect as an administrator from a host that reaches both ports of every node, or"
+              + " select other interfaces with --interfaces.");
+    }
+  }
+
+  private Report check(ClusterTarget target) {
+    try {
+      return Contract.run(target.plan(options.seed(), tables.prefix(), options.load()), target);
+    } catch (CancellationException _) {
+      throw CommandException.unknown("the verification was interrupted", "");
+    } catch (IllegalStateException e) {
+      if (!String.valueOf(e.getMessage()).startsWith("cannot create table")) {
+        throw e;
+      }
+      throw CommandException.unavailable(
+          String.valueOf(e.getMessage()),
+          "Check `gamut status`. In a secure cluster, the user needs the privilege --admin '*'.");
+    }
+  }
+
+  private void stop(ClusterTarget target, CompletableFuture<Boolean> cleaned) {
+    target.cancel();
+    progress.accept("interrupted; dropping the tables " + tables.prefix() + "*");
+    var _ = cleaned.completeOnTimeout(false, CLEANUP_TIME.toSeconds(), TimeUnit.SECONDS).join();
+  }
+
+  private boolean cleanUp() throws InterruptedException {
+    boolean isClean = tables.dropAll();
+    if (!isClean) {
+      progress.accept(
+          "warning: could not drop all tables named "
+              + tables.prefix()
+              + "*; find them with `gamut table list`, and remove them with `gamut table drop`");
+    }
+    return isClean;
+  }
+
+  private List<String> doubts(Report report, long beganNanos) throws InterruptedException {
+    long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
+    List<String> doubts = new ArrayList<>();
+    try {
+      for (Reply.MemberStatus node : nodes()) {
+        NodeStatus status = node.status();
+        if (status == null || status.uptimeMillis() < elapsedMillis) {
+          doubts.add(node.member().id() + " stopped responding or restarted during the run");
+        }
+      }
+    } catch (CommandException e) {
+      doubts.add("the cluster stopped responding during the run: " + e.text());
+    }
+    if (report.violations().isEmpty()
+        && !report.exercised().containsKey(Guarantee.NO_INVENTED_DATA)) {
+      doubts.add("no read returned a value that could be checked");
+    }
+    return doubts;
+  }
+}

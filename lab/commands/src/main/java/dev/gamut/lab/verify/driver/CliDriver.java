@@ -1,0 +1,186 @@
+package dev.gamut.lab.verify.driver;
+
+import static dev.gamut.lab.verify.driver.CallFailure.requireSupported;
+
+import dev.gamut.contract.driver.Driver;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Request.Action;
+import dev.gamut.contract.driver.Request.Form;
+import dev.gamut.contract.driver.Request.Mutation;
+import dev.gamut.contract.driver.Request.Read;
+import dev.gamut.contract.driver.Request.Write;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import dev.gamut.model.TableOptions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/// The command line. Every call is a new client, which cannot reuse an operation ID or a lock.
+///
+/// @param connection the options with which every command reaches the node
+record CliDriver(String node, List<String> connection) implements Driver {
+  private static final String NO_LIMIT = "--limit=" + Integer.MAX_VALUE;
+
+  @Override
+  public String name() {
+    return "cli@" + node;
+  }
+
+  @Override
+  public Result call(Request request) {
+    try {
+      CliRun run =
+          switch (request) {
+            case Read read -> run(read(read));
+            case Write write when write.form() == Form.TRANSACTION -> transact(write);
+            case Write write -> run(write(write));
+            case Request.Command command -> run(command(command));
+            default -> throw CallFailure.unsupported();
+          };
+      Result result =
+          run.status() == Status.OK
+              ? success(request, run.lines())
+              : new CallFailure(run.status(), "exit " + run.exit() + ": " + run.error())
+                  .resultOf(request);
+      return result.inSession(run.session());
+    } catch (CallFailure failure) {
+      return failure.resultOf(request);
+    }
+  }
+
+  private CliRun run(List<String> arguments) {
+    return CliRun.of(
+        Stream.of(arguments, connection, List.of("--output=json"))
+            .flatMap(List::stream)
+            .toArray(String[]::new));
+  }
+
+  private static Result success(Request request, List<JsonNode> lines) {
+    return switch (request) {
+      case Read read when read.path() == Request.Path.COUNT ->
+          Result.ok(List.of(), Items.text(lines.getFirst(), "items"));
+      case Read _ -> Result.ok(lines.stream().map(Items::row).toList(), "");
+      case Write write when write.form() == Form.SINGLE ->
+          Result.ok(
+              List.of(Items.written(write.mutations().getFirst().key(), lines.getFirst())), "");
+      default -> Result.ok(List.of(), "");
+    };
+  }
+
+  private static List<String> read(Read read) {
+    String table = read.table();
+    List<String> arguments =
+        new ArrayList<>(
+            switch (read.path()) {
+              case GET, BATCH -> List.of("get", "--receipt", table);
+              case SCAN -> List.of("scan", table, NO_LIMIT);
+              case COUNT -> List.of("count", table);
+              case QUERY -> List.of("query", table, read.argument(), "1", NO_LIMIT);
+              case EXPORT -> List.of("export", table);
+              default -> throw CallFailure.unsupported();
+            });
+    List<String> terms = terms("-R", read.quorum(), read.session());
+    if (arguments.getFirst().equals("get")) {
+      arguments.addAll(read.keys());
+      arguments.addAll(terms);
+    } else {
+      requireSupported(terms.isEmpty());
+    }
+    if (!read.level().isEmpty()) {
+      arguments.add("--level=" + read.level());
+    }
+    return arguments;
+  }
+
+  private static List<String> terms(String quorumFlag, int quorum, @Nullable String session) {
+    List<String> terms = new ArrayList<>();
+    if (quorum != 0) {
+      terms.add(quorumFlag + "=" + quorum);
+    }
+    if (session != null) {
+      terms.add("--session=" + (session.isEmpty() ? "new" : session));
+    }
+    return terms;
+  }
+
+  private static List<String> write(Write write) {
+    requireSupported(write.form() == Form.SINGLE && write.attempt() == null);
+    Mutation mutation = write.mutations().getFirst();
+    List<String> options = terms("-W", write.quorum(), write.session());
+    switch (mutation.guard()) {
+      case NONE -> {}
+      case CONTEXT -> options.add("--context=" + mutation.token());
+      case ABSENT -> options.add("--if-absent");
+      case PRESENT -> options.add("--if-present");
+      case VERSION -> options.add("--if-version=" + mutation.token());
+      case FENCE -> options.add("--fenced-by=" + mutation.token());
+    }
+    if (mutation.ttlMillis() != 0 && mutation.action() != Action.DELETE) {
+      options.add("--ttl=" + mutation.ttlMillis() + "ms");
+    }
+    requireSupported(mutation.action() != Action.RESTORE || options.isEmpty());
+    String table = write.table();
+    String key = mutation.key();
+    List<String> command =
+        switch (mutation.action()) {
+          case PUT -> List.of("put", table, key, mutation.value(), "--receipt");
+          case DELETE -> List.of("delete", table, key, "--receipt");
+          case INCREMENT -> List.of("update", table, key, "--add=" + mutation.value(), "--receipt");
+          case RESTORE -> List.of("conflicts", table, key, "--restore=" + mutation.token());
+        };
+    return Stream.concat(command.stream(), options.stream()).toList();
+  }
+
+  private CliRun transact(Write write) {
+    requireSupported(write.quorum() == 0 && write.session() == null && write.attempt() == null);
+    try {
+      Path file = Files.createTempFile("gamut-transaction-", ".json");
+      try {
+        return run(List.of("transaction", Files.writeString(file, Items.body(write)).toString()));
+      } finally {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static List<String> command(Request.Command command) {
+    String table = command.table();
+    Map<String, String> options = command.options();
+    return switch (command.verb()) {
+      case CREATE -> withOptions("create", table, options);
+      case ALTER -> withOptions("alter", table, options);
+      case DROP -> List.of("table", "drop", table);
+      case RENAME -> List.of("table", "rename", table, options.get("to"));
+      case CREATE_INDEX ->
+          List.of(
+              "index",
+              "create",
+              table,
+              options.get("name"),
+              "--field=" + Request.INDEXED_FIELD,
+              "--scope=" + options.get("scope"));
+      default -> throw CallFailure.unsupported();
+    };
+  }
+
+  private static List<String> withOptions(String verb, String table, Map<String, String> options) {
+    List<String> arguments = new ArrayList<>(List.of("table", verb, table));
+    options.forEach(
+        (name, value) -> {
+          requireSupported(!value.equals("false"));
+          arguments.add(
+              TableOptions.named(name).flag() + (value.equals("true") ? "" : "=" + value));
+        });
+    return arguments;
+  }
+}
