@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -196,7 +197,7 @@ final class Accesses {
       return;
     }
     for (Result.Value value : access.item.values()) {
-      String text = value.text().replace(" ", "").replace("\n", "");
+      String text = value.text().strip();
       if (access.item.key().startsWith(TableHistory.COUNTER_PREFIX) && text.matches("\\d{1,18}")) {
         traceSum(access, Long.parseLong(text));
       } else {
@@ -214,13 +215,17 @@ final class Accesses {
     }
   }
 
+  /// Returns the write of a value. Interfaces can differ in the whitespace of a document.
+  Optional<Access> writeOf(String key, String text) {
+    String compact = text.replace(" ", "").replace("\n", "");
+    return of(key).stream()
+        .filter(each -> each.hasValue() && each.value().equals(compact))
+        .findFirst();
+  }
+
   private void trace(Access read, String text) {
     String key = read.item.key();
-    Access write =
-        of(key).stream()
-            .filter(each -> each.hasValue() && each.value().equals(text))
-            .findFirst()
-            .orElse(null);
+    Access write = writeOf(key, text).orElse(null);
     findings.exercised(Guarantee.NO_INVENTED_DATA);
     if (write == null || !write.mayHaveWritten() || write.start > read.end) {
       Guarantee guarantee =

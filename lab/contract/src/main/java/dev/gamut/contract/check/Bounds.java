@@ -84,10 +84,7 @@ final class Bounds {
     if (views.policy == Policy.ADD_WINS) {
       for (Map.Entry<Access, Guarantee> seen : view.must().entrySet()) {
         Access put = seen.getKey();
-        if (put.hasValue()
-            && views.isLater(put, value)
-            && !removable.contains(put)
-            && !views.possiblyReplaces(value, put)) {
+        if (put.hasValue() && views.isLater(put, value) && !removable.contains(put)) {
           return List.of(seen.getValue());
         }
       }

@@ -28,7 +28,10 @@ public final class ContractChecker {
     }
     CallRules calls = new CallRules(timeline, accesses, findings);
     AvailabilityRules availability = new AvailabilityRules(timeline, findings);
+    LogRules logs = new LogRules(timeline, accesses, findings);
+    LockRules.check(table.calls(), findings);
     for (Exchange call : table.calls()) {
+      logs.check(call);
       calls.check(call);
       availability.check(call);
       if (call.reads(Request.Path.COUNT) && call.result().isOk()) {

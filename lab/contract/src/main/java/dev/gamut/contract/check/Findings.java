@@ -49,7 +49,9 @@ final class Findings {
       List<Exchange> related) {
     List<Guarantee> sorted = List.copyOf(new TreeSet<>(guarantees));
     violations.computeIfAbsent(
-        sorted + message.replaceAll("\\d", ""),
+        sorted.getFirst()
+            + (call.request() instanceof Request.Read read ? read.path().name() : "")
+            + message.replaceAll("\\d", ""),
         _ ->
             new Violation(
                 sorted,

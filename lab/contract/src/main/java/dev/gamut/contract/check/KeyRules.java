@@ -48,6 +48,7 @@ final class KeyRules {
       }
     }
     checkAgreement();
+    OrderRules.check(table.of(key), views, findings);
     return counted;
   }
 
@@ -158,12 +159,11 @@ final class KeyRules {
     addIf(all, access.isConditional(), Guarantee.CONDITIONS);
     addIf(all, value.attempts.size() > 1, Guarantee.EXACTLY_ONCE);
     addIf(all, value.transaction.size() > 1, Guarantee.TRANSACTIONS);
-    addIf(all, timeline.ranBefore(value.start, Request.Verb.ALTER), Guarantee.SETTINGS);
     addIf(
         all,
-        timeline.ranBefore(
-            access.end, Request.Verb.MOVE, Request.Verb.REBUILD, Request.Verb.MIGRATE),
-        Guarantee.MAINTENANCE);
+        timeline.initial.ttlMillis() > 0 && timeline.ranBefore(value.start, Request.Verb.ALTER),
+        Guarantee.SETTINGS);
+    addIf(all, timeline.hadMaintenance(value.start, access.end), Guarantee.MAINTENANCE);
     boolean hadCrash =
         timeline.environment.faults().stream()
             .anyMatch(fault -> fault.cuts().isEmpty() && fault.overlaps(value.start, access.start));

@@ -1,6 +1,7 @@
 package dev.gamut.contract.check;
 
 import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
@@ -10,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The settings and commands of one table over time.
 final class Timeline {
@@ -54,7 +56,8 @@ final class Timeline {
     if (!command.result().isOk()) {
       return Environment.NEVER;
     }
-    return environment.affecting(command).isEmpty()
+    return command.result().token().equals(Result.ALL_NODES)
+            || environment.affecting(command).isEmpty()
         ? command.end()
         : environment.afterQuiet(command.end(), Environment.RECOVERY_NANOS);
   }
@@ -63,6 +66,20 @@ final class Timeline {
   boolean ranBefore(long time, Request.Verb... verbs) {
     return commands.stream()
         .anyMatch(call -> call.start() < time && Arrays.stream(verbs).anyMatch(call::mayHaveRun));
+  }
+
+  /// Returns whether a move, rebuild, migration or quorum change was requested in an interval.
+  boolean hadMaintenance(long start, long end) {
+    return commands.stream()
+        .filter(call -> start < call.end() && call.start() < end)
+        .anyMatch(
+            call ->
+                Stream.of(Request.Verb.MOVE, Request.Verb.REBUILD, Request.Verb.MIGRATE)
+                        .anyMatch(call::mayHaveRun)
+                    || (call.mayHaveRun(Request.Verb.ALTER)
+                        && ((Request.Command) call.request())
+                            .options()
+                            .containsKey("writeQuorum")));
   }
 
   /// Returns whether a write may have requested less than the table's quorum.
@@ -79,7 +96,12 @@ final class Timeline {
     if (call.request() instanceof Request.Write write && write.quorum() > 0) {
       copies = Math.min(copies, write.quorum());
     }
-    return environment.lostDisks() >= (initial.isAsync() ? 1 : copies);
+    long lost = environment.lostDisks();
+    if (lost > 0) {
+      // A rebuild that was safe by itself can discard a copy just before a disk is lost.
+      lost += commands.stream().filter(each -> each.mayHaveRun(Request.Verb.REBUILD)).count();
+    }
+    return lost >= (initial.isAsync() ? 1 : copies);
   }
 
   /// Returns the levels at which a read may be served.

@@ -234,7 +234,8 @@ final class Views {
       return false;
     }
     if (policy == Policy.ADD_WINS && write.kind == Access.Kind.PUT) {
-      return !isLater(value, write);
+      // A put that merely loses to an earlier one reappears when that one is removed.
+      return value.start < write.lastAttempt;
     }
     Access basis = write.basis;
     if (write.guard() == Request.Guard.CONTEXT && basis != null) {

@@ -14,6 +14,9 @@ public record Result(
   /// The result of a request that an interface cannot express.
   public static final Result UNSUPPORTED = of(Status.UNSUPPORTED, "");
 
+  /// The token of a command that reported that it reached every node.
+  public static final String ALL_NODES = "on all nodes";
+
   /// A document or sum, and its version if that is known.
   public record Value(String text, String version) {}
 

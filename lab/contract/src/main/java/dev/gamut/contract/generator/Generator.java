@@ -9,8 +9,10 @@ import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.driver.Target;
 import dev.gamut.contract.history.Environment;
+import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
 import dev.gamut.contract.history.TableHistory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -22,6 +24,8 @@ import java.util.TreeMap;
 /// Runs a random load on scratch tables, and records what the clients observe.
 public final class Generator {
   private static final long SECOND = 1_000_000_000L;
+  private static final int LOCK_USERS = 3;
+  private static final long LEASE_MILLIS = 5_000;
 
   /// The histories of a run. Times are relative to its start.
   public record Recording(List<TableHistory> tables, Environment environment) {}
@@ -102,7 +106,31 @@ public final class Generator {
           tasks.add(
               repeat(administrator::runCommand, Math.min(plan.durationNanos() / 5, 10 * SECOND)));
         });
+    if (draws.chance(plan.tables() / 4.0)) {
+      ScratchTable first = tables.keySet().iterator().next();
+      for (int i = 0; i < LOCK_USERS; i++) {
+        Draws own = draws.split();
+        tasks.add(repeat(() -> holdLock(first, own), 2 * SECOND));
+      }
+    }
     return tasks;
+  }
+
+  /// The calls are recorded with those of a table.
+  private void holdLock(ScratchTable table, Draws own) {
+    String lock = plan.prefix() + "lock";
+    Exchange grant =
+        table.call(
+            own.pick(target.drivers()),
+            new Request.Acquire(lock, LEASE_MILLIS, LEASE_MILLIS),
+            0,
+            null);
+    for (Driver driver : target.drivers()) {
+      if (grant.result().isOk() && driver.name().equals(grant.driver())) {
+        target.sleep(own.between(1, 2 * SECOND));
+        table.call(driver, new Request.Release(lock, grant.result().token()), 0, grant);
+      }
+    }
   }
 
   private Runnable repeat(Runnable step, long pauseNanos) {
@@ -144,12 +172,49 @@ public final class Generator {
         nodes.add(driver.node());
       }
     }
-    for (Request.Path path :
-        List.of(Request.Path.EXPORT, Request.Path.FEED, Request.Path.LOST_VALUES)) {
+    for (Request.Path path : List.of(Request.Path.EXPORT, Request.Path.FEED)) {
       table.callAny(new Request.Read(name, path, List.of(), "", "", 0, null), own);
     }
     for (String index : table.indexes) {
       table.callAny(new Request.Read(name, Request.Path.QUERY, List.of(), index, "", 0, null), own);
+    }
+    Exchange log =
+        table.call(
+            own.pick(target.drivers()),
+            new Request.Read(name, Request.Path.LOST_VALUES, List.of(), "", "", 0, null),
+            0,
+            null);
+    if (!log.result().items().isEmpty()) {
+      restoreOverNewerValue(table, name, log, own);
+    }
+  }
+
+  /// No read follows, because a restored value is not unique.
+  private void restoreOverNewerValue(ScratchTable table, String name, Exchange log, Draws own) {
+    Result.Item lost = own.pick(log.result().items());
+    Request.Mutation put =
+        new Request.Mutation(
+            lost.key(),
+            Request.Action.PUT,
+            "{}",
+            Request.Guard.NONE,
+            "",
+            Duration.ofHours(1).toMillis());
+    table.callAny(new Request.Write(name, Request.Form.SINGLE, List.of(put), 0, null, null), own);
+    for (Result.Value value : lost.values()) {
+      Request.Mutation restore =
+          new Request.Mutation(
+              lost.key(),
+              Request.Action.RESTORE,
+              value.text(),
+              Request.Guard.NONE,
+              value.version(),
+              0);
+      table.call(
+          own.pick(target.drivers()),
+          new Request.Write(name, Request.Form.SINGLE, List.of(restore), 0, null, null),
+          0,
+          log);
     }
   }
 }

@@ -1,11 +1,14 @@
 package dev.gamut.simulation.cluster;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.model.Member;
+import dev.gamut.model.Table;
 import dev.gamut.node.Node;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.environment.NodeWorld;
+import dev.gamut.simulation.world.ProtocolSteps;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -130,5 +133,23 @@ public final class ServerCluster {
           node.start();
           setup.started(process, node);
         });
+  }
+
+  /// Lets faults select messages and protocol steps by their type.
+  public void decodeMessages() {
+    world.messageFaults().setFormat(new WireFormat(this::isLeaderless));
+    ProtocolSteps steps = world.network().steps();
+    steps.decodeWith(new StepDecoder(steps, this::isLeaderless));
+  }
+
+  private @Nullable Boolean isLeaderless(long partition) {
+    for (Node node : running.values()) {
+      for (Table table : node.catalog().tables().values()) {
+        if (table.partitions().stream().anyMatch(each -> each.id().value() == partition)) {
+          return table.spec().strategy().hasQuorums();
+        }
+      }
+    }
+    return partition <= PartitionId.CATALOG.value() ? Boolean.FALSE : null;
   }
 }

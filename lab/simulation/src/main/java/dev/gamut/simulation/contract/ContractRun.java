@@ -30,7 +30,8 @@ public final class ContractRun {
 
   private final long seed;
   private final Topology topology;
-  private final FaultSchedule.Mode mode;
+  private final FaultMode mode;
+  private final FaultMix mix;
   private final Plan plan;
 
   /// Prepares a run whose table has the given options. Without `hasFaults`, it injects no faults.
@@ -38,9 +39,10 @@ public final class ContractRun {
     this.seed = seed;
     RandomSource random = new SeededRandom(seed).purpose("contract");
     topology = Topology.draw(random);
-    FaultSchedule.Mode drawn = FaultSchedule.Mode.values()[random.below(3)];
-    mode = hasFaults ? drawn : FaultSchedule.Mode.NONE;
-    long duration = (mode == FaultSchedule.Mode.LONG ? 70 : 30) * SECOND;
+    FaultMode drawn = FaultMode.draw(random);
+    mode = hasFaults ? drawn : FaultMode.NONE;
+    mix = mode.mix(random);
+    long duration = mode.loadNanos;
     plan =
         new Plan(
             random.nextLong(),
@@ -59,7 +61,7 @@ public final class ContractRun {
   }
 
   private Report simulate() {
-    SimulatedWorld world = new SimulatedWorld(seed, FaultMix.quiet());
+    SimulatedWorld world = new SimulatedWorld(seed, mix);
     List<Report> reports = new ArrayList<>();
     try {
       SimulatedTarget target = new SimulatedTarget(world, topology, mode);
@@ -95,7 +97,7 @@ public final class ContractRun {
         violation.message(),
         violation.table(),
         topology,
-        Text.label(mode),
+        mix.rates().isEmpty() ? Text.label(mode) : mix.rates().keySet(),
         String.join("\n", violation.history()));
   }
 }

@@ -2,9 +2,12 @@ package dev.gamut.simulation.contract;
 
 import dev.gamut.base.RandomSource;
 import dev.gamut.contract.driver.Fault;
+import dev.gamut.simulation.nemesis.DamagePolicy;
+import dev.gamut.simulation.nemesis.Nemesis;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.simulation.world.StorageImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -13,19 +16,13 @@ import java.util.stream.IntStream;
 final class FaultSchedule {
   private static final long SECOND = 1_000_000_000L;
 
-  /// The faults of a run.
-  enum Mode {
-    NONE,
-    /// Network partitions and outages that last long enough to check availability.
-    LONG,
-    /// Brief network partitions and outages.
-    SHORT
-  }
+  /// The time within which delayed messages arrive after the last fault.
+  private static final long DRAIN_NANOS = 10 * SECOND;
 
   private final SimulatedWorld world;
   private final List<SimulatedMachine> nodes;
   private final List<SimulatedDriver> drivers;
-  private final Mode mode;
+  private final FaultMode mode;
   private final RandomSource random;
   private final List<Fault> ended = new ArrayList<>();
   private final List<Runnable> active = new ArrayList<>();
@@ -35,7 +32,7 @@ final class FaultSchedule {
       SimulatedWorld world,
       List<SimulatedMachine> nodes,
       List<SimulatedDriver> drivers,
-      Mode mode) {
+      FaultMode mode) {
     this.world = world;
     this.nodes = nodes;
     this.drivers = drivers;
@@ -44,9 +41,71 @@ final class FaultSchedule {
   }
 
   void start() {
-    if (mode != Mode.NONE) {
+    if (mode == FaultMode.NEMESIS) {
+      startNemesis();
+    } else if (mode != FaultMode.NONE) {
       later(random.between(SECOND, 8 * SECOND), this::episode);
     }
+    if (mode == FaultMode.DISK_LOSS) {
+      later(random.between(SECOND, 12 * SECOND), this::loseDisk);
+    }
+  }
+
+  private void startNemesis() {
+    Nemesis nemesis =
+        new Nemesis(
+            world,
+            new Nemesis.Targets(
+                nodes,
+                drivers.stream().map(driver -> driver.machine).toList(),
+                nodes::getFirst,
+                DamagePolicy.nobody()));
+    nemesis.start();
+    long fromNanos = world.nowNanos();
+    active.add(
+        () -> {
+          nemesis.heal();
+          ended.add(Fault.other(fromNanos, world.nowNanos() + DRAIN_NANOS));
+        });
+  }
+
+  /// A node may refuse to start on its former disk, so that disk is emptied in the end.
+  private void loseDisk() {
+    SimulatedMachine node = nodes.get(random.below(nodes.size()));
+    StorageImage former = StorageImage.of(node);
+    if (former == null) {
+      return;
+    }
+    replaceDisk(node, StorageImage.EMPTY);
+    boolean returns = random.chance(0.5);
+    if (returns) {
+      later(random.between(3 * SECOND, 12 * SECOND), () -> replaceDisk(node, former));
+    }
+    track(
+        new Fault(
+            Fault.Kind.DISK_LOSS,
+            world.nowNanos(),
+            world.nowNanos() + mode.loadNanos,
+            List.of(node.name()),
+            List.of()),
+        () -> {
+          if (returns) {
+            replaceDisk(node, StorageImage.EMPTY);
+          }
+        });
+  }
+
+  private void replaceDisk(SimulatedMachine node, StorageImage image) {
+    node.kill();
+    node.restore(image);
+    node.restart();
+    ended.add(
+        new Fault(
+            Fault.Kind.DISK_LOSS,
+            world.nowNanos(),
+            world.nowNanos(),
+            List.of(node.name()),
+            List.of()));
   }
 
   List<Fault> end() {
@@ -57,9 +116,11 @@ final class FaultSchedule {
 
   private void episode() {
     long nanos =
-        mode == Mode.LONG
-            ? random.between(30 * SECOND, 70 * SECOND)
-            : random.between(SECOND / 5, 8 * SECOND);
+        switch (mode) {
+          case VERY_LONG -> mode.loadNanos - 30 * SECOND;
+          case LONG -> random.between(30 * SECOND, 70 * SECOND);
+          default -> random.between(SECOND / 5, 8 * SECOND);
+        };
     List<Integer> order = new ArrayList<>();
     IntStream.range(0, nodes.size()).forEach(node -> order.add(random.below(node + 1), node));
     int split = 1 + random.below(nodes.size() / 2);

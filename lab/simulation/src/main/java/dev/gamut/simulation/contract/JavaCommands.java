@@ -2,6 +2,7 @@ package dev.gamut.simulation.contract;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.Gamut;
+import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.contract.driver.Request;
@@ -88,7 +89,14 @@ record JavaCommands(Gamut gamut, Duration deadline) {
 
   private Result change(CatalogChange change) {
     Reply reply =
-        gamut.call(new Call.Change(change, Math.max(deadline.toNanos(), COMMAND_TIME.toNanos())));
+        gamut.call(
+            new AdminCall(change, false, Math.max(deadline.toNanos(), COMMAND_TIME.toNanos())));
+    if (reply instanceof Reply.Confirmed(_, var unreachable, boolean isInForce)) {
+      return isInForce
+          ? Result.ok(
+              List.of(), unreachable.isEmpty() ? Result.ALL_NODES : "except on " + unreachable)
+          : Result.of(Status.UNKNOWN, "not confirmed by " + unreachable);
+    }
     return reply instanceof Reply.Changed ? Result.of(Status.OK, "") : Replies.failure(reply);
   }
 

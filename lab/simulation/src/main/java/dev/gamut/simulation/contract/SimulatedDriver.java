@@ -21,7 +21,6 @@ final class SimulatedDriver implements Driver {
   private final SimulatedProcess tasks;
   private final Map<Request.Release, JavaDriver> holders = new HashMap<>();
   private @Nullable JavaDriver client;
-  private int generation = 1;
 
   SimulatedDriver(SimulatedProcess tasks, String node, ClientOptions options) {
     this.tasks = tasks;
@@ -33,7 +32,7 @@ final class SimulatedDriver implements Driver {
 
   @Override
   public String name() {
-    return "java" + generation + "@" + node;
+    return "java@" + node;
   }
 
   @Override
@@ -44,7 +43,6 @@ final class SimulatedDriver implements Driver {
   /// Sends later calls through a new client, which has no catalog, connections or ID.
   void replaceClient() {
     client = null;
-    generation++;
   }
 
   @Override

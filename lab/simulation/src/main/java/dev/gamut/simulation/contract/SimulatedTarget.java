@@ -11,6 +11,8 @@ import dev.gamut.contract.driver.Target;
 import dev.gamut.jobs.TableWorkers;
 import dev.gamut.jobs.turn.Surroundings;
 import dev.gamut.node.Node;
+import dev.gamut.node.environment.Bootstrap;
+import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.simulation.cluster.ServerCluster;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
@@ -41,7 +43,7 @@ final class SimulatedTarget implements Target {
   private final FaultSchedule faults;
   private final long skewMillis;
 
-  SimulatedTarget(SimulatedWorld world, Topology topology, FaultSchedule.Mode mode) {
+  SimulatedTarget(SimulatedWorld world, Topology topology, FaultMode mode) {
     this.world = world;
     this.topology = topology;
     cluster = new ServerCluster(world, topology.nodes(), new NodeSetup());
@@ -62,6 +64,10 @@ final class SimulatedTarget implements Target {
     }
     faults = new FaultSchedule(world, cluster.machines(), drivers, mode);
     connect();
+    if (mode == FaultMode.NEMESIS) {
+      cluster.decodeMessages();
+    }
+    world.takeChances(false);
     cluster.start();
   }
 
@@ -149,12 +155,45 @@ final class SimulatedTarget implements Target {
                     0,
                     () -> {
                       List<Fault> injected = faults.end();
-                      wake(_ -> resume.accept(injected));
+                      long endNanos =
+                          injected.stream()
+                              .mapToLong(Fault::toNanos)
+                              .reduce(world.nowNanos(), Math::max);
+                      world.at(endNanos, () -> wake(_ -> resume.accept(injected)));
                     }));
   }
 
   /// Runs the workers for migrations and global indexes on every node, as a server does.
   private final class NodeSetup implements ServerCluster.Setup {
+    @Override
+    public NodeSettings settings(NodeSettings usual) {
+      if (Objects.requireNonNull(world.node(usual.self())).diskReplacements() == 0) {
+        return usual;
+      }
+      return new NodeSettings(
+          usual.self(),
+          usual.cluster(),
+          usual.members(),
+          usual.firstMembers(),
+          usual.raft(),
+          usual.requestBudgetBytes(),
+          usual.housekeepingNanos(),
+          usual.entriesKept(),
+          usual.snapshotChunkBytes(),
+          usual.gatherBytes(),
+          usual.recentBytes(),
+          usual.flushBytes(),
+          usual.dotLogBytes(),
+          usual.replicasMax(),
+          usual.limits(),
+          usual.comparing(),
+          usual.collecting(),
+          usual.admission(),
+          usual.isOpen(),
+          Bootstrap.NEW_DISK,
+          usual.supported());
+    }
+
     @Override
     public String siteOf(NodeId node) {
       return topology.site(node.value() - 1);

@@ -1,0 +1,94 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.checker.history.History;
+import dev.gamut.checker.linearizability.Limits;
+import dev.gamut.checker.linearizability.LinearizabilityChecker;
+import dev.gamut.checker.linearizability.model.Model;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.history.Environment;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Searches for a linearization of one key, which also covers contradictions among concurrent
+/// calls.
+final class OrderRules {
+  private static final long STEPS_MAX = 1_000_000;
+
+  private OrderRules() {}
+
+  static void check(List<Access> accesses, Views views, Findings findings) {
+    boolean isOrdered =
+        views.policy == Policy.ORDERED || views.writes.stream().allMatch(Access::isConditional);
+    boolean isRegister =
+        views.writes.stream()
+            .allMatch(
+                write ->
+                    write.kind != Access.Kind.DROP && write.earliestExpiry > Environment.NEVER / 2);
+    if (!isOrdered || !isRegister || views.writes.isEmpty()) {
+      return;
+    }
+    List<Access> operations =
+        accesses.stream()
+            .filter(
+                each ->
+                    each.mayHaveWritten()
+                        || (each.showsValues()
+                            && views.demand(each).isFinal()
+                            && (views.policy == Policy.ORDERED
+                                || each.receiptLevel().equals("linearizable"))))
+            .toList();
+    if (!LinearizabilityChecker.check(history(operations), Model.ITEM, Limits.ofSteps(STEPS_MAX))
+        .violated()
+        .isEmpty()) {
+      Access last = operations.getLast();
+      findings.violated(
+          List.of(Guarantee.LINEARIZABILITY),
+          "the calls have no linearization",
+          last.item.key(),
+          last.call,
+          operations.stream().flatMap(each -> each.attempts.stream()).toList());
+    }
+  }
+
+  private static History history(List<Access> operations) {
+    TreeMap<Long, Access> events = new TreeMap<>();
+    for (Access operation : operations) {
+      events.put(operation.start, operation);
+      if (operation.isOk()) {
+        events.put(operation.end, operation);
+      }
+    }
+    History.Builder history = History.builder();
+    Map<Access, History.Pending> invoked = new HashMap<>();
+    events.forEach(
+        (time, operation) -> {
+          History.Pending pending = invoked.get(operation);
+          if (pending == null) {
+            invoked.put(operation, invoke(history, invoked.size(), operation));
+          } else {
+            pending.ok(valueOf(operation), time);
+          }
+        });
+    return history.build();
+  }
+
+  private static History.Pending invoke(History.Builder history, int process, Access operation) {
+    if (operation.kind == Access.Kind.READ) {
+      return history.invoke(process, operation.start, null, "get", null);
+    }
+    String value = operation.hasValue() ? operation.value() : null;
+    if (operation.guard() == Request.Guard.ABSENT || operation.guard() == Request.Guard.VERSION) {
+      return history.invoke(
+          process, operation.start, null, "cas", Arrays.asList(valueOf(operation.basis), value));
+    }
+    return history.invoke(process, operation.start, null, value == null ? "delete" : "put", value);
+  }
+
+  private static @Nullable String valueOf(@Nullable Access read) {
+    return read == null || read.returned.isEmpty() ? null : read.returned.iterator().next().value();
+  }
+}

@@ -1,0 +1,269 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Request.Action;
+import dev.gamut.contract.driver.Request.Guard;
+import dev.gamut.contract.driver.Request.Path;
+import dev.gamut.contract.driver.Request.Verb;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.history.Exchange;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class ContractCheckerTest {
+  private final Script ordered = new Script();
+  private final Script siblings = new Script("strategy=leaderless");
+
+  @Test
+  void aRejectedWriteMustNotAppear() {
+    ordered.status = Status.UNAVAILABLE;
+    ordered.cutFrom("n2", "n3");
+    ordered.put("a");
+    ordered.assertViolatedBy(Guarantee.NO_INVENTED_DATA, () -> ordered.get("eventual", "a"));
+  }
+
+  @Test
+  void aSumShowsAnIncrementThatCountedTwice() {
+    ordered.key = "c";
+    ordered.put("1");
+    ordered.put("4");
+    ordered.get("", "5");
+    ordered.assertViolatedBy(Guarantee.EXACTLY_ONCE, () -> ordered.get("", "9"));
+  }
+
+  @Test
+  void aResentPutDoesNotUndoADelete() {
+    siblings.attempt = new Request.Attempt("x", 1, 0);
+    siblings.put("a");
+    siblings.delete();
+    siblings.attempt = new Request.Attempt("x", 1, 4);
+    siblings.put("a");
+    siblings.assertViolatedBy(Guarantee.EXACTLY_ONCE, () -> siblings.get("", "a"));
+  }
+
+  @Test
+  void aReceiptNamesAPermittedLevel() {
+    ordered.receipt = new Result.Receipt("eventual", "n1", 1);
+    ordered.get("linearizable<50ms | eventual");
+    ordered.assertViolatedBy(Guarantee.HONEST_SUCCESS, () -> ordered.get("linearizable"));
+  }
+
+  @Test
+  void onlyAnAtomicReadMakesAnUnknownWriteFinal() {
+    siblings.cutFrom("n2");
+    siblings.status = Status.UNKNOWN;
+    siblings.put("a");
+    siblings.get("regular", "a");
+    siblings.get("regular");
+    siblings.get("atomic", "a");
+    siblings.assertViolatedBy(Guarantee.NO_GOING_BACK, () -> siblings.get("regular"));
+  }
+
+  @Test
+  void onlyOneOfTwoConcurrentInsertsSucceeds() {
+    ordered.duration = 10;
+    ordered.write(Action.PUT, "a", Guard.ABSENT, "", null);
+    ordered.time = 5;
+    ordered.assertViolatedBy(
+        Guarantee.LINEARIZABILITY, () -> ordered.write(Action.PUT, "b", Guard.ABSENT, "", null));
+  }
+
+  @Test
+  void aBoundedReadMissesOnlyRecentWrites() {
+    ordered.put("a");
+    ordered.get("bounded=200ms");
+    ordered.time += 200;
+    ordered.assertViolatedBy(Guarantee.BOUNDED_STALENESS, () -> ordered.get("bounded=200ms"));
+  }
+
+  @Test
+  void aDeleteInAnotherSiteRemovesTheWritesOfItsSession() {
+    Script script = new Script("strategy=multi-leader");
+    script.put("a");
+    script.session = 1;
+    script.put("b");
+    script.node = "n2";
+    script.delete();
+    script.get("session", "a");
+    script.assertViolatedBy(Guarantee.SESSIONS, () -> script.get("session", "a", "b"));
+  }
+
+  @Test
+  void aCausalReadSeesWhatAnAuthorHadObserved() {
+    siblings.cutFrom("n2");
+    siblings.status = Status.UNKNOWN;
+    siblings.put("a");
+    siblings.session = 1;
+    siblings.get("session", "a");
+    siblings.key = "k2";
+    siblings.put("b");
+    siblings.session = 2;
+    siblings.get("session", "b");
+    siblings.key = "k";
+    siblings.get("regular");
+    siblings.assertViolatedBy(Guarantee.CAUSALITY, () -> siblings.get("causal"));
+  }
+
+  @Test
+  void convergenceStartsWhenFaultsEnd() {
+    siblings.put("a");
+    siblings.cutFrom("n2");
+    siblings.time = 3_629_000;
+    siblings.get("eventual");
+    siblings.time += 2_000;
+    siblings.assertViolatedBy(Guarantee.CONVERGENCE, () -> siblings.get("eventual"));
+  }
+
+  @Test
+  void aCountIncludesAcknowledgedItems() {
+    ordered.put("a");
+    ordered.readAll(Path.COUNT, "1");
+    ordered.assertViolatedBy(Guarantee.EVERY_READ_PATH, () -> ordered.readAll(Path.COUNT, "0"));
+  }
+
+  @Test
+  void aContextReplacesOnlyWhatItsReadSaw() {
+    siblings.put("a");
+    Exchange read = siblings.get("", "a");
+    siblings.put("b");
+    siblings.write(Action.PUT, "c", Guard.CONTEXT, "", read);
+    siblings.get("", "b", "c");
+    siblings.assertViolatedBy(Guarantee.SIBLINGS, () -> siblings.get("", "c"));
+  }
+
+  @Test
+  void anEarlierWriterWinsOnlyWithinTheClockSkew() {
+    Script script = new Script("strategy=leaderless", "conflict=last-writer-wins");
+    script.put("a");
+    script.put("b");
+    script.get("", "a");
+    script.time += 1_000;
+    script.put("c");
+    script.assertViolatedBy(Guarantee.LAST_WRITER_WINS, () -> script.get("", "a"));
+  }
+
+  @Test
+  void aValueThatLosesToAnEarlierWriteIsLogged() {
+    Script script = new Script("strategy=leaderless", "conflict=last-writer-wins");
+    script.put("a");
+    script.put("b");
+    script.readAll(Path.EXPORT, "", script.item("a"));
+    script.readAll(Path.LOST_VALUES, "", script.item("b"));
+    script.assertViolatedBy(Guarantee.LAST_WRITER_WINS, () -> script.readAll(Path.LOST_VALUES, ""));
+  }
+
+  @Test
+  void anAddSurvivesADeleteThatDidNotSeeIt() {
+    Script script = new Script("strategy=leaderless", "conflict=add-wins");
+    script.put("a");
+    Exchange read = script.get("", "a");
+    script.put("b");
+    script.write(Action.DELETE, "", Guard.CONTEXT, "", read);
+    script.assertViolatedBy(Guarantee.ADD_WINS, () -> script.get(""));
+  }
+
+  @Test
+  void aConditionSeesPlainWrites() {
+    siblings.put("a");
+    siblings.assertViolatedBy(
+        Guarantee.CONDITIONS, () -> siblings.write(Action.PUT, "b", Guard.ABSENT, "", null));
+  }
+
+  @Test
+  void aRestoreDoesNotOverwriteALaterWrite() {
+    Exchange log = siblings.get("");
+    siblings.put("b");
+    siblings.assertViolatedBy(
+        Guarantee.CONDITIONS, () -> siblings.write(Action.RESTORE, "a", Guard.NONE, "", log));
+  }
+
+  @Test
+  void aValueExpiresWithinTheClockSkew() {
+    Script script = new Script("ttl=3s");
+    script.put("a");
+    script.time = 3_900;
+    script.get("", "a");
+    script.time = 4_100;
+    script.assertViolatedBy(Guarantee.TTL, () -> script.get("", "a"));
+  }
+
+  @Test
+  void aSnapshotWithALaterWriteHasTheEarlierOne() {
+    ordered.time = 10;
+    ordered.put("a");
+    ordered.key = "k2";
+    ordered.put("b");
+    ordered.time = 0;
+    ordered.duration = 100;
+    ordered.readAll(Path.SCAN, "", ordered.item("b"));
+    ordered.time = 1;
+    ordered.assertViolatedBy(
+        Guarantee.SNAPSHOTS, () -> ordered.readAll(Path.SNAPSHOT, "", ordered.item("b")));
+  }
+
+  @Test
+  void anOrderedFeedSkipsNothing() {
+    ordered.put("a");
+    ordered.put("b");
+    ordered.readAll(Path.FEED, "", ordered.item("a"), ordered.item("b"));
+    ordered.assertViolatedBy(
+        Guarantee.CHANGE_FEEDS, () -> ordered.readAll(Path.FEED, "", ordered.item("b")));
+  }
+
+  @Test
+  void aFeedThatHasCaughtUpHasEveryWrite() {
+    siblings.put("a");
+    siblings.assertViolatedBy(Guarantee.CAUGHT_UP, () -> siblings.readAll(Path.FEED, ""));
+  }
+
+  @Test
+  void aRemovedTtlNoLongerApplies() {
+    Script script = new Script("ttl=3s");
+    script.command(Verb.ALTER, Map.of("ttl", "never"));
+    script.put("a");
+    script.time += 5_000;
+    script.assertViolatedBy(Guarantee.SETTINGS, () -> script.get(""));
+  }
+
+  @Test
+  void anIsolatedNodeServesNoStrongReadUnderAFormerName() {
+    ordered.cutFrom("n2", "n3");
+    ordered.command(Verb.RENAME, Map.of("to", "u"));
+    ordered.get("eventual");
+    ordered.assertViolatedBy(Guarantee.NAMES, () -> ordered.get(""));
+  }
+
+  @Test
+  void aLockHasOneHolder() {
+    Request acquire = new Request.Acquire("lock", 1, 1);
+    Exchange first = ordered.add(acquire, Result.ok(List.of(), "1"), null);
+    ordered.add(acquire, Result.ok(List.of(), "2"), null);
+    ordered.assertViolatedBy(
+        Guarantee.LOCKS,
+        () -> ordered.add(new Request.Release("lock", "1"), Result.of(Status.OK, ""), first));
+  }
+
+  @Test
+  void anOutdatedFencingTokenIsRejected() {
+    ordered.write(Action.PUT, "a", Guard.FENCE, "lock:2", null);
+    ordered.assertViolatedBy(
+        Guarantee.FENCING, () -> ordered.write(Action.PUT, "b", Guard.FENCE, "lock:1", null));
+  }
+
+  @Test
+  void onlyTheMinorityMayFailAfterTenSeconds() {
+    ordered.add(
+        new Request.Command("t", Verb.DESCRIBE, Map.of()),
+        Result.ok(List.of(ordered.item("n1", "n2", "n3")), ""),
+        null);
+    ordered.cutFrom("n2", "n3");
+    ordered.time += 11_000;
+    ordered.status = Status.UNAVAILABLE;
+    ordered.put("a");
+    ordered.node = "n2";
+    ordered.status = Status.UNAVAILABLE;
+    ordered.assertViolatedBy(Guarantee.AVAILABILITY, () -> ordered.put("b"));
+  }
+}
