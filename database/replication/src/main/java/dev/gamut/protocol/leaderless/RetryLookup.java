@@ -214,7 +214,7 @@ final class RetryLookup {
     if (!found && promises != null && !Defect.COUNT_AGAIN_AFTER_QUORUM.isPlanted()) {
       return finishOnce(one, promises);
     }
-    int needed = found ? one.of.quorum() : neverCame(one.of.quorum());
+    int needed = found ? one.of.quorum() : neverCame(one.of.copies());
     List<NodeId> saying = found ? storing(one) : saying(one, Kind.NEVER_CAME);
     if (promises != null && !saying.contains(replicaSet.self())) {
       // Its caller is told the sum as it is here.

@@ -15,6 +15,7 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Key;
@@ -25,6 +26,7 @@ import dev.gamut.model.Value;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -159,6 +161,15 @@ final class QuorumOverlapTest {
     Reply page =
         cluster.call(new Call.Scan("t", new ScanRange.All(), PageRequest.first(9), regular));
     assertEquals(1, assertInstanceOf(Reply.Page.class, page, page::toString).rows().size());
+  }
+
+  @Test
+  void anIsolatedReplicaRejectsAnIncrementSoThatAnotherCanCountIt() {
+    create(Quorums.majorities(3).with(ConflictPolicy.COUNTER));
+    isolateDistantNode();
+    Call add = new Call.Update("t", KEY, Change.add(BigDecimal.ONE), ALWAYS, TERMS);
+    assertInstanceOf(Reply.Failed.class, call(DISTANT, add));
+    assertNotNull(assertInstanceOf(Reply.Written.class, cluster.call(add)).outcome().written());
   }
 
   @Test

@@ -14,6 +14,7 @@ import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
+import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
@@ -103,7 +104,9 @@ final class ConfirmedRead {
     if (quorums.conditionalOnly()) {
       return count / 2 + 1;
     }
-    return quorums.isRegular(quorums.read(), count) ? quorums.regularReaders(count) : 0;
+    return quorums.isRegular(quorums.read(), count)
+        ? count + 1 - GuaranteedCopies.in(table, partition.id())
+        : 0;
   }
 
   void start() {

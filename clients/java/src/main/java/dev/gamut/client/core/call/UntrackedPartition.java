@@ -10,6 +10,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
@@ -61,7 +62,7 @@ final class UntrackedPartition implements DelegatingSessionView {
       Runnable tracked,
       Consumer<Reply> failed) {
     int count = partition.replicas().size();
-    int quorum = table.table().spec().quorums().regularReaders(count);
+    int quorum = count + 1 - GuaranteedCopies.in(table.table().spec(), partition.id());
     Operation scan = new Operation.Scan(partition.from(), partition.to(), Bytes.EMPTY, 1, 1, true);
     ReadTerms terms =
         new ReadTerms(Level.eventual(), false, Math.max(1, deadlineNanos - dispatcher.now()))

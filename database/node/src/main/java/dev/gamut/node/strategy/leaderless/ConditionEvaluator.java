@@ -91,6 +91,18 @@ final class ConditionEvaluator {
     return latest;
   }
 
+  /// Returns the message format for an atomic read that could not store its result.
+  static String notWrittenBack(long aheadMillis) {
+    String what = "the value that was read is on %d of %d replicas, too few for an atomic read";
+    return aheadMillis == 0
+        ? what
+        : what
+            + "; its timestamp is too far ahead of this node's clock, so it cannot be"
+            + " replicated for another "
+            + aheadMillis
+            + " ms: read it at level regular";
+  }
+
   /// For a caller whose time is up.
   static Result late(boolean proposed) {
     return proposed

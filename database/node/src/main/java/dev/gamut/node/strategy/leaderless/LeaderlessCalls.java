@@ -202,6 +202,7 @@ final class LeaderlessCalls {
         isLate ? Attempts.AGE_UNKNOWN : Math.max(1, call.ageNanos(now)),
         envelope.attempts().isOfSite(),
         quorum,
+        sync.earlierQuorum(call, quorum),
         isDelayed ? now + delayedLookupNanos(call.deadlineNanos() - now) : call.deadlineNanos());
   }
 
@@ -234,6 +235,12 @@ final class LeaderlessCalls {
       case Operation.Delete(var encodedKey, Condition.Always()) -> admitDelete(call, encodedKey);
       case Operation.Delete(var encodedKey, Condition condition) ->
           admitWrite(call, condition, new Draft(encodedKey, Value.TOMBSTONE));
+      case Operation.Update _ when !rounds.reaches(terms.writeQuorum(call)) -> {
+        // Once this replica had counted it, no other could execute a retry.
+        quorumMissing(
+            call, "%d of %d replicas are reachable, too few to write", rounds.reachable());
+        yield null;
+      }
       case Operation.Update update ->
           admitWrite(
               call,
@@ -408,7 +415,7 @@ final class LeaderlessCalls {
       case LeaderlessEffect.ReadFailed(_, _, List<NodeId> answered) ->
           quorumMissing(call, TOO_FEW_READERS, answered);
       case LeaderlessEffect.NotWrittenBack(_, List<NodeId> holding, long aheadMillis) ->
-          quorumMissing(call, notWrittenBack(aheadMillis), holding);
+          quorumMissing(call, ConditionEvaluator.notWrittenBack(aheadMillis), holding);
     }
   }
 
@@ -448,17 +455,6 @@ final class LeaderlessCalls {
               receipts.ofIncrement(
                   done.call(), done.level(), written.stored(), version, done.counter()));
     }
-  }
-
-  private static String notWrittenBack(long aheadMillis) {
-    String what = "the value that was read is on %d of %d replicas, too few for an atomic read";
-    return aheadMillis == 0
-        ? what
-        : what
-            + "; its timestamp is too far ahead of this node's clock, so it cannot be"
-            + " replicated for another "
-            + aheadMillis
-            + " ms: read it at level regular";
   }
 
   private void quorumMissing(NodeCall call, String why, List<NodeId> there) {

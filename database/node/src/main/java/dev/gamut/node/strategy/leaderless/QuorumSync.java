@@ -9,6 +9,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
+import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.world.Loop;
@@ -48,6 +49,13 @@ final class QuorumSync {
   private PartitionDescriptor descriptor;
   private GuaranteedCopies state;
   private Loop.@Nullable Timer timer;
+
+  /// The fewest copies that were guaranteed in the past, and when that last ended.
+  private int formerCopies = Integer.MAX_VALUE;
+
+  private long raisedNanos = Long.MIN_VALUE;
+  private int copies = Integer.MAX_VALUE;
+  private int tableWrite;
   private boolean isRunning;
   private long intervalNanos;
   private long nextSuggestionNanos = Long.MIN_VALUE;
@@ -76,8 +84,22 @@ final class QuorumSync {
   /// Follows a change of the catalog, and returns the quorums that result.
   LeaderlessCapabilities follow(TableSpec table, PartitionDescriptor partition) {
     update(GuaranteedCopies.of(table), partition);
-    int copies = GuaranteedCopies.in(table, partition.id());
+    int guaranteed = GuaranteedCopies.in(table, partition.id());
+    if (guaranteed > copies) {
+      formerCopies = Math.min(formerCopies, copies);
+      raisedNanos = host.monotonicNanos();
+    }
+    copies = guaranteed;
+    tableWrite = table.quorums().write();
     return new LeaderlessCapabilities(table, partition, host.self(), copies, this::heldWriteQuorum);
+  }
+
+  /// Returns the lowest quorum with which a retried write may have been acknowledged. Replicas that
+  /// synchronize do not learn the operation IDs of writes that were already replaced.
+  int earlierQuorum(NodeCall call, int quorum) {
+    long now = host.monotonicNanos();
+    int current = copies < tableWrite ? Math.min(copies, quorum) : quorum;
+    return now - call.ageNanos(now) <= raisedNanos ? Math.min(formerCopies, current) : current;
   }
 
   private void update(GuaranteedCopies next, PartitionDescriptor partition) {

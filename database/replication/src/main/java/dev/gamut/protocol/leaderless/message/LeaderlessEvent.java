@@ -64,6 +64,7 @@ public sealed interface LeaderlessEvent {
   ///
   /// @param ageNanos since its first attempt was sent
   /// @param isOfSite whether no attempt went to a replica of another site
+  /// @param copies the lowest quorum with which an earlier attempt may have been acknowledged
   record LookUpRetry(
       long call,
       Bytes encodedKey,
@@ -72,8 +73,21 @@ public sealed interface LeaderlessEvent {
       long ageNanos,
       boolean isOfSite,
       int quorum,
+      int copies,
       long deadlineNanos)
-      implements LeaderlessEvent {}
+      implements LeaderlessEvent {
+    public LookUpRetry(
+        long call,
+        Bytes encodedKey,
+        Value value,
+        WriteName name,
+        long ageNanos,
+        boolean isOfSite,
+        int quorum,
+        long deadlineNanos) {
+      this(call, encodedKey, value, name, ageNanos, isOfSite, quorum, quorum, deadlineNanos);
+    }
+  }
 
   /// A caller's read. Answered with [LeaderlessEffect.Read], [LeaderlessEffect.ReadFailed] or, if
   /// it is atomic, [LeaderlessEffect.NotWrittenBack].
