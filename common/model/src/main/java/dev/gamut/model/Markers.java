@@ -1,5 +1,6 @@
 package dev.gamut.model;
 
+import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import java.util.ArrayList;
@@ -75,7 +76,9 @@ public final class Markers {
       }
     }
     for (Marker marker : markers.values()) {
-      if (marker instanceof Marker.Attempt attempt && attempt.isSupersededIn(merged)) {
+      if (marker instanceof Marker.Attempt attempt
+          && attempt.isSupersededIn(merged)
+          && !Defect.IGNORE_TWINS.isPlanted()) {
         merged = supersede(merged, attempt::matches);
       }
     }

@@ -2,6 +2,7 @@ package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,8 +12,10 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Change;
@@ -58,7 +61,10 @@ final class ConvergentWritesTest {
   private final WriteTerms session = PLAIN.in(new SessionMarks(SessionToken.EMPTY));
 
   private void create(ConflictPolicy policy) {
-    Quorums quorums = new Quorums(1, 1, false, policy);
+    create(new Quorums(1, 1, false, policy));
+  }
+
+  private void create(Quorums quorums) {
     cluster.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(quorums));
     for (SimulatedMachine node : nodes.subList(0, 2)) {
       NodeClient client = new NodeClient(world, node, cluster.cluster.addresses());
@@ -89,8 +95,12 @@ final class ConvergentWritesTest {
   }
 
   private static Call undatedPut(long number) {
+    return undated(put("v" + number, PLAIN), number);
+  }
+
+  private static Call undated(Call write, long number) {
     HybridTime never = HybridTime.ofMillis(1L << 44);
-    return new Call.Named(put("v" + number, PLAIN), new OperationId(9, number, 1, never));
+    return new Call.Named(write, new OperationId(9, number, 1, never));
   }
 
   private Reply call(int node, Call call) {
@@ -190,6 +200,22 @@ final class ConvergentWritesTest {
   }
 
   @Test
+  void regularReadsSeeWhatTheSessionWroteBelowTheTablesQuorum() {
+    create(new Quorums(1, 3, false, ConflictPolicy.SIBLINGS));
+    SessionMarks marks = new SessionMarks(SessionToken.EMPTY);
+    WriteTerms oneCopy = new WriteTerms(true, 1, TIMEOUT_NANOS).in(marks);
+    ReadTerms regular = new ReadTerms(Level.regular(), true, TIMEOUT_NANOS).in(marks);
+    write(NEAR, put("first", oneCopy));
+    Reply page =
+        call(DISTANT, new Call.Scan("t", new ScanRange.All(), PageRequest.first(10), regular));
+    assertEquals(1, assertInstanceOf(Reply.Page.class, page).rows().size());
+    write(NEAR, put("second", oneCopy));
+    Reply.Read read =
+        assertInstanceOf(Reply.Read.class, call(DISTANT, new Call.Get("t", KEY, regular)));
+    assertEquals(2, requireNonNull(read.item()).siblings().size());
+  }
+
+  @Test
   void afterATokenOverflowADeleteReadsAllReplicas() {
     create(ConflictPolicy.SIBLINGS);
     write(NEAR, put("v", PLAIN));
@@ -210,6 +236,15 @@ final class ConvergentWritesTest {
     write(DISTANT, undatedPut(1));
     world.runFor(40 * SECOND);
     assertConvergesTo(null);
+  }
+
+  @Test
+  void aDeleteThatIsResentWithoutItsAgeLeavesALaterPut() {
+    create(ConflictPolicy.SIBLINGS);
+    write(NEAR, undated(delete(PLAIN), 1));
+    write(DISTANT, put("later", PLAIN));
+    write(DISTANT, undated(delete(PLAIN), 1));
+    assertConvergesTo("later");
   }
 
   @Test

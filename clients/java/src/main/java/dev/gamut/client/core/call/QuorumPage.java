@@ -9,6 +9,7 @@ import dev.gamut.channel.RequestChannel;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
@@ -16,6 +17,7 @@ import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.SessionMark;
 import dev.gamut.model.Table;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RequestRules;
@@ -95,7 +97,7 @@ final class QuorumPage {
     end = null;
     failure = null;
     List<NodeId> replicas = fit(partition, nearest(partition.sites(plan.table().table().spec())));
-    checksSession = level() == Level.Kind.SESSION && !readsEveryCopy(partition);
+    checksSession = needsSessionPast(partition) && !readsEveryCopy(partition);
     ReadTerms each = terms(checksSession ? Level.session() : Level.eventual(), 0);
     // One that is silent must not use up the time that reading single keys takes.
     long now = dispatcher.now();
@@ -111,6 +113,14 @@ final class QuorumPage {
     }
     waiting = pending.size();
     List.copyOf(pending).forEach(dispatcher::submit);
+  }
+
+  /// A quorum can miss what a session wrote in another site or with fewer copies.
+  private boolean needsSessionPast(PartitionDescriptor partition) {
+    SessionView session = asked.terms().session();
+    SessionMark mark = session == null ? null : session.markOf(partition.id());
+    return level() == Level.Kind.SESSION
+        || (level() != Level.Kind.EVENTUAL && mark != null && !mark.isEmpty());
   }
 
   /// Whether the quorum includes every node that can have a write that the session has seen.
