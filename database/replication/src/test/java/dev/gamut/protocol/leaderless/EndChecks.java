@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
-import dev.gamut.model.WriteName;
 import dev.gamut.protocol.leaderless.antientropy.AntiEntropy.ReplicaLag;
 import java.util.Collection;
 import java.util.List;
@@ -58,15 +57,19 @@ final class EndChecks {
       boolean isAccounted =
           all.getFirst().filled(wanted.encodedKey).siblings().stream()
                   .anyMatch(sibling -> sibling.name().equals(wanted.name))
-              || isNoted(wanted.name, all);
+              || isNoted(wanted, all);
       assertTrue(
           !wanted.acknowledged || wanted.isDelete() || isAccounted,
           () -> wanted.version + " is lost and in no ledger");
     }
   }
 
-  private static boolean isNoted(WriteName name, List<HomeReplica> all) {
-    return all.stream().anyMatch(one -> one.ledger.contains(name) || one.replaced.contains(name));
+  private static boolean isNoted(Wanted write, List<HomeReplica> all) {
+    return all.stream()
+        .anyMatch(
+            one ->
+                write.dots.keySet().stream().anyMatch(one.ledger::contains)
+                    || one.replaced.contains(write.name));
   }
 
   /// Every acknowledged write is there, unless somebody who knew of it wrote.

@@ -59,7 +59,7 @@ final class HomeReplica {
 
   /// Values that it dropped though nobody who wrote had seen them, and those that a write of its
   /// own took the place of.
-  final Set<WriteName> ledger = new HashSet<>();
+  final Set<Dot> ledger = new HashSet<>();
 
   final Set<WriteName> replaced = new HashSet<>();
 
@@ -337,7 +337,7 @@ final class HomeReplica {
     if (record instanceof LogRecord.CoordinatedWrite mint && applied.coordinated() == null) {
       refused.add(mint.dot());
     }
-    applied.lost().forEach(value -> ledger.add(value.lost().name()));
+    applied.lost().forEach(value -> ledger.add(value.lost().dot()));
     log(record, before);
     while (rules.replica() && dotLog.size() > dotLogMax) {
       dotLog.removeFirst();

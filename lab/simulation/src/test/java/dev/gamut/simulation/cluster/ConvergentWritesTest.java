@@ -4,6 +4,7 @@ import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -82,6 +83,13 @@ final class ConvergentWritesTest {
     world.runFor(3 * SECOND);
   }
 
+  private void rebuildDistantNode() {
+    PartitionDescriptor partition = cluster.table("t").partitions().getFirst();
+    NodeId node = requireNonNull(nodes.get(DISTANT).id());
+    cluster.change(
+        new CatalogChange.RebuildReplica(partition.id(), node, partition.originOf(node), true));
+  }
+
   private static Call get() {
     return new Call.Get("t", KEY, new ReadTerms(Level.eventual(), true, TIMEOUT_NANOS));
   }
@@ -155,10 +163,7 @@ final class ConvergentWritesTest {
     Item saved = assertInstanceOf(Reply.MergedPage.class, backup).page().rows().getFirst().item();
     assertEquals("1", saved.single().value().asText());
     assertConvergesTo("1");
-    PartitionDescriptor partition = cluster.table("t").partitions().getFirst();
-    NodeId node = partition.replicas().getFirst();
-    cluster.change(
-        new CatalogChange.RebuildReplica(partition.id(), node, partition.originOf(node), true));
+    rebuildDistantNode();
     assertConvergesTo("1");
     cluster.convert(cluster.table("t").spec().withPartitions(2));
     assertEquals("1", cluster.read("t", "k"));
@@ -248,6 +253,19 @@ final class ConvergentWritesTest {
   }
 
   @Test
+  void aRebuiltReplicaRecognizesAPutThatIsResentWithoutItsAge() {
+    create(ConflictPolicy.LAST_WRITER_WINS);
+    write(NEAR, undatedPut(1));
+    write(NEAR, delete(PLAIN));
+    world.runFor(10 * SECOND);
+    rebuildDistantNode();
+    assertConvergesTo(null);
+    write(DISTANT, undatedPut(2));
+    write(DISTANT, undatedPut(1));
+    assertConvergesTo("v2");
+  }
+
+  @Test
   void aRestartedReplicaRecognizesAPutThatIsResentWithoutItsAge() {
     create(ConflictPolicy.SIBLINGS);
     write(NEAR, undatedPut(1));
@@ -256,7 +274,8 @@ final class ConvergentWritesTest {
     nodes.get(DISTANT).kill();
     nodes.get(DISTANT).restart();
     world.runFor(15 * SECOND);
-    write(DISTANT, undatedPut(1));
+    isolateDistantNode();
+    assertFalse(NodeClient.isApplied(call(DISTANT, undatedPut(1))));
     write(DISTANT, undatedPut(2));
     assertConvergesTo("v2");
   }

@@ -70,7 +70,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private final TransferPages pages;
   private final WriteBatcher batcher;
   private final CopyGate gate;
-  private final SessionPastReads pastReads;
+  private final CallPreparation preparation;
   private final CopyParticipant copying;
   private final ReplicaTimers<LeaderlessTimer> timers;
   private List<LeaderlessInitialState.Left> left;
@@ -114,7 +114,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
                 machine, core, log, transferReader, calls, PAXOS, this::seenMore),
             origin.collecting());
     var moves = new ReplicaMoveTask.Shared(machine, core, log, paxos, MOVING, page, this::seenMore);
-    this.pastReads = new SessionPastReads(host, machine, paxos, this::dispatch);
+    this.preparation = new CallPreparation(host, machine, core, paxos, this::dispatch);
     this.moveTask = new ReplicaMoveTask(host, descriptor, moves);
     this.changes = new FollowedReplica(host, descriptor, machine, log);
     this.catchUpMonitor = new CatchUpMonitor(host, core.antiEntropy().catching());
@@ -200,7 +200,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     moveTask.reconfigure(descriptor);
     changes.reconfigure(descriptor);
     copying.reconfigure(descriptor);
-    pastReads.restart();
+    preparation.restart();
   }
 
   private void converge() {
@@ -231,7 +231,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       call.refuseForNow(Result.Reason.RECOVERING, "the replica has stopped");
       return;
     }
-    if (calls.isOpen() && (isOfCopy(call) || pastReads.defers(call))) {
+    if (calls.isOpen() && (isOfCopy(call) || preparation.defers(call))) {
       return;
     }
     if (calls.isOpen() && calls.terms().isDecided(call) && !machine.rules().replica()) {
@@ -355,7 +355,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     boolean hasSpace = !message.isLogged() || (host.hasDiskSpace() && !collector.isFull());
     if (isCurrent
         && hasSpace
-        && !pastReads.receive(from, message)
+        && !preparation.receive(from, message)
         && !calls.rounds().receive(from, message)) {
       step(new LeaderlessEvent.Received(from, message));
     }
@@ -487,7 +487,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     collector.close();
     log.close();
     calls.close();
-    pastReads.restart();
+    preparation.restart();
     changes.close();
     paxos.close();
     moveTask.close();

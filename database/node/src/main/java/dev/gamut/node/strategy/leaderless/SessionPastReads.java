@@ -12,14 +12,11 @@ import dev.gamut.model.SessionNeed;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import dev.gamut.world.Loop;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,23 +26,14 @@ import org.jspecify.annotations.Nullable;
 /// The read asks every node of the partition, in all sites. It is complete when the responses cover
 /// the session's mark, or when all nodes have responded. Deletes and add-wins puts need it only
 /// after a token overflow, because they can carry the mark instead; see [SessionRequests#past].
-final class SessionPastReads {
-  /// Separates these ids from those of the protocol and of [QuorumRounds].
-  private static final long FIRST_ID = 1L << 61;
-
-  private static final long RESEND_NANOS = 200_000_000;
-
-  /// Limits the wait for a replica that does not respond although its node is reachable.
-  private static final long WAIT_NANOS_MAX = 3_000_000_000L;
-
-  private final ReplicaHost host;
-  private final LeaderlessStateMachine machine;
-  private final PaxosHost replica;
-  private final Consumer<NodeCall> resume;
-  private final Map<Long, Read> reads = new LinkedHashMap<>();
-  private @Nullable NodeCall resuming;
-  private long lastId;
-
+///
+/// @param resume receives a call once the item is stored
+record SessionPastReads(
+    ReplicaHost host,
+    LeaderlessStateMachine machine,
+    PaxosHost replica,
+    PartitionPolls polls,
+    Consumer<NodeCall> resume) {
   /// How much a request depends on the session's past.
   private enum Need {
     NONE,
@@ -53,23 +41,11 @@ final class SessionPastReads {
     REQUIRED
   }
 
-  /// @param resume runs a deferred call again
-  SessionPastReads(
-      ReplicaHost host,
-      LeaderlessStateMachine machine,
-      PaxosHost replica,
-      Consumer<NodeCall> resume) {
-    this.host = host;
-    this.machine = machine;
-    this.replica = replica;
-    this.resume = resume;
-  }
-
-  /// Starts a read if the call needs one, and returns whether the call must wait for it.
-  boolean defers(NodeCall call) {
+  /// Starts a read, or returns false if the call needs none.
+  boolean start(NodeCall call) {
     SessionNeed session = call.sessionNeed();
     PartitionDescriptor partition = replica.terms().descriptor();
-    if (session == null || call.equals(resuming) || !partition.replicas().contains(host.self())) {
+    if (session == null || !partition.replicas().contains(host.self())) {
       return false;
     }
     Operation operation = call.request().operation();
@@ -84,11 +60,7 @@ final class SessionPastReads {
       return false;
     }
     Read read = new Read(call, key, session.mark(), need, partition);
-    if (read.isComplete()) {
-      return false;
-    }
-    read.start();
-    return true;
+    return polls.start(call, partition, need == Need.REQUIRED, read);
   }
 
   private Need need(NodeCall call, boolean hasOverflowed) {
@@ -117,38 +89,14 @@ final class SessionPastReads {
     return operation instanceof Operation.Delete ? Need.REQUIRED : Need.IF_REACHABLE;
   }
 
-  /// Consumes a response to a read, even a late one. Returns false for any other message.
-  boolean receive(NodeId from, LeaderlessMessage message) {
-    if (!(message instanceof LeaderlessMessage.ItemResponse(long id, Item item)) || id < FIRST_ID) {
-      return false;
-    }
-    Read read = reads.get(id);
-    if (read != null && !read.isStoring && read.missing.remove(from)) {
-      read.found = read.found.merge(item);
-      read.check();
-    }
-    return true;
-  }
-
-  /// Runs the deferred calls again, because the replica has stopped or entered another epoch.
-  void restart() {
-    for (Read read : List.copyOf(reads.values())) {
-      reads.remove(read.id);
-      resume.accept(read.call);
-    }
-  }
-
-  private final class Read {
+  private final class Read implements PartitionPolls.Poll {
     private final NodeCall call;
     private final Bytes key;
     private final @Nullable SessionMark mark;
     private final Need need;
     private final PartitionDescriptor partition;
-    private final List<NodeId> missing;
-    private final long untilNanos;
     private Item found = Item.NOTHING;
-    private boolean isStoring;
-    private long id;
+    private boolean hasEnded;
 
     Read(
         NodeCall call,
@@ -161,84 +109,61 @@ final class SessionPastReads {
       this.mark = mark;
       this.need = need;
       this.partition = partition;
-      this.missing = new ArrayList<>(partition.participants());
-      missing.remove(host.self());
-      long now = host.monotonicNanos();
-      long remaining = call.deadlineNanos() - now;
-      untilNanos =
-          now
-              + (need == Need.REQUIRED
-                  ? remaining * 3 / 4
-                  : Math.min(remaining / 2, WAIT_NANOS_MAX));
     }
 
-    void start() {
-      // Responses to the previous process can still arrive.
-      lastId = lastId == 0 ? FIRST_ID + (host.seed() >>> 8) : lastId + 1;
-      id = lastId;
-      reads.put(id, this);
-      poll();
+    @Override
+    public LeaderlessMessage request(long id) {
+      return new LeaderlessMessage.ItemRequest(id, key);
     }
 
-    boolean isComplete() {
-      return missing.isEmpty() || (mark != null && mark.dots().stream().allMatch(this::covers));
+    @Override
+    public void accept(LeaderlessMessage response) {
+      if (response instanceof LeaderlessMessage.ItemResponse(_, Item item)) {
+        found = found.merge(item);
+      }
     }
 
-    private boolean covers(Dot last) {
+    @Override
+    public boolean isCompleteWithout(List<NodeId> missing) {
+      return mark != null && mark.dots().stream().allMatch(last -> covers(last, missing));
+    }
+
+    private boolean covers(Dot last, List<NodeId> missing) {
       long origin = last.origin();
       return Math.max(machine.seen().base(origin), found.context().base(origin)) >= last.sequence()
           || partition.participants().stream()
               .anyMatch(node -> partition.originOf(node) == origin && !missing.contains(node));
     }
 
-    private void poll() {
+    @Override
+    public void finish(boolean isComplete) {
+      // The item is not stored if the disk is full or its timestamp is too far ahead.
       long now = host.monotonicNanos();
-      if (!reads.containsKey(id)) {
-        return;
-      }
-      if (isStoring && now >= untilNanos) {
-        end(false);
-        return;
-      }
-      check();
-      if (!isStoring) {
-        LeaderlessMessage request = new LeaderlessMessage.ItemRequest(id, key);
-        for (NodeId node : missing) {
-          host.send(node, out -> LeaderlessCodec.write(out.u8(LeaderlessReplica.PLAIN), request));
-        }
-      }
-      long nextNanos = now + RESEND_NANOS;
-      var _ =
-          host.loop()
-              .schedule(now < untilNanos ? Math.min(nextNanos, untilNanos) : nextNanos, this::poll);
-    }
-
-    void check() {
-      boolean isComplete = isComplete();
-      boolean isOver =
-          host.monotonicNanos() >= untilNanos || missing.stream().allMatch(host::isUnreachable);
-      if (!isStoring && (isComplete || isOver)) {
-        isStoring = true;
-        replica.item(key, local -> store(local, isComplete));
-      }
-    }
-
-    private void store(Item local, boolean isComplete) {
-      if (local.merge(found).siblings().equals(local.siblings())) {
-        end(isComplete);
-      } else if (reads.containsKey(id)) {
-        replica.store(key, found, () -> end(isComplete));
-      }
+      Loop.Timer limit =
+          host.loop().schedule(now + Math.max(0, call.deadlineNanos() - now) / 2, () -> end(false));
+      Runnable stored =
+          () -> {
+            limit.cancel();
+            end(isComplete);
+          };
+      replica.item(
+          key,
+          local -> {
+            if (local.merge(found).siblings().equals(local.siblings())) {
+              stored.run();
+            } else {
+              replica.store(key, found, stored);
+            }
+          });
     }
 
     private void end(boolean isComplete) {
-      if (reads.remove(id) == null) {
+      if (hasEnded) {
         return;
       }
+      hasEnded = true;
       if (isComplete || need == Need.IF_REACHABLE) {
-        resuming = call;
         resume.accept(call);
-        resuming = null;
       } else {
         call.refuseForNow(
             Result.Reason.QUORUM_NOT_REACHED,

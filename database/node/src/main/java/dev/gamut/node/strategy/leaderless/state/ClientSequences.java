@@ -12,7 +12,9 @@ import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
@@ -35,6 +37,12 @@ public final class ClientSequences {
   private final Set<Long> changed = new TreeSet<>();
   private LongSupplier rememberedSinceMillis = () -> Long.MAX_VALUE;
 
+  /// For each client, a write number that no other node knew when it was checked.
+  private final Map<Long, Long> checked = new TreeMap<>();
+
+  /// The write that another node last reported as a possible retry.
+  private WriteName reported = WriteName.NONE;
+
   /// @param forgotten the highest number of a write whose operation ID may not be in memory
   private record Numbers(long highest, long forgotten) {
     static final Numbers NONE = new Numbers(0, 0);
@@ -52,7 +60,30 @@ public final class ClientSequences {
 
   /// Returns whether the replica may have applied a write without remembering it.
   public boolean mayHaveForgotten(WriteName name) {
-    return name.sequence() <= clients.getOrDefault(name.client(), Numbers.NONE).forgotten();
+    return name.equals(reported)
+        || name.sequence() <= clients.getOrDefault(name.client(), Numbers.NONE).forgotten();
+  }
+
+  /// Records what the other nodes know of a write that is about to run.
+  public void checked(WriteName name, boolean isRetry) {
+    if (isRetry) {
+      reported = name;
+      return;
+    }
+    if (checked.size() >= CLIENTS_MAX) {
+      checked.clear();
+    }
+    checked.putIfAbsent(name.client(), name.sequence());
+  }
+
+  /// Returns whether a write is newer than all that this replica has received without their IDs.
+  public boolean followsCheckedWrite(WriteName name) {
+    return name.sequence() > checked.getOrDefault(name.client(), Long.MAX_VALUE);
+  }
+
+  /// Records that writes arrived as part of items, which omit the IDs of replaced ones.
+  void copiedItems() {
+    checked.clear();
   }
 
   /// Records the writes that an item has gained.

@@ -283,6 +283,8 @@ public final class LeaderlessStateMachine implements StateMachine {
       watcher.accept(write);
     } else if (record instanceof LogRecord.CoordinatedWrite mint) {
       refused.add(mint.dot());
+    } else if (!(record instanceof LogRecord.ReplicatedWrite) && !seen.equals(before)) {
+      sequences.copiedItems();
     }
     notes.note(entry.index(), record, before, applied.items());
     done.result(new Result.Missing());

@@ -1,0 +1,107 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Sends a request to the other nodes of a partition, in all sites, on behalf of a call. A poll
+/// ends when it is complete, when all reachable nodes have responded, or at its time limit.
+final class PartitionPolls {
+  /// Separates the ids of polls from those of the protocol and of [QuorumRounds].
+  static final long FIRST_ID = 1L << 61;
+
+  private static final long RESEND_NANOS = 200_000_000;
+
+  /// Limits the wait for a replica that does not respond although its node is reachable.
+  private static final long OPTIONAL_WAIT_NANOS_MAX = 3_000_000_000L;
+
+  private final ReplicaHost host;
+  private final Map<Long, Running> running = new LinkedHashMap<>();
+  private long lastId;
+
+  /// One request and the evaluation of its responses.
+  interface Poll {
+    LeaderlessMessage request(long id);
+
+    void accept(LeaderlessMessage response);
+
+    /// Returns whether the responses suffice without those of the given nodes.
+    boolean isCompleteWithout(List<NodeId> missing);
+
+    void finish(boolean isComplete);
+  }
+
+  private record Running(
+      long id, NodeCall call, Poll poll, List<NodeId> missing, long untilNanos) {}
+
+  PartitionPolls(ReplicaHost host) {
+    this.host = host;
+  }
+
+  /// Starts a poll, or returns false if it needs no response.
+  ///
+  /// @param isRequired whether the call fails unless the poll is complete
+  boolean start(NodeCall call, PartitionDescriptor partition, boolean isRequired, Poll poll) {
+    List<NodeId> others = new ArrayList<>(partition.participants());
+    others.remove(host.self());
+    if (others.isEmpty() || poll.isCompleteWithout(others)) {
+      return false;
+    }
+    long now = host.monotonicNanos();
+    long remaining = call.deadlineNanos() - now;
+    long waitNanos =
+        isRequired ? remaining * 3 / 4 : Math.min(remaining / 2, OPTIONAL_WAIT_NANOS_MAX);
+    // Responses to the previous process can still arrive.
+    lastId = lastId == 0 ? FIRST_ID + (host.seed() >>> 8) : lastId + 1;
+    Running started = new Running(lastId, call, poll, others, now + waitNanos);
+    running.put(lastId, started);
+    send(started);
+    return true;
+  }
+
+  private void send(Running one) {
+    finishIfDone(one);
+    if (running.containsKey(one.id())) {
+      LeaderlessMessage request = one.poll().request(one.id());
+      one.missing().forEach(node -> send(node, request));
+      long nextNanos = Math.min(host.monotonicNanos() + RESEND_NANOS, one.untilNanos());
+      var _ = host.loop().schedule(nextNanos, () -> send(one));
+    }
+  }
+
+  void send(NodeId to, LeaderlessMessage message) {
+    host.send(to, out -> LeaderlessCodec.write(out.u8(LeaderlessReplica.PLAIN), message));
+  }
+
+  void responded(NodeId from, long id, LeaderlessMessage response) {
+    Running one = running.get(id);
+    if (one != null && one.missing().remove(from)) {
+      one.poll().accept(response);
+      finishIfDone(one);
+    }
+  }
+
+  private void finishIfDone(Running one) {
+    boolean isComplete = one.missing().isEmpty() || one.poll().isCompleteWithout(one.missing());
+    boolean isOver =
+        host.monotonicNanos() >= one.untilNanos()
+            || one.missing().stream().allMatch(host::isUnreachable);
+    if ((isComplete || isOver) && running.remove(one.id()) != null) {
+      one.poll().finish(isComplete);
+    }
+  }
+
+  /// Abandons all polls and returns their calls.
+  List<NodeCall> cancel() {
+    List<NodeCall> calls = running.values().stream().map(Running::call).toList();
+    running.clear();
+    return calls;
+  }
+}

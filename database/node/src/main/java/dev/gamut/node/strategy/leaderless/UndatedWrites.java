@@ -1,0 +1,96 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.Version;
+import dev.gamut.model.Condition;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.WriteName;
+import dev.gamut.node.strategy.leaderless.state.ClientSequences;
+import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.protocol.leaderless.Leaderless;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage.RetryLookupRequest;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage.RetryLookupResponse;
+import dev.gamut.wire.Operation;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Asks the reachable nodes whether a write with an operation ID but no age is a retry. This
+/// replica cannot tell if it lags, or if it received the key only after the write had been
+/// replaced.
+///
+/// Markers protect an unconditional put while any replica lags. Such a put is therefore checked
+/// only if the replica has copied items since it last checked a write of that client.
+record UndatedWrites(PartitionPolls polls, Leaderless core, ClientSequences sequences) {
+  /// Starts a check, or returns false if the call needs none.
+  ///
+  /// @param done receives whether another node has applied the write, or may have
+  boolean check(NodeCall call, PartitionDescriptor partition, Consumer<Boolean> done) {
+    if (!(call.request().operation() instanceof Operation.Write write)
+        || !WriteAttempts.isUndated(call)) {
+      return false;
+    }
+    WriteName name = WriteName.of(call.request().envelope().operation());
+    boolean isPlainPut =
+        write instanceof Operation.Put
+            && (write.condition() instanceof Condition.Always
+                || write.condition() instanceof Condition.Seen);
+    return !(isPlainPut && sequences.followsCheckedWrite(name))
+        && !mayBeApplied(write.encodedKey(), name)
+        && polls.start(call, partition, false, new Check(write.encodedKey(), name, done));
+  }
+
+  /// Responds to the check of another node.
+  void respond(NodeId to, RetryLookupRequest request) {
+    RetryLookupResponse.Kind kind =
+        mayBeApplied(request.encodedKey(), request.name())
+            ? RetryLookupResponse.Kind.UNDER_WAY
+            : RetryLookupResponse.Kind.NEVER_CAME;
+    polls.send(to, new RetryLookupResponse(request.id(), kind, Version.NONE));
+  }
+
+  private boolean mayBeApplied(Bytes key, WriteName name) {
+    return core.known(key, name) != null
+        || core.mayHaveForgotten(name)
+        || sequences.mayHaveForgotten(name);
+  }
+
+  private final class Check implements PartitionPolls.Poll {
+    private final Bytes key;
+    private final WriteName name;
+    private final Consumer<Boolean> done;
+    private boolean isRetry;
+
+    Check(Bytes key, WriteName name, Consumer<Boolean> done) {
+      this.key = key;
+      this.name = name;
+      this.done = done;
+    }
+
+    @Override
+    public LeaderlessMessage request(long id) {
+      return new RetryLookupRequest(id, key, name, 1);
+    }
+
+    /// Nodes of release 0.5.0 respond as to any other lookup.
+    @Override
+    public void accept(LeaderlessMessage response) {
+      isRetry |=
+          response instanceof RetryLookupResponse(_, var kind, _)
+              && (kind == RetryLookupResponse.Kind.STORED
+                  || kind == RetryLookupResponse.Kind.UNDER_WAY);
+    }
+
+    @Override
+    public boolean isCompleteWithout(List<NodeId> missing) {
+      return isRetry;
+    }
+
+    @Override
+    public void finish(boolean isComplete) {
+      sequences.checked(name, isRetry);
+      done.accept(isRetry);
+    }
+  }
+}
