@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Each call runs as a [TableAttempt], and so starts again if the table is converted.
 @CheckReturnValue
 final class UpdateLoop {
-  /// What a majority gets to decide an update that can be made without one.
+  /// How long an update that can be made without a majority waits for its first read from one.
   private static final long DECISION_NANOS_MAX = 1_000_000_000;
 
   private final Table table;
@@ -38,9 +38,6 @@ final class UpdateLoop {
   private final long endNanos;
   private long beganNanos;
   private final Pauses pauses;
-
-  /// Whether one has answered, as a linearizable read needs it.
-  private boolean isMajorityThere;
 
   /// The last merge of siblings that this call has written; null before the first.
   private @Nullable Value merged;
@@ -84,18 +81,14 @@ final class UpdateLoop {
       return updateSeen(attempt, merge, change);
     }
     Duration first = Duration.ofNanos(Math.min(DECISION_NANOS_MAX, left().toNanos() / 2));
-    UpdateLoop decision = new UpdateLoop(table.within(first), key);
+    ReadResult found;
     try {
-      return decision.decide(attempt, merge, change);
+      found = attempt.table().get(key, ReadOptions.DEFAULT.at(Level.linearizable()).within(first));
     } catch (GamutException.UnavailableException e) {
-      // Certainly not done.
-      if (decision.isMajorityThere) {
-        // It decided for others meanwhile, or is slow.
-        return decide(attempt, merge, change);
-      }
       replacement.majorityIsAway();
       return updateSeen(attempt, merge, change);
     }
+    return decide(attempt, found, merge, change);
   }
 
   /// What others write meanwhile stays beside it, to be merged when it is met.
@@ -123,15 +116,21 @@ final class UpdateLoop {
       TableAttempt attempt,
       @Nullable BinaryOperator<Value> merge,
       Function<Optional<Value>, Optional<Value>> change) {
-    while (true) {
-      ReadResult found = read(attempt, Level.linearizable());
-      isMajorityThere = true;
+    return decide(attempt, read(attempt, Level.linearizable()), merge, change);
+  }
+
+  private Optional<Value> decide(
+      TableAttempt attempt,
+      ReadResult first,
+      @Nullable BinaryOperator<Value> merge,
+      Function<Optional<Value>, Optional<Value>> change) {
+    for (ReadResult found = first; ; found = read(attempt, Level.linearizable())) {
       if (found.siblings().size() > 1 && (merge != null || !differ(found.siblings()))) {
         mergeOnce(attempt, found, merge);
         continue;
       }
-      Optional<Value> changed =
-          change.apply(found.value()).map(value -> kept(value, found.siblings()));
+      List<Item.Sibling> siblings = found.siblings();
+      Optional<Value> changed = change.apply(found.value()).map(value -> kept(value, siblings));
       if (changed.isEmpty() || isReplaced(attempt, found, changed.get())) {
         return changed;
       }

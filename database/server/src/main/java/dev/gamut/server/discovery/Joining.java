@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// One attempt to get an identity from a running cluster: the id that the cluster has for this
 /// node's address, or else a new one. Repeating an interrupted attempt gives the same id.
 final class Joining implements AutoCloseable {
-  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final MemberAddress self;
   private final NodeOptions options;

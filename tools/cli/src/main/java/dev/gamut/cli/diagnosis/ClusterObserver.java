@@ -59,7 +59,8 @@ public final class ClusterObserver {
     if (!(reply instanceof Reply.CatalogIs(Catalog catalog))) {
       throw AddressProbe.explain(servers, Replies.unexpected(reply));
     }
-    List<Reply.MemberStatus> members = ask(client, STATUS_NANOS);
+    // Connecting to a distant node takes several round trips.
+    List<Reply.MemberStatus> members = ask(client, BUSY_NANOS);
     return ObservedCluster.of(catalog, NodeReach.of(members), members);
   }
 

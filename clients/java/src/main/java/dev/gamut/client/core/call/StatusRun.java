@@ -23,7 +23,8 @@ final class StatusRun {
       dispatcher.askNode(
           dispatcher.channels().at(member.address()),
           new Operation.GetStatus(),
-          asked.deadlineNanos(),
+          // Callers choose a short timeout for unresponsive nodes, which distant ones would miss.
+          dispatcher.channels().withRoundTrips(asked.deadlineNanos(), 1),
           reply -> part.accept(ErrorMessages.statusOf(member, reply)));
     }
   }

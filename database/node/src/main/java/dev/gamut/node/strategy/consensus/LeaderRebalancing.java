@@ -43,6 +43,7 @@ final class LeaderRebalancing {
 
   private static final long PAUSE_NANOS_MAX = 64 * PAUSE_NANOS_MIN;
 
+  private final ReplicaHost host;
   private final NodeId self;
   private final StorePressure pressure;
   private NodeId preferred;
@@ -60,6 +61,7 @@ final class LeaderRebalancing {
   private long resignNotBeforeNanos = Long.MIN_VALUE;
 
   LeaderRebalancing(ReplicaHost host, PartitionDescriptor descriptor) {
+    this.host = host;
     this.self = host.self();
     this.pressure = host.backpressure().pressure();
     this.preferred = descriptor.replicas().getFirst();
@@ -93,7 +95,8 @@ final class LeaderRebalancing {
       chosen = null;
     }
     if (self.equals(leader) && preferred.equals(last)) {
-      notBeforeNanos = Math.max(notBeforeNanos, nowNanos + RESIGNING_NANOS);
+      // If its replica is moving away, this leader first needs several round trips to demote it.
+      notBeforeNanos = Math.max(notBeforeNanos, nowNanos + host.withRoundTrips(RESIGNING_NANOS, 8));
     }
     last = leader == null ? last : leader;
     if (leader != null && !self.equals(leader)) {

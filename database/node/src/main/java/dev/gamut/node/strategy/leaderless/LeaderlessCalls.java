@@ -212,9 +212,10 @@ final class LeaderlessCalls {
     return isReplaced ? 1 : rounds.reaches(copies) ? copies : terms.majority();
   }
 
-  private static long delayedLookupNanos(long remainingNanos) {
+  private long delayedLookupNanos(long remainingNanos) {
     long longNanos = remainingNanos > LONG_LOOKUP_NANOS ? 0 : remainingNanos - LAST_ATTEMPT_NANOS;
-    return Math.min(remainingNanos, Math.max(DELAYED_LOOKUP_NANOS, longNanos));
+    return Math.min(
+        remainingNanos, Math.max(host.withRoundTrips(DELAYED_LOOKUP_NANOS, 2), longNanos));
   }
 
   /// What a call asks of the protocol; null when it is answered already, or later.
