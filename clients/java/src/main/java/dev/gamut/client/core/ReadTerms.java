@@ -94,8 +94,9 @@ public record ReadTerms(
     return new ReadTerms(Level.OF_TABLE, false, 0, timeoutNanos);
   }
 
-  /// Returns whether the read can be served at level `session`.
+  /// Returns whether a follower may serve the read, provided that it has the session's writes.
   public boolean includesSessionLevel() {
-    return level.rungs().stream().anyMatch(rung -> rung.kind() == Level.Kind.SESSION);
+    return level.rungs().stream()
+        .anyMatch(rung -> rung.kind() == Level.Kind.SESSION || rung.kind() == Level.Kind.BOUNDED);
   }
 }

@@ -233,6 +233,29 @@ final class SessionObservationsTest {
   }
 
   @Test
+  void aBoundedReadSeesTheWritesOfItsSession() {
+    create(TableSpec.consensus("t"));
+    for (int i = 0; i < 20; i++) {
+      put("v" + i, TERMS.in(session));
+      assertEquals("v" + i, read(Level.bounded(Duration.ofMinutes(1))));
+      cluster.world.runFor(SECOND / 5);
+    }
+  }
+
+  @Test
+  void aStrongQueryOfAGlobalIndexSeesEveryAcknowledgedWrite() {
+    create(TableSpec.consensus("t").withChanges(Duration.ofHours(1)));
+    cluster.change(new CatalogChange.CreateIndex("t", IndexSpec.global("numbers", "n")));
+    ReadTerms terms = new ReadTerms(Level.linearizable(), false, TIMEOUT_NANOS);
+    for (int i = 0; i < 5; i++) {
+      putNumber(i);
+      IndexRange range = IndexRange.equalTo("numbers", List.of(i));
+      Reply reply = cluster.call(new Call.Query("t", range, PageRequest.first(9), terms));
+      assertEquals(1, assertInstanceOf(Reply.Queried.class, reply).rows().size());
+    }
+  }
+
+  @Test
   void absenceFromAGlobalIndexShowsADelete() {
     create(TableSpec.consensus("t").withChanges(Duration.ofHours(1)));
     cluster.change(new CatalogChange.CreateIndex("t", IndexSpec.global("numbers", "n")));
@@ -243,6 +266,15 @@ final class SessionObservationsTest {
     cluster.world.runFor(20 * SECOND);
     assertEquals(List.of(), assertInstanceOf(Reply.Queried.class, query(1)).rows());
     assertSessionSkips("{\"n\":1}", null);
+  }
+
+  @Test
+  void laterWritesAreOrderedAfterADeleteThatAScanReflects() {
+    create(TableSpec.leaderless("t").lastWriterWins());
+    Outcome deleted = write(new Call.Delete("t", KEY, ALWAYS, TERMS));
+    cluster.world.runFor(SECOND);
+    assertInstanceOf(Reply.Page.class, scan());
+    assertTrue(session.token().stamp().compareTo(requireNonNull(deleted.written()).time()) >= 0);
   }
 
   @Test

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// partition that knows, and then the documents. One that has changed since is left out.
 ///
 /// While the index is built the query waits, and in a session until the index has all that the
-/// session has written.
+/// session has written. At a stronger level, it waits for every acknowledged write.
 final class GlobalQuery extends TimedTask {
   private static final long PAUSE_NANOS = 10_000_000;
 
@@ -145,7 +145,20 @@ final class GlobalQuery extends TimedTask {
     }
   }
 
+  private boolean needsAllWrites() {
+    return switch (terms.level().rungs().getFirst().kind()) {
+      case REGULAR, ATOMIC, CAUSAL, LINEARIZABLE, BOUNDED -> true;
+      case OF_TABLE, EVENTUAL, SESSION -> false;
+    };
+  }
+
   private void start() {
+    if (needsAllWrites()) {
+      askForEnds(
+          table.table().partitions().stream().map(PartitionDescriptor::id).toList(),
+          new HashMap<>());
+      return;
+    }
     SessionView session = terms.session();
     if (session == null || !session.isSession()) {
       readState();
@@ -209,7 +222,9 @@ final class GlobalQuery extends TimedTask {
             } else if (hasAll(position, needed)) {
               scan(query.page().resume());
             } else {
-              waitFor("has not yet indexed all writes of this session");
+              waitFor(
+                  "has not yet indexed all "
+                      + (needsAllWrites() ? "acknowledged writes" : "writes of this session"));
             }
           } catch (MalformedException e) {
             answerUnreadable(e);
@@ -258,12 +273,11 @@ final class GlobalQuery extends TimedTask {
         seen.dots().forEach(dot -> found.merge(partition.id(), dot.sequence(), Math::max));
       }
     }
-    if (unknown.isEmpty()) {
-      needed = found;
-      readState();
-      return;
-    }
-    // Of these only their leaders know.
+    askForEnds(unknown, found);
+  }
+
+  /// Adds the last changes of some partitions, which only their leaders know, to those needed.
+  private void askForEnds(List<PartitionId> unknown, Map<PartitionId, Long> found) {
     ResponseCollector<Reply> ends =
         new ResponseCollector<>(unknown.size(), all -> takeEnds(unknown, all, found));
     for (int i = 0; i < unknown.size(); i++) {

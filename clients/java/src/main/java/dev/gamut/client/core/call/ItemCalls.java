@@ -320,7 +320,14 @@ final class ItemCalls {
       return;
     }
     if (index.scope() == IndexSpec.Scope.GLOBAL) {
-      GlobalQuery.start(globalQueries, asked, table, index, query);
+      read(
+          asked,
+          table,
+          query.terms(),
+          (given, once) -> {
+            Call.Query part = new Call.Query(query.table(), range, query.page(), given);
+            GlobalQuery.start(globalQueries, once, table, index, part);
+          });
       return;
     }
     QueryPlan plan = new QueryPlan(table, index, range);

@@ -78,7 +78,8 @@ final class ReplicaReads {
             advance(applied);
             boolean isNew =
                 newAsOfNanos != Long.MIN_VALUE && nowNanos - newAsOfNanos <= asked.stalenessNanos();
-            yield isNew || Defect.TRUST_ANY_BOUND.isPlanted();
+            yield (isNew || Defect.TRUST_ANY_BOUND.isPlanted())
+                && hasSeen(call.sessionNeed(), applied);
           }
           case LINEARIZABLE, CAUSAL, REGULAR, OF_TABLE, ATOMIC -> false;
         };

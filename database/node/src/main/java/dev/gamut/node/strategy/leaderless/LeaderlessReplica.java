@@ -285,10 +285,11 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       call.answer(Refusals.TOO_LATE, null);
       return;
     }
+    SessionRequests sessions = new SessionRequests(host, descriptor(), machine, core);
     if (LeaderlessRoles.turnAway(next, host.self(), call)
         || (calls.isOpen() && gate.stops(call))
         || collector.turnAway(call)
-        || new SessionRequests(host, descriptor(), machine, core).turnAway(call)) {
+        || sessions.turnAway(call)) {
       return;
     }
     if (WriteAttempts.isForgotten(call, core)) {
@@ -313,7 +314,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       changes.read(call, asked);
       return;
     }
-    LeaderlessEvent event = calls.admit(call);
+    LeaderlessEvent event = calls.admit(sessions.observingDeletes(call));
     if (event != null) {
       step(event);
     }

@@ -6,14 +6,17 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
+import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.wire.Operation;
@@ -39,7 +42,12 @@ record SessionRequests(
     }
     Level.Kind level = call.request().envelope().level().rungs().getFirst().kind();
     SessionMark mark = need.mark();
-    boolean isOfSession = level == Level.Kind.SESSION || level == Level.Kind.CAUSAL;
+    boolean isOfSession =
+        level == Level.Kind.SESSION
+            || level == Level.Kind.CAUSAL
+            || (mark != null
+                && level != Level.Kind.EVENTUAL
+                && call.request().operation() instanceof Operation.PagedRead);
     boolean hasAll = mark == null || has(mark);
     if (mark == null && isOfSession && machine.table().strategy().isOfSites()) {
       call.refuse(
@@ -112,6 +120,35 @@ record SessionRequests(
           call);
     }
     return needsReplica;
+  }
+
+  /// Makes a session's later writes win against the deletes that a scan or query reflects. A page
+  /// omits them, so its receipt reports the latest timestamp of the replica.
+  NodeCall observingDeletes(NodeCall call) {
+    if (!(call.request().operation() instanceof Operation.PagedRead)
+        || machine.rules().conflict() != ConflictPolicy.LAST_WRITER_WINS
+        || call.sessionNeed() == null) {
+      return call;
+    }
+    return OwnCall.of(
+        call, (result, receipt) -> call.answer(result, receipt == null ? null : stamped(receipt)));
+  }
+
+  private Receipt stamped(Receipt page) {
+    Version latest = new Version(core.clock().last(), page.version().dot());
+    return latest.compareTo(page.version()) <= 0
+        ? page
+        : new Receipt(
+                page.level(),
+                page.rung(),
+                page.servedBy(),
+                page.partition(),
+                page.asked(),
+                page.answered(),
+                page.standIns(),
+                page.position(),
+                latest)
+            .seeing(page.seen());
   }
 
   /// Varies between attempts, because a forwarded request goes only to the replica that is named.
