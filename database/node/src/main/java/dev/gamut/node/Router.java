@@ -3,7 +3,6 @@ package dev.gamut.node;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
-import dev.gamut.model.Catalog;
 import dev.gamut.model.Degradation;
 import dev.gamut.model.Level;
 import dev.gamut.model.NameGeneration;
@@ -23,6 +22,7 @@ import dev.gamut.node.request.DegradedCall;
 import dev.gamut.node.request.GenerationCheck;
 import dev.gamut.node.request.RestoreCheck;
 import dev.gamut.node.request.WriteCheck;
+import dev.gamut.node.shard.AppliedCatalog;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.shard.Shards;
@@ -44,7 +44,6 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Takes an admitted request to the replica that it is for, or says why it cannot.
@@ -57,7 +56,7 @@ final class Router {
               + " deletes until space is freed");
 
   private final Shards shards;
-  private final Supplier<Catalog> catalog;
+  private final AppliedCatalog catalog;
   private final ReplicaRegistry registry;
   private final RequestForwarder forwarder;
   private final Consumer<Consumer<NodeMetrics>> metrics;
@@ -252,7 +251,12 @@ final class Router {
   private void passOn(NodeCall call) {
     PartitionId partition = call.request().envelope().partition();
     if (call instanceof ForwardedCall passed && !registry.isTenant(partition)) {
-      forwarder.pass(passed, null);
+      PartitionDescriptor known = catalog.partition(partition);
+      if (known != null && known.participants().stream().allMatch(registry.liveness()::isDown)) {
+        call.answer(RequestForwarder.NOBODY_REACHED, null);
+      } else {
+        forwarder.pass(passed, null);
+      }
     } else {
       call.answer(absent(partition), null);
     }

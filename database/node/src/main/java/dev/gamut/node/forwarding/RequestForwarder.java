@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// On the node's first loop; requests come from all.
 public final class RequestForwarder {
-  static final Result.Refused NOBODY_REACHED =
+  public static final Result.Refused NOBODY_REACHED =
       refused(Result.Reason.NOT_REACHED, "this node cannot reach a replica of the partition");
   static final Result.Refused ANSWER_LOST =
       refused(Result.Reason.NOT_REACHED, "the replica did not respond to the forwarded request");

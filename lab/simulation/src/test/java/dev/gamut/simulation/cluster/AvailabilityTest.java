@@ -12,6 +12,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
@@ -190,6 +191,21 @@ final class AvailabilityTest {
         nodes().stream().map(each -> running(each).health()).toList());
     cluster.machine(node).releaseDisk();
     await(() -> running(node).health().equals("serving"));
+  }
+
+  @Test
+  void aWriteThatCannotLeaveAnIsolatedSiteIsRejected() {
+    NodeId node = new NodeId(1);
+    String remote = createOn(new NodeId(2), TableSpec.local("local"));
+    cluster.world.runFor(SECOND);
+    NetworkPartition _ = cut(cluster.machine(node), node);
+    cluster.world.runFor(11 * SECOND);
+    ProgramClient client = clientOf(node);
+    for (int i = 0; i < 5; i++) {
+      assertEquals(
+          Failure.Reason.UNAVAILABLE,
+          expect(Reply.Failed.class, client, put(remote, "k")).failure().reason());
+    }
   }
 
   private boolean reportsCutLink() {
