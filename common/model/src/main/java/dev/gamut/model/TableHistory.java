@@ -42,7 +42,9 @@ public record TableHistory(
   public enum Kind {
     ALTERED,
     RENAMED,
-    DROPPED
+    DROPPED,
+    /// A node has left, with its memory of clients' sequence numbers. The event has no name.
+    NODE_REMOVED
   }
 
   /// A change of a table, with the name and TTL that it had before.

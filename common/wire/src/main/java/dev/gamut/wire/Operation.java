@@ -28,7 +28,7 @@ public sealed interface Operation
         Operation.OfCopy,
         Operation.KeepChanges {
   /// The number of the last operation that this release knows.
-  int LAST_NUMBER = 68;
+  int LAST_NUMBER = 69;
 
   /// The number of the last operation of release 0.5.0. Later ones need a higher cluster version.
   int LAST_NUMBER_OF_0_5 = 64;
@@ -90,6 +90,7 @@ public sealed interface Operation
       case CatalogChange.GrantClient unused -> OperationKind.GRANT_CLIENT;
       case GetCatalog unused -> OperationKind.GET_CATALOG;
       case NewestCatalog unused -> OperationKind.GET_CATALOG;
+      case GetLastSequence unused -> OperationKind.GET_STATUS;
       case GetStatus unused -> OperationKind.GET_STATUS;
       case GetConflicts unused -> OperationKind.GET_CONFLICTS;
       case OfLocks unused -> OperationKind.LOCK;
@@ -194,6 +195,7 @@ public sealed interface Operation
   sealed interface NodeRead extends Operation
       permits ReadView,
           ReadViewChanges,
+          GetLastSequence,
           CloseView,
           GetCatalog,
           GetStatus,

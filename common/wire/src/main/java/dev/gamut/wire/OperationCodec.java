@@ -49,6 +49,7 @@ final class OperationCodec {
       case Operation.Query query -> writeQuery(query, out.u8(20));
       case Operation.ReadChanges changes -> writeChanges(changes, out.u8(41));
       case Operation.KeepChanges of -> out.u8(of.isKeysOnly() ? 60 : 42).varint(of.forMillis());
+      case GetLastSequence of -> of.writeTo(out);
       case ReadViewChanges of -> of.writeFields(out.u8(ReadViewChanges.NUMBER));
       case ReadChangedKeys of -> of.writeFields(out.u8(ReadChangedKeys.NUMBER));
       case BackupChange of -> of.writeFields(out.u8(BackupChange.NUMBER));

@@ -239,7 +239,8 @@ final class WireSamples {
   }
 
   private static Operation ofItems(RandomSource entropy, Bytes encodedKey) {
-    return switch (entropy.below(16)) {
+    return switch (entropy.below(17)) {
+      case 16 -> new GetLastSequence("t", new TableId(1), positive(entropy), positive(entropy));
       case 15 ->
           new ReadChangedKeys(
               bytes(entropy, 9), positive(entropy), positive(entropy), entropy.chance(0.5));

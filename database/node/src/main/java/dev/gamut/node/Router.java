@@ -33,6 +33,7 @@ import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.FeedEnd;
+import dev.gamut.wire.GetLastSequence;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.ReadChangedKeys;
@@ -61,6 +62,7 @@ final class Router {
   private final RequestForwarder forwarder;
   private final Consumer<Consumer<NodeMetrics>> metrics;
   private final ReplicaLimit replicaLimit;
+  private final ClientSequences sequences;
 
   /// @param metrics answers with how the node is
   Router(
@@ -73,6 +75,7 @@ final class Router {
     this.registry = registry;
     this.forwarder = forwarder;
     this.metrics = metrics;
+    this.sequences = new ClientSequences(shards);
     this.replicaLimit = new ReplicaLimit(node.settings().replicasMax(), catalog);
   }
 
@@ -87,7 +90,7 @@ final class Router {
             case Operation.ReadView of -> shards.of(of.partition());
             case ReadViewChanges of -> shards.of(of.partition());
             case Operation.CloseView of -> shards.of(of.partition());
-            case Operation.GetCatalog _, Operation.GetStatus _ -> shards.first();
+            case Operation.GetCatalog _, Operation.GetStatus _, GetLastSequence _ -> shards.first();
           };
       shard.run(() -> answerHere(call, read));
       return;
@@ -151,6 +154,7 @@ final class Router {
       case Operation.ChooseLeader(var partition, var leader) ->
           chooseLeader(call, partition, leader);
       case Operation.ReadView of -> view(call, of.partition());
+      case GetLastSequence question -> sequences.answer(call, question, catalog.get());
       case ReadViewChanges of -> view(call, of.partition());
       case Operation.CloseView of -> view(call, of.partition());
     }
@@ -206,6 +210,7 @@ final class Router {
     if (refused != null) {
       call.answer(refused, null);
     } else {
+      sequences.record(call.request(), replica.descriptor().table(), shard);
       NodeCall counted =
           DegradedCall.of(replicaLimit.counted(within(call, replica, shard)), given, replica);
       replica.handle(

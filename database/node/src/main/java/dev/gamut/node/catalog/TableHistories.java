@@ -27,6 +27,10 @@ final class TableHistories {
     if (change instanceof CatalogChange.AlterTable(String name, _)) {
       return altered(after, requireNonNull(before.table(name)), millis);
     }
+    if (after.members().size() < before.members().size()) {
+      Event removal = new Event(Kind.NODE_REMOVED, millis, TableId.CATALOG, "", 0);
+      return after.with(after.version(), after.history().with(removal));
+    }
     if (!change.removesName()) {
       return after;
     }

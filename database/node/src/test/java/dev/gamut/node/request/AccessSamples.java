@@ -29,6 +29,7 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.CopyStep;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.CutStep;
+import dev.gamut.wire.GetLastSequence;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.ReadViewChanges;
@@ -84,6 +85,7 @@ final class AccessSamples {
   static List<Sample> ofBackups() {
     return List.of(
         new Sample(new ReadChangedKeys(Bytes.EMPTY, 1, 1, true), Need.READ),
+        new Sample(new GetLastSequence("carts", CARTS, 1, 1), Need.READ),
         new Sample(new ReadViewChanges(PARTITION, 1, Bytes.EMPTY, Bytes.EMPTY, 1, 1), Need.READ),
         new Sample(
             new Operation.NewestCatalog(Operation.NewestCatalog.WITH_BACKUPS, true), Need.BACKUP),

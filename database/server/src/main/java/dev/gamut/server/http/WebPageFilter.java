@@ -50,6 +50,7 @@ final class WebPageFilter {
   /// Headers of answers.
   private static final List<String> ANSWERED =
       List.of(
+          "gamut-unreachable-nodes",
           "etag",
           "retry-after",
           "www-authenticate",

@@ -51,6 +51,29 @@ final class QuorumNeedTest {
     }
   }
 
+  @Test
+  void aFlagIsInForceOnEveryNodeExceptThoseThatTheResponseNames() throws Exception {
+    try (EmbeddedCluster cluster =
+            Gamut.embedded(EmbeddedConfig.inMemory().withNodes(3).withHttp());
+        HttpClient client = HttpClient.newHttpClient()) {
+      URI flag = URI.create("http://" + cluster.httpAddresses().getFirst() + "/v1/flags/f");
+      URI evaluation =
+          URI.create("http://" + cluster.httpAddresses().get(1) + "/ofrep/v1/evaluate/flags/f");
+      cluster.stop(3);
+      for (int percent : List.of(100, 0, 100, 0)) {
+        var body = HttpRequest.BodyPublishers.ofString("{\"percent\": " + percent + "}");
+        var set =
+            client.send(
+                HttpRequest.newBuilder(flag).PUT(body).build(),
+                HttpResponse.BodyHandlers.ofString());
+        assertEquals(List.of("n3"), set.headers().allValues("Gamut-Unreachable-Nodes"), set.body());
+        var request = HttpRequest.newBuilder(evaluation).POST(HttpRequest.BodyPublishers.noBody());
+        String value = client.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
+        assertTrue(value.contains(percent == 0 ? "false" : "true"), value);
+      }
+    }
+  }
+
   private static void assertNamesBoth(String what, String answer) {
     assertTrue(answer.contains("1 of 3 nodes is reachable"), answer);
     String need = "a " + what + " of table carts needs 2 of 3 replicas";

@@ -9,7 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.AdminCall;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.model.Key;
 import dev.gamut.model.Member;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
@@ -17,10 +21,12 @@ import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TableSwap;
+import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.RestoreStep;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -122,6 +128,30 @@ final class NameChangesTest {
     cluster.setRoundTrip(SECOND * 8 / 10);
     cluster.world.runFor(10 * SECOND);
     assertEquals(List.of(), unreachableBy(prepare("rename"), false));
+  }
+
+  @Test
+  void aLaggingNodeDoesNotServeAnOldNameOnceTheNewOneIsVisible() {
+    cluster.create(TableSpec.local("t").withPartitions(5).forNodes(5));
+    List<Key> keys = Stream.iterate(0, i -> i + 1).limit(40).map(i -> Key.of("k" + i)).toList();
+    Call read = new Call.GetMany("t", keys, ReadTerms.within(15 * SECOND));
+    ProgramClient reader =
+        new ProgramClient(
+            cluster.world, "reader", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
+    assertInstanceOf(Reply.Many.class, reader.await(read));
+    LinkProfile slow = new LinkProfile(SECOND * 4 / 10, 0, 1L << 30, 1L << 26);
+    for (int node = 1; node < 5; node++) {
+      cluster
+          .world
+          .network()
+          .between(cluster.machine(new NodeId(node)), cluster.machine(new NodeId(5)), slow);
+    }
+
+    cluster.client.submit(new Call.Change(prepare("rename"), 15 * SECOND), _ -> {});
+    assertTrue(cluster.holdsWithin(() -> cluster.catalog().table("u") != null, 15));
+    for (Reply reply : assertInstanceOf(Reply.Many.class, reader.await(read)).replies()) {
+      assertInstanceOf(Reply.Failed.class, reply);
+    }
   }
 
   @Test

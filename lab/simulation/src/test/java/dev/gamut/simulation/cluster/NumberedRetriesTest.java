@@ -19,10 +19,12 @@ import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
+import dev.gamut.model.Member;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.TableId;
+import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.world.NetworkPartition;
@@ -32,6 +34,7 @@ import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.RestoreStep;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -215,9 +218,32 @@ final class NumberedRetriesTest {
     cluster.create(spec("b"));
 
     assertInstanceOf(Outcome.Unknown.class, outcome(retry(add("b"), 1)));
-    assertEquals(
-        new Outcome.Unknown(Outcome.Cause.EXPIRED), outcome(send(add("b"), 1, AttemptAge.UNKNOWN)));
+    assertInstanceOf(Outcome.Unknown.class, outcome(send(add("b"), 1, AttemptAge.UNKNOWN)));
     assertNull(cluster.read("b", "k"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"consensus, false", "leaderless, false", "consensus, true"})
+  void afterADropANewWriteWithoutAnAgeSucceedsUnlessNodesHaveRestarted(
+      String strategy, boolean restarts) {
+    TableSpec table =
+        TableOptions.create("c", Map.of("strategy", strategy, "partitions", "1")).forNodes(3);
+    Call put = ConvertingCluster.put("c", "k", "v", new Condition.Always());
+    cluster.create(table);
+    assertInstanceOf(Outcome.Applied.class, outcome(send(put, 1, AttemptAge.UNKNOWN)));
+    cluster.change(new CatalogChange.DropTable("c"));
+    cluster.create(table);
+    if (restarts) {
+      for (Member member : cluster.catalog().members()) {
+        cluster.stop(member.id());
+        cluster.machine(member.id()).restart();
+      }
+      cluster.world.runFor(5 * SECOND);
+    }
+
+    assertInstanceOf(Outcome.Unknown.class, outcome(send(put, 1, AttemptAge.UNKNOWN)));
+    assertNull(cluster.read("c", "k"));
+    assertEquals(!restarts, outcome(send(put, 2, AttemptAge.UNKNOWN)) instanceof Outcome.Applied);
   }
 
   @Test

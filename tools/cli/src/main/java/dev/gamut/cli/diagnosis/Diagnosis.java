@@ -71,7 +71,8 @@ public final class Diagnosis {
     }
     CommandException cause =
         switch (refusal) {
-          case UNAVAILABLE -> unavailable();
+          // A rejected name change already specifies its nodes and its remedy.
+          case UNAVAILABLE -> failure.text().contains("--force") ? null : unavailable();
           case READ_ONLY -> full();
           case NO_SUCH_TABLE -> noSuchTable();
           case LEVEL_NOT_OFFERED -> noSuchLevel(failure.text());

@@ -319,7 +319,7 @@ final class RestoreTest {
     try {
       Run refused = on.attempt("restore", backups, "frail", "--replace");
       assertEquals(4, refused.exit(), refused.err());
-      Run run = on.run("restore", backups, "frail", "--replace", "--skip-fences");
+      Run run = on.run("restore", backups, "frail", "--replace", "--skip-fences", "--force");
       assertTrue(run.err().contains("the index later of table frail is not in"), run.err());
       assertEquals(Map.of("k", "saved"), on.items("frail"));
     } finally {

@@ -58,6 +58,19 @@ final class MissingPartitionsTest {
   }
 
   @Test
+  void commandsNameTheNodeAndTheTableLosesItsNameOnlyByForce() {
+    loseTheThird();
+    Run altered = run("table", "alter", "cache", "--ttl", "1h", "-o", "json");
+    assertTrue(altered.out().contains("\"unreachableNodes\":[\"n3\"]"), altered.out());
+    assertUnavailable("n3.*--force", run("table", "rename", "cache", "old"));
+    assertEquals(0, run("table", "rename", "cache", "old", "--force").exit());
+    assertUnavailable("n3.*--force", run("table", "drop", "old"));
+    Run dropped = run("table", "drop", "old", "--force");
+    assertEquals(0, dropped.exit());
+    assertTrue(dropped.err().contains("unreachable nodes [n3]"), dropped.err());
+  }
+
+  @Test
   void whatIsMissingIsNamedAndTheRestCanBeRead() {
     loseTheThird();
     String which = "2 of 6 partitions of cache%s: p\\d, p\\d on n3, which is unreachable";

@@ -187,9 +187,7 @@ public final class ClientCore {
     }
     long deadline = channels.now() + call.timeoutNanos();
     Consumer<Reply> answer =
-        call instanceof Call.Named named
-            ? new RepeatedWrite(dispatcher).reporting(named, done)
-            : done;
+        call instanceof Call.Named named ? items.retries().reporting(named, done) : done;
     start(
         call instanceof TableBoundCall(TableId id, Call.OfTable of)
             ? new Asked(of, id, deadline, cancellation, answer)

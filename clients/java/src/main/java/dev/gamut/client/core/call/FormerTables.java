@@ -2,112 +2,124 @@ package dev.gamut.client.core.call;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.gamut.base.Bytes;
-import dev.gamut.base.Dot;
-import dev.gamut.base.HybridTime;
-import dev.gamut.base.Version;
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.channel.RequestChannel;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
-import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.ClientCore.Asked;
 import dev.gamut.client.core.operation.CatalogView;
-import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
-import dev.gamut.client.core.operation.PendingOperation;
-import dev.gamut.model.Condition;
-import dev.gamut.model.Key;
+import dev.gamut.model.Catalog;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableHistory.Event;
 import dev.gamut.model.TableHistory.Kind;
 import dev.gamut.model.TableRestore;
-import dev.gamut.wire.Operation;
-import java.util.ArrayList;
+import dev.gamut.wire.GetLastSequence;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /// Prevents a write from being applied again by the table that has taken over its table's name,
-/// after a rename or restore. That table does not know the operation ids of the former one.
+/// after a drop, rename or restore. That table does not know the former one's operation ids.
 ///
 /// A retry that states its age is *unknown* if the name has changed since its first attempt. A
-/// write without an age can be as old as its client id. It proceeds once the former tables confirm
-/// that they do not know its operation id. If one cannot tell, the client id counts as expired.
-record FormerTables(OperationDispatcher dispatcher) {
+/// write without an age can be as old as its client id. It proceeds if its sequence number is
+/// higher than any that the nodes have received for the former tables. If a node cannot tell,
+/// because it is unreachable or has restarted, the client id counts as expired.
+final class FormerTables {
   private static final Reply EXPIRED =
       new Reply.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED), null);
 
-  /// No item has this version, because origin 1 belongs to the catalog.
-  private static final Condition NEVER =
-      new Condition.VersionIs(new Version(new HybridTime(1), new Dot(1, 1)));
+  private static final int CACHED_COUNT_MAX = 1_024;
+
+  private final OperationDispatcher dispatcher;
+  private final LinkedHashMap<Lookup, Long> lastSequences = new LinkedHashMap<>();
+
+  /// A question whose answer remains valid until the name changes again.
+  private record Lookup(GetLastSequence question, List<Event> departures) {}
+
+  FormerTables(OperationDispatcher dispatcher) {
+    this.dispatcher = dispatcher;
+  }
 
   /// Returns whether a table of a write has received its name after the given time.
   boolean haveChangedSince(Call.Named named, long millis) {
-    return keys(named).keySet().stream()
+    return names(named).stream()
         .anyMatch(name -> isUntraceable(name, millis) || !departures(name, millis).isEmpty());
   }
 
   /// Continues with a write without an age if no former table can have applied it.
   void requireNew(Asked asked, Call.Named named, Runnable proceed) {
-    long grantedMillis = OperationId.grantedMillis(named.operation().expires());
-    List<PendingOperation.Spec> probes = new ArrayList<>();
-    for (Map.Entry<String, Key> each : keys(named).entrySet()) {
-      List<Event> departures = departures(each.getKey(), grantedMillis);
-      boolean isRestored = mayBeRestored(each.getKey(), grantedMillis);
-      if (isUntraceable(each.getKey(), grantedMillis)) {
+    OperationId id = named.operation();
+    long grantedMillis = OperationId.grantedMillis(id.expires());
+    for (String name : names(named)) {
+      List<Event> departures = departures(name, grantedMillis);
+      Table table = view().catalog().table(name);
+      if (isUntraceable(name, grantedMillis)) {
         asked.answer(EXPIRED);
         return;
       }
-      for (Event departure : departures) {
-        Table former = view().catalog().table(departure.table());
-        if (former != null
-            && view().catalog().isInPlace(former)
-            && former.spec().strategy().ordersWrites()) {
-          if (former.isCut()) {
-            probes.add(probe(asked, former, each.getValue()).named(named.operation(), null));
-          }
-        } else if (isRestored || departure.kind() == Kind.RENAMED) {
-          asked.answer(EXPIRED);
-          return;
-        }
+      if (departures.isEmpty() || table == null) {
+        continue;
+      }
+      Lookup lookup =
+          new Lookup(new GetLastSequence(name, table.id(), id.client(), grantedMillis), departures);
+      Long last = lastSequences.get(lookup);
+      if (last == null) {
+        askNodes(asked, lookup, () -> requireNew(asked, named, proceed));
+        return;
+      }
+      if (id.sequence() <= last) {
+        asked.answer(RepeatedWrite.UNKNOWN);
+        return;
       }
     }
-    send(asked, probes, proceed);
+    proceed.run();
   }
 
-  /// Returns a delete that has no effect. A partition evaluates its condition only if the operation
-  /// id is new, and then also rejects an attempt that arrives later.
-  private PendingOperation.Spec probe(Asked asked, Table former, Key key) {
-    TableView table = requireNonNull(view().table(former.name()));
-    Bytes place = table.place(key);
-    long now = dispatcher.now();
-    long deadline = now + (asked.deadlineNanos() - now) / 2;
-    return table.spec(place, new Operation.Delete(place, NEVER), ReadTerms.NONE, deadline);
-  }
-
-  private void send(Asked asked, List<PendingOperation.Spec> probes, Runnable proceed) {
-    if (probes.isEmpty()) {
-      proceed.run();
+  private void askNodes(Asked asked, Lookup lookup, Runnable found) {
+    Catalog catalog = view().catalog();
+    long grantedMillis = lookup.question().grantedMillis();
+    if (!catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+        || catalog.history().events().stream()
+            .anyMatch(
+                event -> event.kind() == Kind.NODE_REMOVED && event.millis() > grantedMillis)) {
+      asked.answer(EXPIRED);
       return;
     }
-    dispatcher.submit(
-        probes.getFirst(),
-        reply -> {
-          switch (reply) {
-            case Reply.Written(Outcome.Rejected unused, var unused2) ->
-                dispatcher
-                    .steps()
-                    .run(
-                        asked.done(), () -> send(asked, probes.subList(1, probes.size()), proceed));
-            case Reply.Failed(Failure why)
-                when why.reason() == Failure.Reason.OPERATION_ID_REUSED ->
-                asked.answer(RepeatedWrite.UNKNOWN);
-            default -> asked.answer(EXPIRED);
-          }
-        });
+    List<RequestChannel> nodes = view().members();
+    ResponseCollector<Reply> replies =
+        new ResponseCollector<>(nodes.size(), all -> answered(asked, lookup, all, found));
+    long now = dispatcher.now();
+    long deadline = now + (asked.deadlineNanos() - now) / 4 * 3;
+    for (int i = 0; i < nodes.size(); i++) {
+      dispatcher.askNode(nodes.get(i), lookup.question(), deadline, replies.part(i));
+    }
+  }
+
+  private void answered(Asked asked, Lookup lookup, List<Reply> replies, Runnable found) {
+    long last = 0;
+    for (Reply reply : replies) {
+      if (reply instanceof Reply.Failed(Failure why) && why.reason() == Failure.Reason.FORBIDDEN) {
+        asked.answer(reply);
+        return;
+      }
+      last =
+          Math.max(
+              last,
+              reply instanceof Reply.Changed(long sequence) ? sequence : GetLastSequence.UNKNOWN);
+    }
+    if (last == GetLastSequence.UNKNOWN) {
+      asked.answer(EXPIRED);
+      return;
+    }
+    lastSequences.put(lookup, last);
+    if (lastSequences.size() > CACHED_COUNT_MAX) {
+      lastSequences.pollFirstEntry();
+    }
+    dispatcher.steps().run(asked.done(), found);
   }
 
   /// Returns whether a table may contain writes that an unrecorded table applied after the given
@@ -115,13 +127,6 @@ record FormerTables(OperationDispatcher dispatcher) {
   private boolean isUntraceable(String name, long millis) {
     return view().catalog().history().forgottenMillis() > millis
         || (restoredMillis(name) > millis && departures(name, millis).isEmpty());
-  }
-
-  /// A migration erases the time of a restore.
-  private boolean mayBeRestored(String name, long sinceMillis) {
-    Table table = view().catalog().table(name);
-    return restoredMillis(name) > sinceMillis
-        || (table != null && TableCopy.switchedMillis(table.spec()) > sinceMillis);
   }
 
   private long restoredMillis(String name) {
@@ -134,19 +139,11 @@ record FormerTables(OperationDispatcher dispatcher) {
     return view().departures(name).stream().filter(event -> event.millis() > millis).toList();
   }
 
-  /// Returns one key of each table of a write. All partitions of a transaction record its id.
-  static Map<String, Key> keys(Call.Named named) {
-    return switch (named.write()) {
-      case Call.Put put -> Map.of(put.table(), put.key());
-      case Call.Delete delete -> Map.of(delete.table(), delete.key());
-      case Call.Update update -> Map.of(update.table(), update.key());
-      case Call.Transact transact -> {
-        Map<String, Key> keys = new TreeMap<>();
-        transact.parts().forEach(part -> keys.putIfAbsent(part.table(), part.key()));
-        yield keys;
-      }
-      default -> Map.of();
-    };
+  /// Returns the names of the tables of a write.
+  static List<String> names(Call.Named named) {
+    return named.write() instanceof Call.Transact transact
+        ? transact.parts().stream().map(Call.Part::table).distinct().toList()
+        : List.of(named.table());
   }
 
   private CatalogView view() {

@@ -66,6 +66,10 @@ final class ItemCalls {
     this.transactions = new TransactionCalls(dispatcher, beginAgain);
   }
 
+  RepeatedWrite retries() {
+    return repeated;
+  }
+
   void begin(Asked asked, TableView table) {
     switch (asked.call()) {
       case Call.Get(var unused, Key key, ReadTerms terms) -> {

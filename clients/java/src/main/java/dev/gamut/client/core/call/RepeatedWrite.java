@@ -13,8 +13,6 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.Operation;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /// Handles a write that its caller sends again after another table has taken the name.
@@ -34,9 +32,11 @@ final class RepeatedWrite {
       new Reply.Written(new Outcome.Unknown(Outcome.Cause.FORGOTTEN), null);
 
   private final OperationDispatcher dispatcher;
+  private final FormerTables former;
 
   RepeatedWrite(OperationDispatcher dispatcher) {
     this.dispatcher = dispatcher;
+    this.former = new FormerTables(dispatcher);
   }
 
   /// Returns the present age of a write. Its caller stated the age when it submitted the call,
@@ -50,8 +50,9 @@ final class RepeatedWrite {
   /// applied an earlier attempt.
   void unlessInFormerTable(ClientCore.Asked asked, Call.Named named, Runnable proceed) {
     AttemptAge age = age(asked, named);
-    FormerTables former = new FormerTables(dispatcher);
-    if (age.equals(AttemptAge.UNKNOWN)) {
+    if (named.write() instanceof Call.PutMany) {
+      proceed.run();
+    } else if (age.equals(AttemptAge.UNKNOWN)) {
       former.requireNew(asked, named, proceed);
     } else if (isRetry(age) && former.haveChangedSince(named, earliestMillis(age))) {
       asked.answer(UNKNOWN);
@@ -67,8 +68,7 @@ final class RepeatedWrite {
       return done;
     }
     long sinceMillis = earliestMillis(named.age());
-    Set<String> names = new TreeSet<>(FormerTables.keys(named).keySet());
-    names.add(named.table());
+    List<String> names = FormerTables.names(named);
     return reply ->
         done.accept(
             names.stream().anyMatch(name -> isAlteredSince(name, sinceMillis))
