@@ -71,6 +71,13 @@ public final class ConnectionOptions {
 
   public ConnectionOptions() {}
 
+  /// Creates the options of a command that chooses its own timeouts, sites and priorities.
+  public ConnectionOptions(DataOptions data, List<String> servers, @Nullable Path credentials) {
+    this.data = data;
+    this.servers = servers;
+    this.credentials = credentials;
+  }
+
   /// Of a command that names the cluster in its own way.
   ///
   /// @param option by which its nodes were named

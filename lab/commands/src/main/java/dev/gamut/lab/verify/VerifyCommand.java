@@ -4,29 +4,27 @@ import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ConnectionOptions;
+import dev.gamut.cli.DataOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.lab.verify.driver.Drivers;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /// `gamut verify`.
 @Command(
     name = "verify",
-    modelTransformer = VerifyCommand.WithoutRouting.class,
     description = {
       "Test the consistency guarantees on your own cluster.",
       "",
@@ -36,8 +34,7 @@ import picocli.CommandLine.Option;
       "",
       "The command injects no faults, and does not touch your tables. It drops its own tables,"
           + " also after Ctrl-C. All nodes must be running and reachable; a secure cluster requires"
-          + " the privilege --admin '*'. A request counts as unavailable after 30 seconds, or after"
-          + " a longer --timeout."
+          + " the privilege --admin '*'. A request counts as unavailable after 30 seconds."
     },
     footer = {
       "",
@@ -52,7 +49,7 @@ import picocli.CommandLine.Option;
     })
 public final class VerifyCommand implements Callable<Integer> {
   /// Guarantee 30 permits five seconds plus 20 round trips, which can take over a second each.
-  private static final Duration DEADLINE_MIN = Duration.ofSeconds(30);
+  private static final Duration DEADLINE = Duration.ofSeconds(30);
 
   /// The history is kept in memory, and each scan adds all keys of a table to it.
   private static final int CALLS_MAX = 100_000;
@@ -82,24 +79,29 @@ public final class VerifyCommand implements Callable<Integer> {
       description = "Seed for the table options and requests, not their timing. Default: random.")
   private @Nullable Long seed;
 
-  @Mixin private ConnectionOptions connection = new ConnectionOptions();
-  @Mixin private OutputOptions output = new OutputOptions();
+  @Option(
+      names = "--server",
+      paramLabel = "HOST:PORT",
+      split = ",",
+      description =
+          "Addresses of one or more nodes. Default: the local cluster in the --data directory.")
+  private List<String> servers = List.of();
 
-  /// Removes the connection options that the test chooses itself.
-  static final class WithoutRouting implements IModelTransformer {
-    @Override
-    public CommandSpec transform(CommandSpec command) {
-      Stream.of("--site", "--priority")
-          .map(command::findOption)
-          .filter(Objects::nonNull)
-          .forEach(command::remove);
-      return command;
-    }
-  }
+  @Option(
+      names = "--credentials",
+      paramLabel = "DIR",
+      description =
+          "The credentials of an administrator. Default: GAMUT_CREDENTIALS, otherwise those of"
+              + " the local cluster.")
+  private @Nullable Path credentials;
+
+  @Mixin private DataOptions data = new DataOptions();
+  @Mixin private OutputOptions output = new OutputOptions();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     Verification.Options options = options();
+    ConnectionOptions connection = new ConnectionOptions(data, servers, credentials);
     try (TcpClient client = connection.open();
         Drivers drivers = new Drivers(connection.credentials(), options.deadline())) {
       Verification.Outcome outcome =
@@ -134,7 +136,7 @@ public final class VerifyCommand implements Callable<Integer> {
         Duration.ofSeconds(seconds),
         rate,
         interfaces.stream().distinct().toList(),
-        Duration.ofNanos(Math.max(connection.timeoutNanos(), DEADLINE_MIN.toNanos())));
+        DEADLINE);
   }
 
   private void print(Verification.Outcome outcome, long usedSeed) {

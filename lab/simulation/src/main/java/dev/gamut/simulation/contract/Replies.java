@@ -39,6 +39,7 @@ final class Replies {
               Status.UNKNOWN;
           case GamutException.UnavailableException _ -> Status.UNAVAILABLE;
           case GamutException.NoSuchTableException _ -> Status.NO_TABLE;
+          case GamutException.LockBusyException _ -> Status.CONDITION_FAILED;
           default -> Status.REJECTED;
         };
     return Result.of(status, String.valueOf(exception.getMessage()));
