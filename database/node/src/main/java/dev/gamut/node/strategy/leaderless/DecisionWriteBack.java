@@ -33,7 +33,7 @@ final class DecisionWriteBack {
   void proposed(PaxosOperation operation, long round, Write write) {
     forget(operation);
     operation.round = round;
-    operation.proposed = new Item(List.of(write.sibling()), write.context());
+    operation.proposed = write.item();
     operation.holders.clear();
     proposals.put(round, operation);
   }

@@ -62,7 +62,8 @@ final class ProposedDotsTest {
           1,
           3,
           List.of(),
-          new Quorums(2, 1, false, ConflictPolicy.LAST_WRITER_WINS));
+          // With W = N, no quorum read precedes a proposal.
+          new Quorums(1, 3, false, ConflictPolicy.LAST_WRITER_WINS));
 
   private final LoneHome home = new LoneHome(SELF, BEFORE, TABLE);
 
