@@ -30,7 +30,10 @@ public final class ReplicaScans implements AutoCloseable {
   private volatile List<NodeId> down;
 
   /// Those of them that are no longer waited for.
-  private volatile List<NodeId> givenUp;
+  private volatile List<NodeId> givenUp = List.of();
+
+  /// These nodes are asked once if they are needed, because they may only have been slow.
+  private final List<NodeId> downAtStart;
 
   private @Nullable SnapshotCalls ofAllSites;
 
@@ -39,7 +42,7 @@ public final class ReplicaScans implements AutoCloseable {
     this.timeoutNanos = client.timeoutNanos();
     this.omissions = omissions;
     this.down = down(members);
-    this.givenUp = down;
+    this.downAtStart = down;
   }
 
   /// Returns the nodes that did not report their status.
@@ -142,9 +145,11 @@ public final class ReplicaScans implements AutoCloseable {
         && failure.reason() == Failure.Reason.OVERLOADED) {
       return retries;
     }
-    boolean isHopeless =
-        !unread.isEmpty() && givenUp.containsAll(unread) && down.containsAll(unread);
-    return isHopeless ? 0 : RETRIES_FOR_NODE;
+    if (unread.isEmpty() || !down.containsAll(unread)) {
+      return RETRIES_FOR_NODE;
+    }
+    List<NodeId> awaited = except(unread, givenUp);
+    return awaited.isEmpty() ? 0 : downAtStart.containsAll(awaited) ? 1 : RETRIES_FOR_NODE;
   }
 
   private void giveUp(
