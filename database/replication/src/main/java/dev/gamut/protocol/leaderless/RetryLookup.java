@@ -75,6 +75,9 @@ final class RetryLookup {
     /// Whether another replica has shown what it has of that name, as far as it still can.
     boolean isShown;
 
+    /// Whether a node counts without remembering the write, and so may have another attempt too.
+    boolean hasForgetfulNode;
+
     Pending(LeaderlessEvent.LookUpRetry of, long begunNanos) {
       this.of = of;
       this.begunNanos = begunNanos;
@@ -139,19 +142,30 @@ final class RetryLookup {
             one.id, one.of.encodedKey(), one.of.name(), age(one, state.nowNanos()));
     one.answers.put(replicaSet.self(), answer(question, seen));
     Version known = one.stored();
-    boolean isFound = promises != null && !known.equals(Version.NONE);
-    if (isFound && seen.covers(known.dot())) {
-      one.answers.put(replicaSet.self(), new RetryLookupResponse(one.id, Kind.STORED, known));
+    if (countsByDot(one, replicaSet.self()) && seen.covers(known.dot())) {
+      countByDot(one, replicaSet.self(), known);
     }
     for (NodeId other : replicaSet.askedOfNames()) {
       if (!isSettled(one.answers.get(other))) {
         state.send(other, question);
-        if (isFound) {
-          // It may have got a later total, and so never the name.
+        if (countsByDot(one, other)) {
           state.send(other, new LeaderlessMessage.ItemRequest(one.id, one.of.encodedKey()));
         }
       }
     }
+  }
+
+  /// Returns whether a node counts as storing a found write if it has seen the dot. It lacks the
+  /// operation ID after a restart or rebuild, or if it received only a later total of a counter.
+  private boolean countsByDot(Pending one, NodeId node) {
+    RetryLookupResponse answer = one.answers.get(node);
+    return !one.stored().equals(Version.NONE)
+        && (promises != null || (answer != null && answer.kind() == Kind.NOT_REMEMBERED));
+  }
+
+  private void countByDot(Pending one, NodeId node, Version found) {
+    one.hasForgetfulNode = promises == null;
+    one.answers.put(node, new RetryLookupResponse(one.id, Kind.STORED, found));
   }
 
   private static boolean isSettled(@Nullable RetryLookupResponse answer) {
@@ -253,6 +267,7 @@ final class RetryLookup {
   /// Returns whether every node has reported the same attempt.
   private boolean isOnlyCopy(Pending one) {
     return haveAllAnswered(one)
+        && !one.hasForgetfulNode
         && one.answers.values().stream().map(RetryLookupResponse::version).distinct().count() == 1;
   }
 
@@ -326,9 +341,12 @@ final class RetryLookup {
     if (one == null || !one.answers.containsKey(from)) {
       return;
     }
-    Version found = promises == null ? one.version(from) : one.stored();
-    if (promises != null && !found.equals(Version.NONE) && item.seen().covers(found.dot())) {
-      one.answers.put(from, new RetryLookupResponse(id, Kind.STORED, found));
+    boolean isByDot = countsByDot(one, from);
+    Version found = isByDot ? one.stored() : one.version(from);
+    if (isByDot && item.seen().covers(found.dot())) {
+      countByDot(one, from, found);
+    } else if (isByDot && promises == null) {
+      return;
     }
     Item.Sibling there = item.sibling(found.dot());
     one.isShown = true;

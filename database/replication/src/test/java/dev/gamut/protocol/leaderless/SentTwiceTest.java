@@ -4,6 +4,7 @@ import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
@@ -133,6 +134,23 @@ final class SentTwiceTest {
         replica.step(new LeaderlessEvent.Received(from, answer), now);
       }
     }
+  }
+
+  @Test
+  void aReplicaThatHasTheWriteWithoutItsIdCountsTowardTheRetrysQuorum() {
+    HomeReplica replica = home(ConflictPolicy.LAST_WRITER_WINS);
+    Version version = new Version(HybridTime.ofMillis(9_000), new Dot(2, 1));
+    recall(replica, 1);
+    long id = ((LeaderlessMessage.RetryLookupRequest) sent.getLast()).id();
+    answer(replica, TWO, LeaderlessMessage.RetryLookupResponse.Kind.STORED, version);
+    answer(replica, THREE, LeaderlessMessage.RetryLookupResponse.Kind.NOT_REMEMBERED, Version.NONE);
+    var written = new LeaderlessEffect.Written(1, version, List.of(TWO, THREE));
+    for (Item item : List.of(Item.NOTHING, Item.of(version, VALUE))) {
+      assertFalse(answers.contains(written));
+      replica.step(
+          new LeaderlessEvent.Received(THREE, new LeaderlessMessage.ItemResponse(id, item)), NOW);
+    }
+    assertTrue(answers.contains(written), answers::toString);
   }
 
   @Test
