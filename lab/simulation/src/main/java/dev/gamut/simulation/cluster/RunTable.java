@@ -2,7 +2,6 @@ package dev.gamut.simulation.cluster;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
-import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
@@ -16,7 +15,6 @@ import java.util.List;
 final class RunTable {
   private static final int DECIDED_ONE_IN = 8;
   private static final long DECIDED_SALT = 0xdec1dedL;
-  private static final long ACKNOWLEDGEMENT_SALT = 0xac4L;
   private static final long CHANGES_SALT = 0xc4a95e5L;
 
   private RunTable() {}
@@ -39,7 +37,7 @@ final class RunTable {
             quorums(seed, shape));
     TableSpec acknowledging =
         shape.strategy() == StrategyKind.SINGLE_LEADER
-            ? table.with(acknowledgement(seed, shape))
+            ? table.with(shape.acknowledgement(seed))
             : table;
     return withChanges(seed, acknowledging);
   }
@@ -50,17 +48,6 @@ final class RunTable {
       case 0 -> table.withChanges(Duration.ofDays(1));
       case 1 -> table.withChanges(Duration.ofSeconds(2));
       default -> table;
-    };
-  }
-
-  /// Half of them can lose something.
-  private static Acknowledgement acknowledgement(long seed, RunParameters shape) {
-    return switch (RandomSource.seeded(seed ^ ACKNOWLEDGEMENT_SALT).below(8)) {
-      case 0 -> Acknowledgement.SYNC.orGoOn();
-      case 1 -> Acknowledgement.SYNC;
-      case 2 -> Acknowledgement.semiSync(shape.replicas() / 2).orGoOn();
-      case 3 -> Acknowledgement.semiSync(shape.replicas() / 2);
-      default -> Acknowledgement.ASYNC;
     };
   }
 

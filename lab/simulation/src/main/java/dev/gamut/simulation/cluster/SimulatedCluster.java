@@ -122,7 +122,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
     preconditions = new Preconditions(world, replicas, Catalog.first(id, members), this::catalogOf);
     invariants = new RaftInvariants(world, writes, preconditions);
     invariants.onApplied(new AppliedStates(replicas, this::partition)::applied);
-    damage = DamagePolicy.some(machines, shape.damagedDisks(), world.entropy("damage"));
+    damage = DamagePolicy.some(machines, shape.damagedDisks(world.seed()), world.entropy("damage"));
     boolean lossy = members.stream().anyMatch(member -> mayLose(member.id()));
     convergence = new Convergence(replicas, lossy);
   }

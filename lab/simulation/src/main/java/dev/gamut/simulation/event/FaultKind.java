@@ -115,6 +115,8 @@ public enum FaultKind {
   LOOPS_INCREASED(Measure.PER_MINUTE, 20, Mixed.SELDOM),
   /// Point reads from the stores of a node take milliseconds, and complete out of order.
   READS_SLOW(Measure.PER_MINUTE, 30, Mixed.SELDOM),
+  /// A node runs on an empty directory for a while, and then on its original one again.
+  DIRECTORY_RETURNED(Measure.PER_MINUTE, 30, Mixed.SELDOM),
 
   /// A frame or stream stopped by a cut or partition.
   FRAME_BLOCKED(Measure.CONSEQUENCE, 0),

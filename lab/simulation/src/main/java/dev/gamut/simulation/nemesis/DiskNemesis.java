@@ -48,8 +48,8 @@ record DiskNemesis(SimulatedWorld world, SeededRandom draws, ActiveFaults lastin
 
   /// Draws the fraction of calls that fail.
   ///
-  /// A disk that loses every write leaves an intact older journal, which is a rollback. Only nodes
-  /// that have not restarted since can detect that, so it occurs only if rollbacks are requested.
+  /// A disk that loses every write leaves an intact older journal, which is a rollback. Only a peer
+  /// with a later report can detect that, so it occurs only if rollbacks are requested.
   double failureRate(FaultKind kind) {
     double rate = 1.0 / (1L << draws.below(8));
     boolean mayRollBack = world.mix().rate(FaultKind.DISK_ROLLED_BACK) > 0;

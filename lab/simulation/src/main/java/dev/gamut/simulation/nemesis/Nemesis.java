@@ -143,6 +143,7 @@ public final class Nemesis {
       case POWER_LOST_IN_MOVE -> awaitMove();
       case STEP_INTERRUPTED, STEP_REPEATED -> steps.arm(kind);
       case DISK_REPLACED -> processes.replaceDisk(victims.damageable());
+      case DIRECTORY_RETURNED -> processes.failMount(victims.damageable());
       case DISK_ROLLED_BACK -> processes.rollDiskBack(victims.damageable());
       case PROCESS_KILLED -> processes.kill(victims.running());
       case CLIENT_KILLED -> clients.strike(preferredSteps);

@@ -75,6 +75,25 @@ record ProcessNemesis(
     }
   }
 
+  /// Starts a node on an empty directory, and later on the original, sometimes after a power
+  /// failure of all nodes.
+  void failMount(@Nullable SimulatedMachine node) {
+    StorageImage original = node == null ? null : StorageImage.of(node);
+    if (node == null || original == null) {
+      return;
+    }
+    replaceDisk(FaultKind.DIRECTORY_RETURNED, node, StorageImage.EMPTY);
+    lastings.then(
+        () -> {
+          replaceDisk(FaultKind.DIRECTORY_RETURNED, node, original);
+          if (draws.chance(0.5)) {
+            crashAll();
+          }
+        },
+        2 * SECOND,
+        15 * SECOND);
+  }
+
   private void replaceDisk(FaultKind kind, SimulatedMachine node, StorageImage image) {
     if (node.isRunning()) {
       node.crash(kind);

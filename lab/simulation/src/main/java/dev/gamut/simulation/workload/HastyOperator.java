@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +60,9 @@ final class HastyOperator extends Operator {
     this.shape = shape;
     this.mayLose = records.mayLose();
     this.drainsNodes = drainsNodes;
-    boolean mayBeLocal = drainsNodes && shape.damagedDisks() == 0;
+    boolean mayBeLocal =
+        drainsNodes
+            && IntStream.rangeClosed(1, shape.nodes()).mapToObj(NodeId::new).noneMatch(mayLose);
     own = new OperatorTables(seat, new TableSpecs(shape, entropy), records.writes(), mayBeLocal);
   }
 

@@ -3,6 +3,7 @@ package dev.gamut.simulation.workload;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
+import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Cutover;
 import dev.gamut.model.PartitionBy;
@@ -298,14 +299,14 @@ public record RunParameters(
   }
 
   /// How many disks may lose what they had synced: less than half of the replicas of any group, and
-  /// of a leaderless one fewer than have what was acknowledged; of a single-leader one none, as the
+  /// of a leaderless one fewer than have what was acknowledged; of an asynchronous one none, as the
   /// leader's may be all that has it. They are the same for a whole run.
-  public int damagedDisks() {
+  public int damagedDisks(long seed) {
     int minority = (replicas - 1) / 2;
     return switch (strategy) {
       case LOCAL -> 0;
       case CONSENSUS -> minority;
-      case SINGLE_LEADER -> 0;
+      case SINGLE_LEADER -> acknowledgement(seed).canLose() ? 0 : minority;
       case MULTI_LEADER, LEADERLESS -> Math.min(minority, quorums.write() - 1);
     };
   }
@@ -413,5 +414,16 @@ public record RunParameters(
     StrategyKind strategy = StrategyKind.CONSENSUS;
     return new RunParameters(
         5, 1, 2, 5, 1_000, 103, 8, 3, strategy, PartitionBy.HASH, Quorums.NONE, false, true);
+  }
+
+  /// Draws the mode of a single-leader table. Half of the modes can lose writes.
+  public Acknowledgement acknowledgement(long seed) {
+    return switch (RandomSource.seeded(seed ^ 0xac4L).below(8)) {
+      case 0 -> Acknowledgement.SYNC.orGoOn();
+      case 1 -> Acknowledgement.SYNC;
+      case 2 -> Acknowledgement.semiSync(replicas / 2).orGoOn();
+      case 3 -> Acknowledgement.semiSync(replicas / 2);
+      default -> Acknowledgement.ASYNC;
+    };
   }
 }

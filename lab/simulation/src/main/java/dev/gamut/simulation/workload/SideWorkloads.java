@@ -113,7 +113,8 @@ final class SideWorkloads {
       new Operator.TableAlterer(seat, table, world.entropy("altered table")).begin();
     }
     if (shape.isResized(world)) {
-      boolean canBeAny = shape.damagedDisks() == 0 && !seat.load().levels().someAtomic();
+      boolean canBeAny =
+          shape.damagedDisks(world.seed()) == 0 && !seat.load().levels().someAtomic();
       new TableResizer(seat, canBeAny ? 1 : shape.replicas(), world.entropy("resized tables"))
           .begin();
     }

@@ -52,7 +52,7 @@ final class TypedCalls {
     entropy = world.entropy("typed calls");
     specs = new TableSpecs(shape, entropy);
     isMerging = entropy.chance(shape.sites() > 1 ? 0.85 : 0.6);
-    hasSmallQuorums = isMerging && shape.damagedDisks() == 0 && entropy.chance(0.4);
+    hasSmallQuorums = isMerging && shape.damagedDisks(world.seed()) == 0 && entropy.chance(0.4);
     if (shape.has(world, Workload.TYPED_CALLS)) {
       addUpdatedTables();
     }

@@ -30,6 +30,7 @@ class FaultFrequencyTest {
           FaultKind.WRITE_MISDIRECTED,
           FaultKind.WRITE_LOST,
           FaultKind.SECTOR_UNREADABLE,
+          FaultKind.DIRECTORY_RETURNED,
           FaultKind.DISK_REPLACED);
 
   @Test
