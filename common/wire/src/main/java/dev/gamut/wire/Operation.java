@@ -33,8 +33,6 @@ public sealed interface Operation
   /// The number of the last operation of release 0.5.0. Later ones need a higher cluster version.
   int LAST_NUMBER_OF_0_5 = 64;
 
-  /// The same of the first releases, which do not say it.
-  int LAST_NUMBER_OF_FIRST_RELEASES = 26;
 
   default OperationKind kind() {
     return switch (this) {

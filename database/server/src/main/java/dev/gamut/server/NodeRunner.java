@@ -123,7 +123,7 @@ final class NodeRunner {
     boolean isRecovered = identity.kind() == Identity.Kind.RECOVERED;
     String help =
         "the node rebuilds its data from the other nodes; if its previous data directory still"
-            + " exists, delete it, because starting from it again can lose acknowledged writes";
+            + " exists, delete it";
     LOG.atLevel(isRecovered ? Level.WARN : Level.INFO)
         .log(
             LogLine.of(
