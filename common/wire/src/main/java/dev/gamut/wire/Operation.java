@@ -33,7 +33,6 @@ public sealed interface Operation
   /// The number of the last operation of release 0.5.0. Later ones need a higher cluster version.
   int LAST_NUMBER_OF_0_5 = 64;
 
-
   default OperationKind kind() {
     return switch (this) {
       case Get unused -> OperationKind.GET;

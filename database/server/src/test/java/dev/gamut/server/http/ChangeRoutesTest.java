@@ -3,6 +3,7 @@ package dev.gamut.server.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.model.ChangePosition;
 import dev.gamut.server.http.RealGateway.Sent;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ final class ChangeRoutesTest {
         JsonNode page = read(gateway, "start&partition=" + i, 0);
         page.get("changes").forEach(change -> found.add(change.get("key").stringValue()));
         String position = page.get("position").stringValue();
-        assertTrue(position.length() < 40, "it has other partitions: " + position);
+        assertEquals(1, ChangePosition.parse(position).partitions().size(), position);
         assertTrue(read(gateway, position + "&partition=" + i, 0).get("changes").isEmpty());
       }
       found.sort(null);
