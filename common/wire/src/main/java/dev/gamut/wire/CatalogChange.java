@@ -72,15 +72,7 @@ public sealed interface CatalogChange extends Operation
           has(catalog, spec.name(), found -> found.spec().equals(spec));
       case DropTable(String name) -> catalog.table(name) == null;
       case CreateIndex(String table, IndexSpec index) ->
-          has(
-              catalog,
-              table,
-              found -> {
-                IndexSpec same = catalog.withGlobalIndexes(found).index(index.name());
-                return same != null
-                    && same.fields().equals(index.fields())
-                    && same.scope() == index.scope();
-              });
+          has(catalog, table, found -> hasIndex(catalog.withGlobalIndexes(found), index));
       case DropIndex(String table, String index) ->
           has(catalog, table, found -> catalog.withGlobalIndexes(found).index(index) == null);
       case AlterTable(String table, TableAlteration change) ->
@@ -126,6 +118,11 @@ public sealed interface CatalogChange extends Operation
       // Repeated it does no harm, and a node goes on with it.
       case OfNodes unused -> true;
     };
+  }
+
+  private static boolean hasIndex(Table table, IndexSpec index) {
+    IndexSpec same = table.index(index.name());
+    return same != null && same.fields().equals(index.fields()) && same.scope() == index.scope();
   }
 
   private static boolean has(Catalog catalog, String name, Predicate<Table> condition) {

@@ -86,21 +86,23 @@ final class OperationCodec {
       case CatalogChange.MoveReplica move -> writeMove(move, out.u8(12));
       case CatalogChange.ResizePartition of -> writeReplica(of.partition(), of.node(), out.u8(40));
       case CatalogChange.AdvanceMove step -> writeAdvance(step, out.u8(13));
-      case CatalogChange.RebuildReplica(var partition, var node, long origin, boolean forced) ->
-          out.u8(14).varint(partition.value()).varint(node.value()).varint(origin).bool(forced);
+      case CatalogChange.RebuildReplica of -> writeRebuild(of, out.u8(14));
       case CatalogChange.Rebuilt of -> writeRebuilt(of, out.u8(15));
       case CatalogChange.AnnounceMember(Member member) -> writeMember(member, out.u8(31));
       case CatalogChange.AcceptReplicas of -> writeAcceptance(of, out.u8(59));
       case CatalogChange.RaiseClusterVersion of ->
           of.version().write(out.u8(66).i64(of.instance()));
       case CatalogChange.MemberChange change -> writeMembers(change, out);
-      case Operation.NewestCatalog(long knownVersion, boolean withUsers) ->
-          out.u8(withUsers ? 34 : 16).varint(knownVersion);
+      case Operation.NewestCatalog of -> out.u8(of.withUsers() ? 34 : 16).varint(of.knownVersion());
       case Operation.OfLocks(LockRequest request) -> request.write(out.u8(25));
-      case Operation.OfTransaction(TransactionRequest request) ->
-          request.write(out.u8(Operation.OfTransaction.NUMBER));
+      case Operation.OfTransaction of -> of.request().write(out.u8(Operation.OfTransaction.NUMBER));
       case Operation.ChooseLeader of -> writeReplica(of.partition(), of.leader(), out.u8(26));
     }
+  }
+
+  private static void writeRebuild(CatalogChange.RebuildReplica of, ByteWriter out) {
+    out.varint(of.partition().value()).varint(of.node().value());
+    out.varint(of.origin()).bool(of.forced());
   }
 
   private static void writeMember(Member member, ByteWriter out) {

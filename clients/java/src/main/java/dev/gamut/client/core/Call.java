@@ -57,8 +57,7 @@ public sealed interface Call
     }
   }
 
-  /// Changes the catalog. The records besides [Change] are the names that earlier releases have for
-  /// some of the changes.
+  /// Changes the catalog. Records for specific changes remain for released applications.
   sealed interface OfCatalog extends Call
       permits AdminCall, ReplicaChange, Change, GrantClient, CreateTable, DropTable {
     CatalogChange change();

@@ -77,7 +77,8 @@ public final class PeerAdmission {
                   + " and is excluded from replication",
               "help",
               required == ClusterVersion.V0_5
-                  ? "upgrade all remaining nodes now; a rolling upgrade must go through release 0.5.0"
+                  ? "upgrade all remaining nodes now; a rolling upgrade must go through"
+                      + " release 0.5.0"
                   : "upgrade that node"));
     }
     update(peer);

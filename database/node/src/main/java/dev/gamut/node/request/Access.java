@@ -296,33 +296,45 @@ public final class Access {
       case CatalogChange.PreSplitTable(TableId table, var splitAt) ->
           of(user, splitAt == null ? Right.READ : Right.WRITE, table);
       case CatalogChange.SetFlag(Flag flag) -> recordsBackup(user, flag) ? null : ofCluster(user);
+      case BackupChange change -> ofBackups(user, change);
+      case CatalogChange.MemberChange change -> ofMembers(user, change);
       case CatalogChange.RemoveFlag _,
-          BackupChange.SetSchedule _,
-          BackupChange.TrackChanges _,
           CatalogChange.SetUser _,
           CatalogChange.ChangeRights _,
           CatalogChange.RemoveUser _,
           CatalogChange.CountFrom _,
           CatalogChange.MoveReplica _,
           CatalogChange.AdvanceMove _,
-          CatalogChange.RebuildReplica _,
-          CatalogChange.AddMember _,
-          CatalogChange.SetMemberState _,
-          CatalogChange.RemoveMember _ ->
+          CatalogChange.RebuildReplica _ ->
           ofCluster(user);
       case CatalogChange.Rebuilt _,
           CatalogChange.Synchronized _,
-          BackupChange.Report _,
           CatalogChange.ForgetTable _,
           CatalogChange.ResizePartition _,
           CatalogChange.AnnounceMember _,
           CatalogChange.AcceptReplicas _,
-          CatalogChange.RaiseClusterVersion _,
-          CatalogChange.MemberJoined _ ->
+          CatalogChange.RaiseClusterVersion _ ->
           NODES_ONLY;
       case Operation.NewestCatalog(_, boolean withUsers) ->
           withUsers && !user.mayBackUp() ? ofCluster(user) : null;
       case Operation.GetCatalog _, Operation.GetStatus _, CatalogChange.GrantClient _ -> null;
+    };
+  }
+
+  private Result.@Nullable Refused ofBackups(User user, BackupChange change) {
+    return switch (change) {
+      case BackupChange.SetSchedule _, BackupChange.TrackChanges _ -> ofCluster(user);
+      case BackupChange.Report _ -> NODES_ONLY;
+    };
+  }
+
+  private Result.@Nullable Refused ofMembers(User user, CatalogChange.MemberChange change) {
+    return switch (change) {
+      case CatalogChange.AddMember _,
+          CatalogChange.SetMemberState _,
+          CatalogChange.RemoveMember _ ->
+          ofCluster(user);
+      case CatalogChange.MemberJoined _ -> NODES_ONLY;
     };
   }
 

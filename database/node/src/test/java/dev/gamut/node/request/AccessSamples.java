@@ -201,6 +201,17 @@ final class AccessSamples {
     all.add(new Sample(new CatalogChange.ForceWriteQuorum("carts", 2), Need.ADMINISTER));
     all.add(new Sample(new CatalogChange.ForgetTable(new TableId(1)), Need.NODE));
     addOfCopies(all);
+    addOfMembers(all);
+    all.add(new Sample(new CatalogChange.ResizePartition(PARTITION, NODE), Need.NODE));
+    all.add(new Sample(new Operation.NewestCatalog(1, true), Need.BACKUP));
+    all.add(new Sample(new Operation.NewestCatalog(1, false), Need.USER));
+    all.add(new Sample(new Operation.GetCatalog(1), Need.USER));
+    all.add(new Sample(new Operation.GetStatus(), Need.USER));
+    all.add(new Sample(new CatalogChange.GrantClient(1), Need.USER));
+    return all;
+  }
+
+  private static void addOfMembers(List<Sample> all) {
     all.add(new Sample(new CatalogChange.AnnounceMember(member()), Need.NODE));
     all.add(new Sample(new CatalogChange.AddMember(NODE, "a:1", "", ""), Need.CLUSTER));
     all.add(
@@ -209,13 +220,6 @@ final class AccessSamples {
     all.add(new Sample(new CatalogChange.RaiseClusterVersion(1, ClusterVersion.LATEST), Need.NODE));
     all.add(new Sample(new CatalogChange.AcceptReplicas(NODE, 2), Need.NODE));
     all.add(new Sample(new CatalogChange.MemberJoined(NODE), Need.NODE));
-    all.add(new Sample(new CatalogChange.ResizePartition(PARTITION, NODE), Need.NODE));
-    all.add(new Sample(new Operation.NewestCatalog(1, true), Need.BACKUP));
-    all.add(new Sample(new Operation.NewestCatalog(1, false), Need.USER));
-    all.add(new Sample(new Operation.GetCatalog(1), Need.USER));
-    all.add(new Sample(new Operation.GetStatus(), Need.USER));
-    all.add(new Sample(new CatalogChange.GrantClient(1), Need.USER));
-    return all;
   }
 
   static void addOfCopies(List<Sample> all) {

@@ -127,7 +127,8 @@ final class RestoreUndo {
         .map(
             name ->
                 Text.format(
-                    "\nan earlier replacement of %s stays in effect; to undo it next: gamut restore --undo %s --again",
+                    "\nan earlier replacement of %s stays in effect; to undo it next:"
+                        + " gamut restore --undo %s --again",
                     name, name))
         .collect(Collectors.joining());
   }

@@ -13,9 +13,9 @@ final class ReadCommandOptions {
           "Consistency level: linearizable, atomic, regular, bounded=2s, causal, session or"
               + " eventual, optionally with a time limit and a fallback: 'linearizable<50ms |"
               + " eventual'. Default: the table's level, which is linearizable for consensus"
-              + " tables and depends on the quorums for leaderless tables. Scans, counts, queries and"
-              + " set listings of leaderless and multi-leader tables default to eventual, as do"
-              + " queries of global indexes; in a session, they default to session.")
+              + " tables and depends on the quorums for leaderless tables. Scans, counts, queries"
+              + " and set listings of leaderless and multi-leader tables default to eventual, as"
+              + " do queries of global indexes; in a session, they default to session.")
   private String level = "table";
 
   Level level() {
