@@ -80,14 +80,19 @@ public final class Snapshot implements AutoCloseable {
     }
     Snapshot snapshot = new Snapshot(gamut, names.stream().distinct().toList());
     try {
-      return ClientSnapshotCalls.unchecked(snapshot::open);
+      if (ClientSnapshotCalls.unchecked(snapshot::open)) {
+        return snapshot;
+      }
     } catch (RuntimeException e) {
       snapshot.close();
       throw e;
     }
+    snapshot.close();
+    return take(gamut, names);
   }
 
-  private Snapshot open() throws InterruptedException {
+  /// Returns false if a table was migrated or replaced meanwhile.
+  private boolean open() throws InterruptedException {
     reader.openCurrent(
         tables, Math.min(ClusterSnapshot.OPEN_NANOS, gamut.longestDeadline().toNanos()));
     for (String name : tables) {
@@ -95,10 +100,14 @@ public final class Snapshot implements AutoCloseable {
       TableSpec spec = spec(name);
       // Without a view, the position must be fixed before any row is read.
       if (spec.strategy().hasQuorums() && spec.changesMillis() > 0) {
-        positions.put(name, currentPosition(table(name)));
+        ChangePosition position = currentPosition(table(name));
+        if (!position.table().equals(table(name).id())) {
+          return false;
+        }
+        positions.put(name, position);
       }
     }
-    return this;
+    return true;
   }
 
   private ChangePosition currentPosition(dev.gamut.model.Table table) {
@@ -106,10 +115,6 @@ public final class Snapshot implements AutoCloseable {
       return ChangePosition.of(table.id());
     }
     try (Changes changes = gamut.table(table.name()).changes(ChangePosition.NOW)) {
-      if (!changes.position().table().equals(table.id())) {
-        throw new GamutException.SnapshotLostException(
-            "table " + table.name() + " was converted or replaced");
-      }
       return changes.position();
     }
   }

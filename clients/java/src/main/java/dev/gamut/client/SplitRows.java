@@ -1,12 +1,9 @@
 package dev.gamut.client;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.client.core.Call;
-import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ViewAddress;
 import dev.gamut.client.snapshot.Omissions;
-import dev.gamut.client.snapshot.ReplicaScans;
 import dev.gamut.client.snapshot.RowPages;
 import dev.gamut.client.snapshot.ViewPages;
 import java.io.IOException;
@@ -53,24 +50,12 @@ final class SplitRows extends PagedItems<Row> {
     return page.rows().stream().filter(row -> split.contains(row.key())).toList();
   }
 
-  private RowPages open() throws IOException, InterruptedException {
+  private RowPages open() throws IOException {
     Bytes from = split.bounds().from();
     ViewAddress view = split.view();
     if (view != null) {
       return new ViewPages(client, omissions, split.table(), split.tableId(), view, from);
     }
-    Call newest = new Call.GetTable(split.table(), client.timeoutNanos());
-    Reply reply = client.ask(newest);
-    if (reply instanceof Reply.Failed(Failure failure)
-        && failure.reason() == Failure.Reason.NO_SUCH_TABLE) {
-      throw new GamutException.SnapshotLostException(failure.message());
-    }
-    dev.gamut.model.Table table = Results.as(Reply.TableIs.class, reply).table();
-    if (!table.id().equals(split.tableId())) {
-      throw new GamutException.SnapshotLostException(
-          "table " + split.table() + " was converted or replaced");
-    }
-    return new ReplicaScans(client, client.members(), omissions)
-        .pages(table, table.locate(from), from);
+    return new ConvergentSplitPages(client, split, omissions);
   }
 }

@@ -30,6 +30,7 @@ import java.io.ObjectOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -222,6 +223,27 @@ final class SnapshotTest {
           () -> read(GAMUT, snapshot.splits("dropped")));
     }
     assertThrows(GamutException.SnapshotLostException.class, () -> read(GAMUT, closed));
+  }
+
+  @Test
+  void theSplitsOfALeaderlessTableContinueAfterAMigration() {
+    Table table = filled(TableSpec.leaderless("moved").lastWriterWins().withPartitions(2), 200);
+    for (TableSpec target :
+        List.of(table.spec().withPartitions(3), TableSpec.consensus("moved").withPartitions(2))) {
+      try (Snapshot snapshot = GAMUT.snapshot("moved")) {
+        List<SnapshotSplit> splits = snapshot.splits("moved");
+        Iterator<Row> started = GAMUT.read(splits.getFirst()).iterator();
+        List<Key> keys = new ArrayList<>(List.of(started.next().key()));
+        assertTrue(table.convert(_ -> target, Duration.ofMinutes(1)));
+        started.forEachRemaining(row -> keys.add(row.key()));
+        keys.addAll(read(GAMUT, splits.subList(1, splits.size())).keySet());
+        assertEquals(200, keys.size());
+        assertEquals(200, Set.copyOf(keys).size());
+      }
+    }
+    try (Changes changes = table.changes(ChangePosition.START)) {
+      assertThrows(GamutException.BadRequestException.class, () -> changes.poll(Duration.ZERO));
+    }
   }
 
   @Test

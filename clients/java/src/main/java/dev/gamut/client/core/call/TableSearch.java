@@ -94,6 +94,9 @@ final class TableSearch {
     undoneMillis = UndoMark.millis(found.spec());
     if (!isOther && UndoMark.invalidates(position, undoneMillis)) {
       done.accept(gone());
+    } else if (isFromStart && found.spec().changesMillis() == 0 && found.isCut()) {
+      // Reading it reports the missing feed. Its predecessor has one only for the migration.
+      done.accept(new Reply.TableIs(found));
     } else if ((isOther && isNewest)
         || (isFromStart && TableCopy.replaced(found.spec()) != null && found.isCut())) {
       findEarlier(found, position, done);
