@@ -80,10 +80,7 @@ public sealed interface Operation
       case CatalogChange.AnnounceMember unused -> OperationKind.ANNOUNCE_MEMBER;
       case CatalogChange.AcceptReplicas unused -> OperationKind.ANNOUNCE_MEMBER;
       case CatalogChange.RaiseClusterVersion unused -> OperationKind.ANNOUNCE_MEMBER;
-      case CatalogChange.AddMember unused -> OperationKind.ADD_MEMBER;
-      case CatalogChange.SetMemberState unused -> OperationKind.SET_MEMBER_STATE;
-      case CatalogChange.RemoveMember unused -> OperationKind.REMOVE_MEMBER;
-      case CatalogChange.MemberJoined unused -> OperationKind.MEMBER_JOINED;
+      case CatalogChange.MemberChange change -> OperationKind.of(change);
       case CatalogChange.GrantClient unused -> OperationKind.GRANT_CLIENT;
       case GetCatalog unused -> OperationKind.GET_CATALOG;
       case NewestCatalog unused -> OperationKind.GET_CATALOG;
@@ -91,21 +88,8 @@ public sealed interface Operation
       case GetStatus unused -> OperationKind.GET_STATUS;
       case GetConflicts unused -> OperationKind.GET_CONFLICTS;
       case OfLocks unused -> OperationKind.LOCK;
-      case OfTransaction(TransactionRequest request) -> kindOf(request);
+      case OfTransaction(TransactionRequest request) -> OperationKind.of(request);
       case ChooseLeader unused -> OperationKind.CHOOSE_LEADER;
-    };
-  }
-
-  private static OperationKind kindOf(TransactionRequest request) {
-    return switch (request) {
-      case TransactionRequest.Submitted unused -> OperationKind.TRANSACT;
-      case TransactionRequest.Prepare unused -> OperationKind.TRANSACT;
-      case TransactionRequest.Decide unused -> OperationKind.TRANSACT;
-      case TransactionRequest.Abort unused -> OperationKind.END_TRANSACTION;
-      case TransactionRequest.Finish unused -> OperationKind.END_TRANSACTION;
-      case TransactionRequest.Forget unused -> OperationKind.END_TRANSACTION;
-      case TransactionRequest.AwaitTurn unused -> OperationKind.END_TRANSACTION;
-      case TransactionRequest.Close unused -> OperationKind.END_TRANSACTION;
     };
   }
 

@@ -121,4 +121,26 @@ public enum OperationKind {
         .map(TransactionRequest.Step::write)
         .anyMatch(write -> write != null && needsDiskSpace(write));
   }
+
+  static OperationKind of(TransactionRequest request) {
+    return switch (request) {
+      case TransactionRequest.Submitted unused -> TRANSACT;
+      case TransactionRequest.Prepare unused -> TRANSACT;
+      case TransactionRequest.Decide unused -> TRANSACT;
+      case TransactionRequest.Abort unused -> END_TRANSACTION;
+      case TransactionRequest.Finish unused -> END_TRANSACTION;
+      case TransactionRequest.Forget unused -> END_TRANSACTION;
+      case TransactionRequest.AwaitTurn unused -> END_TRANSACTION;
+      case TransactionRequest.Close unused -> END_TRANSACTION;
+    };
+  }
+
+  static OperationKind of(CatalogChange.MemberChange change) {
+    return switch (change) {
+      case CatalogChange.AddMember unused -> ADD_MEMBER;
+      case CatalogChange.SetMemberState unused -> SET_MEMBER_STATE;
+      case CatalogChange.RemoveMember unused -> REMOVE_MEMBER;
+      case CatalogChange.MemberJoined unused -> MEMBER_JOINED;
+    };
+  }
 }
