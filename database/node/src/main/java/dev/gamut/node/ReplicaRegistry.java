@@ -368,7 +368,7 @@ final class ReplicaRegistry {
     boolean isCatalog = descriptor.id().equals(PartitionId.CATALOG);
     StrategySettings tuning =
         new StrategySettings(
-            isCatalog ? raft.forCatalog() : raft,
+            isCatalog ? raft.forCatalog(node.settings().supported()) : raft,
             isCatalog ? NodeSettings.CATALOG_VOTERS_MAX : Integer.MAX_VALUE,
             node.settings().entriesKept(),
             node.settings().snapshotChunkBytes(),

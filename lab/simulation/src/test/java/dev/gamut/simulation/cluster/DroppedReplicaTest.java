@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /// A replica of a leaderless partition is moved away from its node, power goes everywhere, and only
 /// that node comes back. The catalog in its store is from before the move, and nobody can tell it.
+/// That is possible at its first start after an upgrade from release 0.5.0.
 final class DroppedReplicaTest {
   private static final long SECOND = 1_000_000_000L;
   private static final int SEEDS = 40;
@@ -106,7 +108,9 @@ final class DroppedReplicaTest {
     }
 
     boolean takesWrites() {
+      install(ClusterVersion.V0_5);
       SimulatedMachine left = moveAHome();
+      install(ClusterVersion.LATEST);
       cluster.machines().forEach(SimulatedMachine::crash);
       left.restart();
       world.runFor(5 * SECOND);
@@ -119,6 +123,12 @@ final class DroppedReplicaTest {
       assertEquals(TRIES, replies.size());
       return replies.stream()
           .anyMatch(reply -> reply instanceof Reply.Written(Outcome.Applied _, _));
+    }
+
+    private void install(ClusterVersion release) {
+      cluster
+          .machines()
+          .forEach(each -> cluster.startup.install(Objects.requireNonNull(each.id()), release));
     }
 
     /// Returns the machine from which it was moved.

@@ -24,6 +24,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PartitionPosition;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
+import dev.gamut.node.Node;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -67,6 +68,23 @@ final class RemoteReadsTest {
   private ProgramClient clientIn(String site) {
     ClientConfig config = ClientConfig.of(cluster.cluster.addresses()).withSite(site);
     return new ProgramClient(cluster.world, "reader-" + site, config, _ -> {});
+  }
+
+  /// Isolates a node from the others as soon as it knows that its replica is rebuilt.
+  private void beginEndlessRebuild(NodeId local) {
+    PartitionId id = partition().id();
+    CatalogChange rebuild =
+        new CatalogChange.RebuildReplica(id, local, partition().originOf(local), false);
+    cluster.client.submit(new Call.Change(rebuild, TIMEOUT_NANOS), _ -> {});
+    Node node = requireNonNull(cluster.cluster.node(local));
+    assertTrue(
+        cluster.world.runUntil(
+            () -> requireNonNull(node.catalog().partitions().get(id)).isRebuilding(local),
+            cluster.world.nowNanos() + TIMEOUT_NANOS));
+    List<SimulatedMachine> others =
+        cluster.cluster.machines().stream().filter(each -> !local.equals(each.id())).toList();
+    cluster.world.network().partition(List.of(cluster.machine(local)), others);
+    cluster.world.runFor(5 * SECOND);
   }
 
   /// Reads one change, and returns the replica that served it.
@@ -123,14 +141,7 @@ final class RemoteReadsTest {
     PartitionDescriptor partition = partition();
     NodeId local = partition.replicas().getFirst();
     NodeId remote = partition.replicas().getLast();
-    cluster
-        .world
-        .network()
-        .partition(List.of(cluster.machine(local)), List.of(cluster.machine(remote)));
-    cluster.world.runFor(5 * SECOND);
-    cluster.change(
-        new CatalogChange.RebuildReplica(partition.id(), local, partition.originOf(local), false));
-    cluster.world.runFor(5 * SECOND);
+    beginEndlessRebuild(local);
 
     ProgramClient reader = clientIn(siteOf(local));
     ReadTerms terms = new ReadTerms(Level.eventual(), false, TIMEOUT_NANOS);
@@ -175,13 +186,7 @@ final class RemoteReadsTest {
                         == 1)
             .findFirst()
             .orElseThrow();
-    List<SimulatedMachine> remote =
-        replicas.stream().filter(node -> !node.equals(local)).map(cluster::machine).toList();
-    cluster.world.network().partition(List.of(cluster.machine(local)), remote);
-    cluster.world.runFor(5 * SECOND);
-    cluster.change(
-        new CatalogChange.RebuildReplica(partition.id(), local, partition.originOf(local), false));
-    cluster.world.runFor(5 * SECOND);
+    beginEndlessRebuild(local);
 
     Reply reply =
         clientIn(siteOf(local)).await(ConvertingCluster.put("t", "k", "v", new Condition.Always()));

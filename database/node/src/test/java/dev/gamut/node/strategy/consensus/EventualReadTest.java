@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
@@ -147,7 +148,7 @@ final class EventualReadTest {
 
   /// Its data may go before the store has read them.
   private Result readWhileClosing() throws MalformedException {
-    Replica replica = start(RaftConfig.defaults().forCatalog());
+    Replica replica = start(RaftConfig.defaults().forCatalog(ClusterVersion.LATEST));
     receive(replica, 0, 1, List.of(put(1, "new")));
     store.readsLate(true);
     // Every second late answer holds what was written meanwhile.
@@ -181,7 +182,7 @@ final class EventualReadTest {
 
   @Test
   void aFollowerThatIsToKnowSoonLetsNothingGather() throws MalformedException {
-    Replica replica = start(RaftConfig.defaults().forCatalog());
+    Replica replica = start(RaftConfig.defaults().forCatalog(ClusterVersion.LATEST));
     receive(replica, 0, 1, List.of(put(1, "new")));
     assertTrue(isStored());
   }

@@ -1,5 +1,6 @@
 package dev.gamut.protocol.raft.message;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Invariant;
 
 /// Settings of a group. Every member should have the same.
@@ -136,10 +137,10 @@ public record RaftConfig(
         persistsCommit);
   }
 
-  /// Returns the settings of the catalog's group, whose replicas apply each entry without delay and
-  /// never return to an earlier state.
-  public RaftConfig forCatalog() {
-    return with(0, reportsTails, true);
+  /// Returns the settings of the catalog's group, whose replicas apply each entry without delay.
+  /// From release 0.6.0 on, they never return to an earlier state.
+  public RaftConfig forCatalog(ClusterVersion release) {
+    return with(0, reportsTails, release.isAtLeast(ClusterVersion.V0_6));
   }
 
   /// The same for a group whose leader may acknowledge writes before they are committed.
