@@ -85,7 +85,7 @@ final class ReadRepairTest {
     receive(new LeaderlessMessage.WriteRequest(1, new Write(KEY, LOSER, Frontier.EMPTY)));
     readFromOther(WINNER);
     assertEquals(List.of(WINNER), replica.filled(KEY).siblings());
-    assertTrue(replica.ledger.contains(LOSER.name()), "the conflict log has the loser");
+    assertTrue(replica.ledger.contains(LOSER.dot()), "the conflict log has the loser");
   }
 
   /// Later writes of this replica would supersede it, and yet have earlier timestamps.
