@@ -26,7 +26,6 @@ import dev.gamut.model.Value;
 import dev.gamut.protocol.paxos.Ballot;
 import dev.gamut.protocol.paxos.PaxosCodec;
 import dev.gamut.protocol.paxos.PaxosMessage;
-import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.io.IOException;
@@ -130,15 +129,18 @@ final class LeaderlessRequestsTest {
   @Test
   void aProposalThatCannotBeReadIsDropped() {
     PartitionDescriptor carts = table("carts", StrategyKind.LEADERLESS);
-    MessageBatch batch = new MessageBatch();
-    ByteWriter out = batch.begin();
-    out.varint(carts.id().value()).varint(carts.epoch()).u8(1);
+    ByteWriter out = new ByteWriter().u8(1);
     PaxosCodec.write(
         out,
         new PaxosMessage.Accept(
             1, place("a"), new Ballot(9, 9), new Ballot(9, 9), Bytes.utf8("nonsense")));
-    batch.end();
-    lone.loop.post(() -> lone.node.peers().receive(new NodeId(2), batch.take()));
+    // The node itself accepts replica messages only from peers that it has admitted.
+    lone.loop.post(
+        () ->
+            lone.node
+                .shards()
+                .first()
+                .receive(new NodeId(2), carts.id(), carts.epoch(), out.take()));
     assertInstanceOf(
         Result.Missing.class,
         lone.askAt(to(carts), new Operation.Get(place("a")), Level.linearizable()));

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// `docs/internals/formats/frames.md` for the format.
 public final class PeerRelay implements Network {
   /// The partition id of relay messages, each of which has a frame of its own.
-  static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 16);
+  public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 16);
 
   private static final int PROBE = 0;
   private static final int FORWARD = 1;

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// All links between the machines of a world: the peers' frames, which may get lost, doubled, late
@@ -40,6 +41,7 @@ public final class SimulatedNetwork {
   private Caller clients = Caller.ANYBODY;
   private long sentBytes;
   private @Nullable FrameDelays frameDelays;
+  private Predicate<Bytes> isDropped = _ -> false;
   private @Nullable Consumer<SimulatedMachine> trap;
   private FaultKind trapped = FaultKind.DECISION_LATE;
 
@@ -83,6 +85,11 @@ public final class SimulatedNetwork {
   /// loops and jobs of its workers, takes no time any more: the delays are all there is.
   public void delayFrames(FrameDelays delays) {
     frameDelays = delays;
+  }
+
+  /// Drops the matching frames between nodes from now on.
+  public void dropFrames(Predicate<Bytes> matching) {
+    isDropped = matching;
   }
 
   /// What so much work of a machine takes.
@@ -171,6 +178,9 @@ public final class SimulatedNetwork {
   }
 
   void send(SimulatedMachine from, NodeId to, Bytes frame) {
+    if (isDropped.test(frame)) {
+      return;
+    }
     Consumer<SimulatedMachine> set = trap;
     if (set != null && lateFrames.carries(frame, trapped)) {
       trap = null;

@@ -84,6 +84,7 @@ final class ConversionFailoverTest {
     SimulatedMachine first = replicas.get(0);
     SimulatedMachine coordinator = replicas.get(1);
     SimulatedMachine lagging = replicas.get(2);
+    cluster.disableRelays();
     cut(cluster.client.machine(), first, lagging);
     cut(first, lagging);
     NetworkPartition gap = cut(first, coordinator);

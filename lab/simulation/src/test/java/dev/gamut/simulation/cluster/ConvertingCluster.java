@@ -4,6 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
@@ -22,6 +25,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.lock.LocksTable;
+import dev.gamut.node.peer.PeerRelay;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.workload.RunParameters;
@@ -29,6 +33,7 @@ import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.MessageBatch;
 import dev.gamut.world.Loop;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -111,6 +116,20 @@ final class ConvertingCluster {
       if (machine != copier.machine()) {
         world.network().between(copier.machine(), machine, link);
       }
+    }
+  }
+
+  /// Drops all relayed frames, so that a cut link separates its two nodes.
+  void disableRelays() {
+    world.network().dropFrames(ConvertingCluster::isRelayed);
+  }
+
+  private static boolean isRelayed(Bytes frame) {
+    try {
+      return new ByteReader(MessageBatch.next(new ByteReader(frame))).varint()
+          == PeerRelay.CHANNEL.value();
+    } catch (MalformedException e) {
+      throw new AssertionError(e);
     }
   }
 
