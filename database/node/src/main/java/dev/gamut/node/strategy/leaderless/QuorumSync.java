@@ -57,6 +57,10 @@ final class QuorumSync {
   private int copies = Integer.MAX_VALUE;
   private int tableWrite;
   private boolean isRunning;
+
+  /// The latest change of W that this process has seen, even if it is complete.
+  private long knownSince;
+
   private long intervalNanos;
   private long nextSuggestionNanos = Long.MIN_VALUE;
 
@@ -106,6 +110,7 @@ final class QuorumSync {
     boolean isNewChange = next.since() != state.since();
     boolean restarts = timer == null || isNewChange || partition.epoch() != descriptor.epoch();
     state = next;
+    knownSince = Math.max(knownSince, next.since());
     descriptor = partition;
     if (isNewChange) {
       informed.clear();
@@ -141,6 +146,10 @@ final class QuorumSync {
     long since = in.varint();
     boolean wantsReport = in.bool();
     Frontier frontier = in.bool() ? Frontier.read(in) : null;
+    if (timer == null && wantsReport && since <= knownSince) {
+      // The sender has restarted before it learned that the partition is synchronized.
+      host.send(from, out -> out.u8(LeaderlessReplica.SYNC).varint(since).u8(0).u8(0));
+    }
     if (timer == null || since < state.since()) {
       return;
     }
