@@ -129,8 +129,11 @@ final class QuorumOverlapTest {
     world.runFor(SECOND / 30);
     assertNotNull(read(NEAR, Level.linearizable()).item());
     assertNotNull(read(DISTANT, Level.regular()).item());
+    world.runFor(3 * SECOND);
     isolateDistantNode();
+    assertNotNull(read(NEAR, Level.linearizable()).item());
     write(NEAR, put(new Condition.Present()), Level.Kind.EVENTUAL);
+    assertInstanceOf(Reply.Failed.class, call(NEAR, get(Level.linearizable())));
   }
 
   @Test

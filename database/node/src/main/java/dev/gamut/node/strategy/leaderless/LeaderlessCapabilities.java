@@ -122,7 +122,7 @@ record LeaderlessCapabilities(
     if (quorums.sloppy() || quorums.conditionalOnly()) {
       return new QuorumRounds.Goal(majority(), isWrite ? majority() : 0);
     }
-    return new QuorumRounds.Goal(majority(), writeQuorum());
+    return new QuorumRounds.Goal(isWrite ? majority() : writeQuorum(), writeQuorum());
   }
 
   Result.Refused tooFewReaders() {
