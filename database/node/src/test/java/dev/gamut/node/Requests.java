@@ -64,6 +64,10 @@ public record Requests(
   }
 
   public Request asks(Operation what, Level level, int quorum) {
+    return asks(what, level, quorum, Bytes.EMPTY);
+  }
+
+  public Request asks(Operation what, Level level, int quorum, Bytes session) {
     Envelope envelope =
         new Envelope(
             requestId,
@@ -73,7 +77,7 @@ public record Requests(
             operation,
             0,
             level,
-            Bytes.EMPTY,
+            session,
             partition,
             epoch,
             false,

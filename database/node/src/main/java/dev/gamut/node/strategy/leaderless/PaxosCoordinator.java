@@ -95,8 +95,24 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
       home.rounds().read(encodedKey, readers, call.deadlineNanos(), read -> afterRead(id, read));
     } else {
       boolean needsViews = mayLackWrites || (isRead && !terms.table().quorums().conditionalOnly());
-      step(new PaxosEvent.Begin(id, encodedKey, needsViews));
+      prepare(call, attempt, new PaxosEvent.Begin(id, encodedKey, needsViews));
     }
+  }
+
+  /// The local item has a session's past, but the promises of the other replicas can be a majority.
+  private void prepare(NodeCall call, PaxosOperation attempt, PaxosEvent.Begin begin) {
+    if (call.sessionNeed() == null || home.terms().table().quorums().conditionalOnly()) {
+      step(begin);
+      return;
+    }
+    home.item(
+        attempt.encodedKey,
+        item -> {
+          attempt.read = item;
+          if (attempt.call != null) {
+            step(begin);
+          }
+        });
   }
 
   private void afterRead(long id, QuorumRounds.Round read) {

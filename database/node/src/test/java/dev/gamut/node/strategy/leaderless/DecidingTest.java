@@ -20,12 +20,15 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.Receipt;
+import dev.gamut.model.SessionMark;
+import dev.gamut.model.SessionNeed;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
@@ -176,6 +179,26 @@ final class DecidingTest {
     promises(home, D, written.encode());
     Result.Found found = assertInstanceOf(Result.Found.class, read.answers().getFirst());
     assertEquals(written.siblings(), found.item().siblings());
+  }
+
+  @Test
+  void aSessionsReadSeesItsPastEvenIfTheOtherReplicasPromiseFirst() throws MalformedException {
+    LoneHome home = new LoneHome(SELF, DESCRIPTOR, TABLE);
+    Operation put = Requests.put(PLACE, "own");
+    home.replica()
+        .handle(new Written(Requests.to(ID).asks(put, Level.OF_TABLE, 1), Long.MAX_VALUE));
+    home.pass();
+    Bytes session = new SessionNeed(HybridTime.ZERO, SessionMark.NONE.and(OWN)).encode();
+    Request get = Requests.to(ID).asks(new Operation.Get(PLACE), Level.LINEARIZABLE, 0, session);
+    Reading read = new Reading(get, new ArrayList<>());
+    home.replica().handle(read);
+    promises(home, C, Item.NOTHING.encode());
+    promises(home, D, Item.NOTHING.encode());
+    assertEquals(List.of(), read.answers(), "the read must store its result on a quorum first");
+    ByteReader sent = new ByteReader(List.copyOf(home.host.sent).getLast().body());
+    assertEquals(LeaderlessReplica.PLAIN, sent.u8());
+    var repair = assertInstanceOf(LeaderlessMessage.Repair.class, LeaderlessCodec.read(sent));
+    assertEquals(OWN, repair.transferred().item().single().dot());
   }
 
   /// Proposes a write, which is preempted by another proposer's ballot. The promises of the next
