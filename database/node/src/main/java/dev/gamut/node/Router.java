@@ -62,7 +62,7 @@ final class Router {
   private final RequestForwarder forwarder;
   private final Consumer<Consumer<NodeMetrics>> metrics;
   private final ReplicaLimit replicaLimit;
-  private final ClientSequences sequences;
+  private final ReceivedSequences sequences;
 
   /// @param metrics answers with how the node is
   Router(
@@ -75,7 +75,7 @@ final class Router {
     this.registry = registry;
     this.forwarder = forwarder;
     this.metrics = metrics;
-    this.sequences = new ClientSequences(shards);
+    this.sequences = new ReceivedSequences(shards);
     this.replicaLimit = new ReplicaLimit(node.settings().replicasMax(), catalog);
   }
 

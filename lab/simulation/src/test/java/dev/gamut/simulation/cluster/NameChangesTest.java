@@ -13,8 +13,11 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Member;
+import dev.gamut.model.OperationId;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableOptions;
@@ -120,6 +123,42 @@ final class NameChangesTest {
     cluster.change(new CatalogChange.OfRestore(new RestoreStep.Stage(TABLE, original, "backup")));
     cluster.change(prepare("replace"));
     assertEquals(original, TableCopy.before(cluster.table("t").spec()));
+  }
+
+  @Test
+  void aHandoffNodeDoesNotRepeatADeleteFromBeforeAMigration() {
+    TableSpec sloppy =
+        TableOptions.create(
+                "t", Map.of("strategy", "leaderless", "partitions", "1", "sloppy", true))
+            .forNodes(5);
+    cluster.create(sloppy.withPartitions(2));
+    var client = (Reply.Granted) cluster.call(new Call.GrantClient(3_600_000, 5 * SECOND));
+    Call put = ConvertingCluster.put("t", "k", "v", new Condition.Always());
+    Call delete =
+        new Call.Named(
+            new Call.Delete(
+                "t", Key.of("k"), new Condition.Always(), WriteTerms.within(10 * SECOND)),
+            new OperationId(client.client(), 1, 1, client.expires()));
+    for (Call call : List.of(put, delete, put)) {
+      assertTrue(NodeClient.isApplied(cluster.call(call)));
+    }
+    cluster.convert(sloppy);
+    NodeId handoff = cluster.table("t").partitions().getFirst().peers().fallbacks().getFirst();
+    var others =
+        cluster.catalog().members().stream().map(Member::id).filter(node -> !node.equals(handoff));
+    var cut =
+        cluster
+            .world
+            .network()
+            .partition(List.of(cluster.client.machine()), others.map(cluster::machine).toList());
+    for (int i = 0; i < 5; i++) {
+      Reply _ = cluster.call(new Call.GetStatus(2 * SECOND));
+    }
+
+    assertInstanceOf(Reply.Written.class, cluster.call(delete));
+    cluster.world.network().mend(cut);
+    cluster.world.runFor(10 * SECOND);
+    assertEquals("v", cluster.read("t", "k"));
   }
 
   @Test

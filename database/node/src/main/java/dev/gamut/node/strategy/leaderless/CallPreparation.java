@@ -29,7 +29,7 @@ final class CallPreparation {
     this.replica = replica;
     this.dispatch = dispatch;
     this.polls = new PartitionPolls(host);
-    this.undated = new UndatedWrites(polls, core, machine.sequences());
+    this.undated = new UndatedWrites(polls, core, machine.sequences(), machine.copyRecords());
     this.pastReads = new SessionPastReads(host, machine, replica, polls, this::resume);
   }
 

@@ -7,6 +7,7 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
+import dev.gamut.node.strategy.leaderless.state.CopyRecords;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
@@ -22,7 +23,10 @@ import java.util.function.Consumer;
 ///
 /// Markers protect an unconditional put while any replica lags. Such a put is therefore checked
 /// only if the replica has copied items since it last checked a write of that client.
-record UndatedWrites(PartitionPolls polls, Leaderless core, ClientSequences sequences) {
+///
+/// @param copy has the outcomes from before a migration, which handoff nodes and new replicas lack
+record UndatedWrites(
+    PartitionPolls polls, Leaderless core, ClientSequences sequences, CopyRecords copy) {
   /// Starts a check, or returns false if the call needs none.
   ///
   /// @param done receives whether another node has applied the write, or may have
@@ -53,6 +57,7 @@ record UndatedWrites(PartitionPolls polls, Leaderless core, ClientSequences sequ
   private boolean mayBeApplied(Bytes key, WriteName name) {
     return core.known(key, name) != null
         || core.mayHaveForgotten(name)
+        || copy.inherited().adopted(name) != null
         || sequences.mayHaveForgotten(name);
   }
 

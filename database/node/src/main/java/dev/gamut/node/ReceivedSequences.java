@@ -22,7 +22,7 @@ import java.util.Map;
 /// Remembers the highest sequence number that each client has sent to each table through this node.
 /// After the table is dropped or renamed, a higher number identifies a first attempt, see
 /// [GetLastSequence]. The numbers are kept in memory, by the loop that received them.
-final class ClientSequences {
+final class ReceivedSequences {
   private static final int ENTRY_COUNT_MAX = 8_192;
   private static final long CLOCK_SKEW_MILLIS = 1_000;
 
@@ -39,7 +39,7 @@ final class ClientSequences {
     long evictedMillis;
   }
 
-  ClientSequences(Shards shards) {
+  ReceivedSequences(Shards shards) {
     this.shards = shards;
     this.startedNanos = shards.first().monotonicNanos();
     this.loops = shards.all().stream().map(_ -> new OfLoop()).toList();
