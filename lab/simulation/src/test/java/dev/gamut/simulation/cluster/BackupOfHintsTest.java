@@ -37,6 +37,7 @@ final class BackupOfHintsTest {
     final NodeId handoff;
 
     HintedWrite() {
+      cluster.disableRelays();
       Quorums sloppy = new Quorums(1, 1, true, ConflictPolicy.SIBLINGS);
       cluster.create(TableSpec.leaderless("t").withReplicas(1).withPartitions(1).with(sloppy));
       cluster.world.runFor(2 * SECOND);

@@ -3,6 +3,7 @@ package dev.gamut.simulation.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
@@ -70,6 +71,10 @@ final class DroppedVoterTest {
   private static List<NodeStatus.ReplicaStatus> returned(long seed) {
     SimulatedWorld world = new SimulatedWorld(seed, FaultMix.quiet());
     SimulatedCluster cluster = new SimulatedCluster(world, shape(), (_, _, _) -> {});
+    // Only release 0.5.0 can leave a directory whose catalog is older than the one it acted on.
+    for (SimulatedMachine each : cluster.machines()) {
+      cluster.startup.install(Objects.requireNonNull(each.id()), ClusterVersion.V0_5);
+    }
     cluster.start();
     SimulatedMachine first = cluster.machines().getFirst();
     NodeClient client = new NodeClient(world, first, cluster.addresses());
