@@ -93,12 +93,13 @@ record Demand(
     List<Settings> settings = timeline.settings(write.start, write.call.end());
     Scope scope = scope(timeline.initial);
     if (write.isConditional()) {
+      // Trade-off 3: it also proceeds without an unreachable past of its session.
+      boolean seesSession = !isDegraded;
       isDegraded &= write.isBelowQuorum || mayNeedMore(timeline, write, Settings::majority);
       return new Demand(
           write.start,
           Guarantee.CONDITIONS,
-          isDegraded ? Scope.CONDITIONAL : scope,
-          true,
+          isDegraded ? Scope.CONDITIONAL : scope, seesSession,
           false,
           false);
     }

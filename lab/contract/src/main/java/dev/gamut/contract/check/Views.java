@@ -95,7 +95,7 @@ final class Views {
   }
 
   private static Guarantee preferSession(Guarantee first, Guarantee second) {
-    return first == Guarantee.SESSIONS ? first : second;
+    return first == Guarantee.SESSIONS || first == Guarantee.CAUSALITY ? first : second;
   }
 
   private void addPreceding(Access access, View view) {

@@ -1,0 +1,41 @@
+package dev.gamut.simulation.contract;
+
+import java.util.EnumSet;
+import dev.gamut.contract.check.Guarantee;
+import org.junit.jupiter.api.Tag;
+import dev.gamut.contract.check.Report;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import java.util.Map;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+@Tag("slow")
+final class ContractRunTest {
+  private static final int SEEDS = 36;
+
+  @Test
+  void everyGuaranteeIsExercisedAndHolds() {
+    List<Report> reports = new ArrayList<>();
+    StringBuilder violations = new StringBuilder();
+    for (int seed = 1; seed <= SEEDS; seed++) {
+      ContractRun run = new ContractRun(seed, Map.of(), true);
+      reports.add(run.run());
+      reports.getLast().violations().forEach(each -> violations.append(run.describe(each)));
+    }
+
+    assertEquals("", violations.toString(), "replay with gamut simulate contract --seed N");
+    Report total = Report.sum(reports);
+    assertEquals(EnumSet.allOf(Guarantee.class), total.exercised().keySet());
+    for (String policy : List.of("ordered", "siblings", "last-writer-wins", "add-wins", "counter")) {
+      for (String path : List.of("get", "batch", "scan", "export", "snapshot", "feed")) {
+        assertTrue(total.counts().containsKey("checks." + policy + "." + path), policy + " " + path);
+      }
+    }
+  }
+
+  @Test
+  void aSeedDeterminesTheRun() {
+    assertEquals(new ContractRun(2, Map.of(), true).run(), new ContractRun(2, Map.of(), true).run());
+  }
+}
