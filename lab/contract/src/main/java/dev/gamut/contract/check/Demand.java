@@ -99,7 +99,8 @@ record Demand(
       return new Demand(
           write.start,
           Guarantee.CONDITIONS,
-          isDegraded ? Scope.CONDITIONAL : scope, seesSession,
+          isDegraded ? Scope.CONDITIONAL : scope,
+          seesSession,
           false,
           false);
     }

@@ -18,6 +18,7 @@ final class Administrator {
   private final Draws draws;
   private final List<Verb> verbs;
   private Settings current;
+  private boolean mayOwnTable;
 
   Administrator(ScratchTable table, Set<Verb> permitted, Draws draws) {
     this.table = table;
@@ -33,6 +34,7 @@ final class Administrator {
 
   Result create() {
     Result created = run(Verb.CREATE, current.options());
+    mayOwnTable = created.isOk() || created.status() == Status.UNKNOWN;
     if (created.isOk()) {
       run(Verb.DESCRIBE, Map.of());
       if (!current.policy().equals("counter") && draws.chance(0.6)) {
@@ -52,6 +54,9 @@ final class Administrator {
   }
 
   void drop() {
+    if (!mayOwnTable) {
+      return;
+    }
     for (String name : table.names) {
       table.callAny(new Request.Command(name, Verb.DROP, Map.of()), draws);
     }

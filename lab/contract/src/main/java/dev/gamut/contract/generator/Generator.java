@@ -6,7 +6,6 @@ import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.driver.Target;
 import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /// Runs a random load on scratch tables, and records what the clients observe.
 public final class Generator {
@@ -65,12 +65,14 @@ public final class Generator {
               .toList();
       target.progress("waiting for convergence");
       target.sleep(Environment.CONVERGENCE_NANOS + SECOND);
+      target.progress("reading the final state");
       target.runAll(finalReads());
       return new Recording(
           tables.keySet().stream().map(ScratchTable::history).toList(),
           new Environment(target.sites(), faults, target.skewNanos()));
     } finally {
-      tables.values().forEach(Administrator::drop);
+      target.progress("dropping tables");
+      target.runAll(tables.values().stream().<Runnable>map(each -> each::drop).toList());
     }
   }
 
@@ -84,14 +86,14 @@ public final class Generator {
       fixed.remove("conflict");
       ScratchTable table =
           new ScratchTable(plan.prefix() + i, settings.with(fixed), target, originNanos);
-      Administrator administrator = new Administrator(table, plan.commands(), draws.split());
-      Result created = administrator.create();
-      if (created.isOk() || created.status() == Status.UNKNOWN) {
-        tables.put(table, administrator);
-      }
+      tables.put(table, new Administrator(table, plan.commands(), draws.split()));
+    }
+    List<Result> results = new CopyOnWriteArrayList<>();
+    target.runAll(
+        tables.values().stream().<Runnable>map(each -> () -> results.add(each.create())).toList());
+    for (Result created : results) {
       if (!created.isOk()) {
-        throw new IllegalStateException(
-            "cannot create table " + table.names.getFirst() + ": " + created.message());
+        throw new IllegalStateException("cannot create tables: " + created.message());
       }
     }
   }

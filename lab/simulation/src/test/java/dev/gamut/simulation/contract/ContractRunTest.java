@@ -1,15 +1,17 @@
 package dev.gamut.simulation.contract;
 
-import java.util.EnumSet;
-import dev.gamut.contract.check.Guarantee;
-import org.junit.jupiter.api.Tag;
-import dev.gamut.contract.check.Report;
-import java.util.ArrayList;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.contract.check.Guarantee;
+import dev.gamut.contract.check.Report;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 @Tag("slow")
 final class ContractRunTest {
   private static final int SEEDS = 36;
@@ -27,15 +29,18 @@ final class ContractRunTest {
     assertEquals("", violations.toString(), "replay with gamut simulate contract --seed N");
     Report total = Report.sum(reports);
     assertEquals(EnumSet.allOf(Guarantee.class), total.exercised().keySet());
-    for (String policy : List.of("ordered", "siblings", "last-writer-wins", "add-wins", "counter")) {
+    for (String policy :
+        List.of("ordered", "siblings", "last-writer-wins", "add-wins", "counter")) {
       for (String path : List.of("get", "batch", "scan", "export", "snapshot", "feed")) {
-        assertTrue(total.counts().containsKey("checks." + policy + "." + path), policy + " " + path);
+        assertTrue(
+            total.counts().containsKey("checks." + policy + "." + path), policy + " " + path);
       }
     }
   }
 
   @Test
   void aSeedDeterminesTheRun() {
-    assertEquals(new ContractRun(2, Map.of(), true).run(), new ContractRun(2, Map.of(), true).run());
+    assertEquals(
+        new ContractRun(2, Map.of(), true).run(), new ContractRun(2, Map.of(), true).run());
   }
 }
