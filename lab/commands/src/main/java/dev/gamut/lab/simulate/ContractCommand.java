@@ -32,6 +32,17 @@ import picocli.CommandLine.Option;
       "Exit codes: 0 no violation; 1 a violation; 2 usage."
     })
 final class ContractCommand extends Experiment {
+  private static final List<String> FIXABLE =
+      List.of(
+          "strategy",
+          "conflict",
+          "readQuorum",
+          "writeQuorum",
+          "sloppy",
+          "conditionalOnly",
+          "acknowledge",
+          "ttl");
+
   @Option(
       names = "--seeds",
       paramLabel = "N",
@@ -53,6 +64,12 @@ final class ContractCommand extends Experiment {
   public Integer call() {
     if (seeds < 1) {
       throw CommandException.usage("--seeds is " + seeds, "Specify 1 or more");
+    }
+    if (!FIXABLE.containsAll(table.keySet())
+        || !table.getOrDefault("ttl", "1s").matches("[1-9]s")) {
+      throw CommandException.usage(
+          "--table cannot be " + table,
+          "Use only " + String.join(", ", FIXABLE) + ", and a TTL of 1s to 9s");
     }
     try {
       TableSpec _ = TableOptions.create("t", withStrategy());

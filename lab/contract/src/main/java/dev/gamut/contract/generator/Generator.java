@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /// Runs a random load on scratch tables, and records what the clients observe.
@@ -81,11 +80,9 @@ public final class Generator {
     int first = draws.below(kinds.size());
     for (int i = 0; i < plan.tables(); i++) {
       Settings settings =
-          TableDraw.complete(kinds.get((first + i) % kinds.size()), target.sites(), draws);
-      Map<String, String> fixed = new TreeMap<>(plan.options());
-      fixed.remove("conflict");
-      ScratchTable table =
-          new ScratchTable(plan.prefix() + i, settings.with(fixed), target, originNanos);
+          TableDraw.complete(
+              kinds.get((first + i) % kinds.size()), plan.options(), target.sites(), draws);
+      ScratchTable table = new ScratchTable(plan.prefix() + i, settings, target, originNanos);
       tables.put(table, new Administrator(table, plan.commands(), draws.split()));
     }
     List<Result> results = new CopyOnWriteArrayList<>();

@@ -32,11 +32,29 @@ final class TableDraw {
       kinds.removeIf(
           kind -> fixed.containsKey(option) && !fixed.get(option).equals(kind.get(option)));
     }
+    if (fixed.containsKey("ttl") || fixed.containsKey("sloppy")) {
+      kinds.removeIf(kind -> "counter".equals(kind.get("conflict")));
+    }
     Invariant.require(!kinds.isEmpty(), "no table in this cluster can have the options %s", fixed);
     return kinds.stream().map(Settings::new).toList();
   }
 
-  static Settings complete(Settings kind, Map<String, String> sites, Draws draws) {
+  /// Draws the other options. If more than the kind is fixed, it omits those that could conflict.
+  static Settings complete(
+      Settings kind, Map<String, String> fixed, Map<String, String> sites, Draws draws) {
+    Settings drawn = draw(kind, sites, draws);
+    if (kind.options().keySet().containsAll(fixed.keySet())) {
+      return drawn;
+    }
+    Map<String, String> options = new TreeMap<>(drawn.options());
+    options.keySet().removeAll(List.of("conditionalOnly", "sloppy", "readQuorum", "writeQuorum"));
+    if (fixed.containsKey("conditionalOnly")) {
+      options.remove("conflict");
+    }
+    return new Settings(options).with(fixed);
+  }
+
+  private static Settings draw(Settings kind, Map<String, String> sites, Draws draws) {
     Map<String, String> options = new TreeMap<>(kind.options());
     int nodes =
         kind.isMultiLeader()
