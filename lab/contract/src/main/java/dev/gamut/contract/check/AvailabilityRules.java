@@ -204,7 +204,9 @@ final class AvailabilityRules {
     int overlapping = Math.max(table.readQuorum(), table.replicas() - table.writeQuorum() + 1);
     return switch (level) {
       case "atomic" -> Math.max(overlapping, table.writeQuorum());
-      case "linearizable" -> Math.max(overlapping, table.majority());
+      case "linearizable" ->
+          Math.max(
+              overlapping, table.isOrdered() ? 1 : Math.max(table.majority(), table.writeQuorum()));
       default -> overlapping;
     };
   }

@@ -138,12 +138,14 @@ final class Views {
       case SAME_SITE ->
           site(write) != null
               && Objects.equals(site(write), site(access))
-              && access.attempts.stream()
-                      .map(call -> environment.siteOf(call.node()))
-                      .distinct()
-                      .count()
-                  == 1;
+              && (access.kind == Access.Kind.READ || stayedInSite(access));
     };
+  }
+
+  /// A write that was attempted in several sites has the view of any one of them.
+  private boolean stayedInSite(Access write) {
+    return write.attempts.stream()
+        .allMatch(call -> environment.siteOf(call.node()).equals(site(write)));
   }
 
   /// Without a receipt, the site is known only if the client had no reason to leave its own.
