@@ -229,8 +229,10 @@ final class RetriesAcrossConversionsTest {
     cluster.convert(hashed(TableSpec.consensus("a"), 2));
     cluster.change(new CatalogChange.DropTable("b"));
     cluster.create(hashed(TableSpec.consensus("b"), 1));
-    assertInstanceOf(
-        Reply.Failed.class, cluster.call(new Call.Named(transfer, sent.getFirst().id())));
+    assertEquals(
+        List.of(new Outcome.Unknown(Outcome.Cause.FORGOTTEN)),
+        outcomes(cluster.call(new Call.Named(transfer, sent.getFirst().id()))));
+    assertEquals("-10", cluster.read("a", "ann"));
     assertNull(cluster.read("b", "bob"));
   }
 
