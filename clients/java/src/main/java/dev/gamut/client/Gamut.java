@@ -475,7 +475,8 @@ public final class Gamut implements AutoCloseable, Locks {
   }
 
   void change(CatalogChange change) {
-    Results.requireChanged(call(new AdminCall(change, false, CHANGE_DEADLINE.toNanos())));
+    long nanos = Math.max(CHANGE_DEADLINE.toNanos(), deadline.toNanos());
+    Results.requireChanged(call(new AdminCall(change, false, nanos)));
   }
 
   /// Returns up to 100 code locations at which this application makes many sequential single-item
