@@ -69,8 +69,7 @@ final class ReclamationTest {
     run.fill(0);
     run.deleteAll();
     if (spec.strategy().isOfSites()) {
-      // Another site may drop part of the burst and fetch it later, here in pages of 4 KiB.
-      run.assertWithin(3, "unreplicated deletes", run::derivedEntries);
+      run.assertWithin(run.replicationSeconds, "unreplicated deletes", run::derivedEntries);
     }
     run.assertWithin(2, "items", run::items);
     run.assertWithin(0, "index entries", run::derivedEntries);
@@ -111,8 +110,11 @@ final class ReclamationTest {
     final SimulatedCluster cluster;
     private final ProgramClient client;
     private final PartitionDescriptor partition;
+    private final int replicationSeconds;
 
     Run(TableSpec spec, boolean serverTimes) {
+      // Another site may drop part of a burst and fetch it later, here in pages of 4 KiB.
+      replicationSeconds = spec.strategy().isOfSites() ? 3 : 1;
       RunParameters shape =
           new RunParameters(
               3,
@@ -150,7 +152,10 @@ final class ReclamationTest {
       write(i -> new Call.Put("t", Key.of("k" + i), value, new Condition.Always(), TIMEOUT_NANOS));
       world.runFor(SECOND / 2);
       // Until a read arrives, a follower applies entries in batches: see RaftConfig.gatheringNanos.
-      await(1, "unreplicated writes", () -> items() == ITEMS * partition.replicas().size());
+      await(
+          replicationSeconds,
+          "unreplicated writes",
+          () -> items() == ITEMS * partition.replicas().size());
     }
 
     void deleteAll() {
