@@ -81,7 +81,8 @@ final class LeaderlessTest {
       Receipt written = receipt(table.put(KEY, value("x"), WRITE));
       Receipt deleted = receipt(table.delete(KEY, WRITE));
       Level.Kind expected = table == carts ? Level.Kind.EVENTUAL : Level.Kind.LINEARIZABLE;
-      assertEquals(List.of(expected, expected), List.of(written.level(), deleted.level()));
+      assertEquals(expected, written.level());
+      assertEquals(table == carts ? Level.Kind.REGULAR : expected, deleted.level());
       assertEquals(Optional.empty(), table.put("u1", "x").receipt());
     }
     WriteResult refused =
