@@ -88,6 +88,20 @@ final class TimeoutPolicy {
     if (attempt.pending.operation instanceof Operation.Get) {
       hedging.settled(attempt, nowNanos);
     }
+    avoidOvertakenCoordinator(attempt, nowNanos);
+  }
+
+  /// Otherwise a slow coordinator would get the requests back with its late response.
+  private void avoidOvertakenCoordinator(OperationAttempt winner, long nowNanos) {
+    OperationAttempt slow = winner.earlier;
+    if (slow != null
+        && slow.isSent()
+        && slow.peer != winner.peer
+        && winner.pending.isOfLeaderless()
+        && winner.pending.operation.isQuick()
+        && nowNanos - slow.sentAtNanos() >= silence.quietNanos()) {
+      dispatcher.retries().turnFrom(slow);
+    }
   }
 
   private void retry(PendingOperation pending, long nowNanos) {
