@@ -8,6 +8,7 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
+import dev.gamut.model.WriteName;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
@@ -21,10 +22,12 @@ import dev.gamut.protocol.leaderless.state.LeaderlessState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up, for callers who send a write again, whether an earlier attempt was carried out. So
@@ -61,6 +64,9 @@ final class RetryLookup {
   private final @Nullable RetryPromises promises;
 
   private final Map<Long, Pending> pending = new LinkedHashMap<>();
+
+  /// For the pending writes whose duplicates no marker removes.
+  private final Map<WriteName, RivalLookups> rivals = new HashMap<>();
 
   private static final class Pending {
     final LeaderlessEvent.LookUpRetry of;
@@ -123,6 +129,9 @@ final class RetryLookup {
     if (finishIfDone(begun)) {
       pending.remove(begun.id);
     } else {
+      if (!rules.keepsSiblings() || of.value().isTombstone()) {
+        rivals.computeIfAbsent(of.name(), _ -> new RivalLookups());
+      }
       state.ensure(LeaderlessTimer.RECALLS, Math.min(begun.resendNanos, of.deadlineNanos()));
     }
   }
@@ -180,6 +189,10 @@ final class RetryLookup {
   /// promises, if it does not know the name, that it will not carry out that write by itself.
   RetryLookupResponse answer(NodeId from, RetryLookupRequest question, Frontier seen) {
     RetryLookupResponse answer = answer(question, seen);
+    RivalLookups others = rivals.get(question.name());
+    if (others != null) {
+      others.requested(from, replicaSet.self(), state.nowNanos(), config.resendNanos());
+    }
     if (promises != null
         && answer.kind() == Kind.NEVER_CAME
         && from.equals(replicaSet.retryCoordinator())) {
@@ -244,7 +257,7 @@ final class RetryLookup {
       return false;
     }
     List<NodeId> counted = replicaSet.counted(saying, replicaSet.canHandOff());
-    if (found && isToBeShown(one, counted)) {
+    if (found ? isToBeShown(one, counted) : waitsForRivals(one)) {
       return false;
     }
     DefensiveBranch.RETRY_FOUND_ON_REPLICAS.takenIf(found);
@@ -262,6 +275,11 @@ final class RetryLookup {
                 ? new LeaderlessEffect.WriteForgotten(one.of.call())
                 : new LeaderlessEffect.NotFound(one.of.call()));
     return true;
+  }
+
+  private boolean waitsForRivals(Pending one) {
+    RivalLookups others = rivals.get(one.of.name());
+    return others != null && others.mustWait(one.answers.keySet(), state.nowNanos());
   }
 
   /// Returns whether every node has reported the same attempt.
@@ -417,6 +435,9 @@ final class RetryLookup {
       }
       next = Math.min(next, Math.min(one.resendNanos, one.of.deadlineNanos()));
     }
+    rivals
+        .keySet()
+        .retainAll(pending.values().stream().map(one -> one.of.name()).collect(Collectors.toSet()));
     if (next != Long.MAX_VALUE) {
       state.ensure(LeaderlessTimer.RECALLS, next);
     }

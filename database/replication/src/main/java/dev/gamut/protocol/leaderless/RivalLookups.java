@@ -1,0 +1,38 @@
+package dev.gamut.protocol.leaderless;
+
+import dev.gamut.base.NodeId;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// The other nodes that are looking up an attempt of the same write as this replica.
+///
+/// Concurrent lookups can all find nothing. If each then executed its attempt, an abandoned one
+/// could follow the acknowledgment and replace later writes. So a lookup waits until its rivals
+/// have responded, which shows that they know of it, and until those with lower node IDs have
+/// finished.
+final class RivalLookups {
+  /// Limits the wait for a rival that has failed, or cannot complete its own lookup.
+  private static final long WAIT_NANOS_MAX = 2_000_000_000L;
+
+  /// A rival has finished if it has not repeated its request for this many resend intervals.
+  private static final int SILENT_INTERVALS = 3;
+
+  private final Set<NodeId> rivals = new TreeSet<>();
+  private long yieldUntilNanos = Long.MIN_VALUE;
+  private long limitNanos = Long.MIN_VALUE;
+
+  /// Records a lookup request of another node.
+  void requested(NodeId rival, NodeId self, long nowNanos, long resendNanos) {
+    if (rivals.add(rival)) {
+      limitNanos = nowNanos + WAIT_NANOS_MAX;
+    }
+    if (rival.compareTo(self) < 0) {
+      yieldUntilNanos = nowNanos + SILENT_INTERVALS * resendNanos;
+    }
+  }
+
+  /// Returns whether a lookup that has found nothing must continue.
+  boolean mustWait(Set<NodeId> responded, long nowNanos) {
+    return nowNanos < limitNanos && (nowNanos < yieldUntilNanos || !responded.containsAll(rivals));
+  }
+}
