@@ -476,7 +476,7 @@ public final class Gamut implements AutoCloseable, Locks {
 
   void change(CatalogChange change) {
     long nanos = Math.max(CHANGE_DEADLINE.toNanos(), deadline.toNanos());
-    Results.requireChanged(call(new AdminCall(change, false, nanos)));
+    Results.requireChanged(call(new AdminCall(change, false, nanos)), scheduler.logger());
   }
 
   /// Returns up to 100 code locations at which this application makes many sequential single-item

@@ -14,14 +14,13 @@ final class Results {
   private Results() {}
 
   /// Throws unless a catalog change is in force, and logs the nodes that it has not reached.
-  static void requireChanged(Reply reply) {
+  static void requireChanged(Reply reply, System.Logger logger) {
     Reply.Confirmed confirmed = as(Reply.Confirmed.class, reply);
     if (!confirmed.unreachable().isEmpty()) {
-      System.getLogger(Gamut.class.getName())
-          .log(
-              System.Logger.Level.WARNING,
-              "the unreachable nodes {0} apply the catalog change when they reconnect",
-              confirmed.unreachable());
+      logger.log(
+          System.Logger.Level.WARNING,
+          "the unreachable nodes {0} apply the catalog change when they reconnect",
+          confirmed.unreachable());
     }
     Reply.Changed unused = as(Reply.Changed.class, confirmed.withoutNodes());
   }
