@@ -83,9 +83,9 @@ final class GroupLogs {
   }
 
   /// A replica has appended a list; returns whether it was the first. Those that are behind append
-  /// old ones.
-  boolean listed(long index, List<NodeId> electors) {
-    boolean isNew = index > lastListed;
+  /// old ones, and a deposed leader may append one at any index.
+  boolean listed(long index, long term, List<NodeId> electors) {
+    boolean isNew = term >= lastTerm && index > lastListed;
     if (isNew) {
       lastListed = index;
       add(electors);

@@ -371,7 +371,7 @@ public final class RaftInvariants {
       RunningReplica seat = seat(partition);
       seat.lists.put(index, voters);
       preconditions.group(partition).appended(node, index, voters, seat.logs.appended);
-      if (seat.group.listed(index, voters)) {
+      if (seat.group.listed(index, seat.logs.appended.term(index), voters)) {
         groupChanges.accept(machine);
       }
     }
