@@ -15,6 +15,7 @@ import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.GuaranteedCopies;
@@ -123,6 +124,12 @@ final class WriteQuorumChangeTest {
     cluster.stop(create(1, 3, false).getLast());
     assertFalse(assertInstanceOf(Reply.Confirmed.class, alter(2, false)).isInForce());
     assertFalse(put("k"));
+    WriteTerms ownQuorum = new WriteTerms(false, 2, 2 * SECOND);
+    assertTrue(
+        NodeClient.isApplied(
+            cluster.call(
+                new Call.Put(
+                    "t", Key.of("own"), Value.text("v"), new Condition.Always(), ownQuorum))));
     assertTrue(assertInstanceOf(Reply.Confirmed.class, alter(2, true)).isInForce());
     assertTrue(put("k"));
   }

@@ -91,7 +91,7 @@ record LeaderlessCapabilities(
   /// Returns the write quorum of a request: its own, or else the table's.
   int writeQuorum(NodeCall call) {
     int own = call.request().envelope().quorum();
-    return own > 0 && own < table.quorums().write() ? own : Math.max(own, writeQuorum());
+    return own == 0 ? writeQuorum() : own;
   }
 
   private boolean hasRegularReads() {
