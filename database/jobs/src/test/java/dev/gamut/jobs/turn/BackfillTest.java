@@ -26,6 +26,7 @@ import dev.gamut.model.Value;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.world.Loop;
 import dev.gamut.world.StepLoop;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -37,7 +38,10 @@ final class BackfillTest {
   private static final Table TABLE =
       new Table(
           new TableId(1),
-          TableSpec.consensus("t").withPartitions(1).withReplicas(1),
+          TableSpec.consensus("t")
+              .withPartitions(1)
+              .withReplicas(1)
+              .withChanges(Duration.ofDays(1)),
           List.of(
               new PartitionDescriptor(
                   new PartitionId(1),

@@ -8,6 +8,7 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.ChangePosition;
+import dev.gamut.model.FollowedTables;
 import dev.gamut.model.InstanceMark;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
@@ -91,12 +92,13 @@ final class TableSearch {
     boolean isOther =
         position.kind() == ChangePosition.Kind.OF_TABLE && !position.table().equals(found.id());
     boolean isFromStart = position.kind() == ChangePosition.Kind.START;
+    String fault = FollowedTables.fault(found.spec());
     undoneMillis = UndoMark.millis(found.spec());
     if (!isOther && UndoMark.invalidates(position, undoneMillis)) {
       done.accept(gone());
-    } else if (isFromStart && found.spec().changesMillis() == 0 && found.isCut()) {
-      // Reading it reports the missing feed. Its predecessor has one only for the migration.
-      done.accept(new Reply.TableIs(found));
+    } else if (!isOther && fault != null && found.isCut()) {
+      // The reader asks the catalog leader before it accepts this.
+      done.accept(Reply.Failed.of(Failure.Reason.BAD_REQUEST, fault));
     } else if ((isOther && isNewest)
         || (isFromStart && TableCopy.replaced(found.spec()) != null && found.isCut())) {
       findEarlier(found, position, done);

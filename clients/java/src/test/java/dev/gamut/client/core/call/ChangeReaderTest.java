@@ -29,9 +29,11 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.Operation.ReadChanges;
 import dev.gamut.wire.Result.EncodedChange;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -80,7 +82,10 @@ final class ChangeReaderTest {
               new Reply.TableIs(
                   new Table(
                       new TableId(1),
-                      TableSpec.consensus("orders").byRange("m").withReplicas(1),
+                      TableSpec.consensus("orders")
+                          .byRange("m")
+                          .withReplicas(1)
+                          .withChanges(Duration.ofDays(1)),
                       List.of(partition(1, Bytes.EMPTY, MIDDLE), partition(2, MIDDLE, null))));
           case Call.ReadChanges of when isSilent && of.partition().value() == 2 ->
               Reply.Failed.of(Failure.Reason.UNAVAILABLE, "n2 does not answer");
@@ -204,6 +209,28 @@ final class ChangeReaderTest {
             (unused, done) -> done.accept(none), world, world, "orders", ChangePosition.NOW, -1)
         .next(1_000 * MILLI, replies::add);
     assertEquals(List.of(none), replies);
+  }
+
+  @Test
+  void aMissingFeedIsReportedAfterOneReadOfADistantCatalog() {
+    TableSpec spec = TableSpec.consensus("orders").withPartitions(1).withReplicas(1);
+    Reply table =
+        new Reply.TableIs(
+            new Table(new TableId(1), spec, List.of(partition(1, Bytes.EMPTY, null))));
+    BiConsumer<Call, Consumer<Reply>> client =
+        (call, done) -> {
+          switch (call) {
+            case Call.RecallTable unused -> done.accept(table);
+            case Call.GetTable unused -> world.after(2_000 * MILLI, () -> done.accept(table));
+            default -> answer(call, done);
+          }
+        };
+    new ChangeReader(client, world, world, "orders", ChangePosition.START, -1)
+        .nextOrNone(0, replies::add);
+    world.runMillis(2_100);
+    assertEquals(
+        Failure.Reason.BAD_REQUEST,
+        assertInstanceOf(Reply.Failed.class, replies.getFirst()).failure().reason());
   }
 
   @Test
