@@ -52,6 +52,7 @@ final class NameChange {
   private List<Table> serving = List.of();
 
   private long changeNanos;
+  private boolean hasAskedAgain;
 
   NameChange(
       OperationDispatcher dispatcher, CatalogCalls calls, Asked asked, CatalogChange change) {
@@ -119,6 +120,11 @@ final class NameChange {
             fail("no node sent its catalog in time");
           } else if (exposed == null) {
             next.run();
+          } else if (!hasAskedAgain && !dispatcher.isClosed()) {
+            // A node that has just restarted can take longer to catch up than one barrier waits.
+            hasAskedAgain = true;
+            unreachable = List.of();
+            requireQuorums(step, version, next);
           } else {
             fail(
                 Text.format(
