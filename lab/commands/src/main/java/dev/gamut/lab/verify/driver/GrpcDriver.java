@@ -40,6 +40,7 @@ import dev.gamut.contract.driver.Request.Read;
 import dev.gamut.contract.driver.Request.Write;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Result.Item;
+import dev.gamut.contract.driver.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -171,21 +172,33 @@ final class GrpcDriver implements Driver {
     return rows.stream().map(row -> item(row.getKey(), row.getItem())).toList();
   }
 
+  /// Opens a stream for each page, because one that has delivered changes reports that it has
+  /// caught up only after ten idle seconds.
   private static Result feed(GrpcExchange grpc, Read read) {
-    String from = read.argument().isEmpty() ? "start" : read.argument();
-    Iterator<WatchChangesResponse> stream =
-        grpc.stub()
-            .watchChanges(
-                WatchChangesRequest.newBuilder().setTable(read.table()).setFrom(from).build());
+    WatchChangesRequest.Builder watch =
+        WatchChangesRequest.newBuilder()
+            .setTable(read.table())
+            .setFrom(read.argument().isEmpty() ? "start" : read.argument());
     List<Item> items = new ArrayList<>();
-    for (int pages = 0; pages < Items.FEED_PAGES_MAX && stream.hasNext(); pages++) {
-      WatchChangesResponse page = stream.next();
+    for (int pages = 0; pages < Items.FEED_PAGES_MAX; pages++) {
+      WatchChangesResponse page = firstPage(grpc.stub().watchChanges(watch.build()));
       page.getChangesList().forEach(change -> items.add(item(change.getKey(), change.getAfter())));
       if (page.getCaughtUp()) {
         return Result.ok(items, page.getPosition());
       }
+      watch.setFrom(page.getPosition());
     }
     return Items.BUSY_FEED;
+  }
+
+  private static WatchChangesResponse firstPage(Iterator<WatchChangesResponse> stream) {
+    while (stream.hasNext()) {
+      WatchChangesResponse page = stream.next();
+      if (page.getCaughtUp() || page.getChangesCount() > 0) {
+        return page;
+      }
+    }
+    throw new CallFailure(Status.UNAVAILABLE, "the stream ended");
   }
 
   private static List<Item> write(GrpcExchange grpc, Write write) {
