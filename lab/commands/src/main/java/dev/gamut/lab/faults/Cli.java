@@ -53,7 +53,16 @@ public final class Cli {
 
     /// Whether a node failure can explain the exit code.
     public boolean isTransient() {
-      return exit == ExitCode.UNKNOWN.code() || exit == ExitCode.UNAVAILABLE.code();
+      return exit == ExitCode.UNKNOWN.code()
+          || (exit == ExitCode.UNAVAILABLE.code() && !isEarlierRestore());
+    }
+
+    /// Whether `restore --at` finished, but had to skip the restore points of an outage.
+    boolean isEarlierRestore() {
+      return exit == ExitCode.UNAVAILABLE.code()
+          && arguments.contains("--at")
+          && json().path("complete").asBoolean(false)
+          && !json().path("skipped").isEmpty();
     }
 
     public JsonNode json() {
@@ -144,7 +153,8 @@ public final class Cli {
     }
   }
 
-  private List<Result> retry(String... arguments) throws IOException, InterruptedException {
+  /// Repeats a command while it fails transiently, and returns all attempts.
+  List<Result> retry(String... arguments) throws IOException, InterruptedException {
     long began = System.nanoTime();
     taskBeganNanos.put(Thread.currentThread(), began);
     try {

@@ -157,7 +157,11 @@ final class PointInTimeRecovery {
     List<String> command =
         new ArrayList<>(List.of("restore", location, "--cluster", "--key-file", key));
     command.addAll(List.of(options));
-    return round.cli().succeed(command.toArray(String[]::new)).json();
+    Cli.Result result = round.cli().retry(command.toArray(String[]::new)).getLast();
+    if (!result.isSuccess() && !result.isEarlierRestore()) {
+      throw result.failure();
+    }
+    return result.json();
   }
 
   private long nanos(Instant time) {
