@@ -203,9 +203,9 @@ final class EmbeddedNode {
   private static final class MemoryStorage implements NodeStorage {
     private static final int MEBIBYTE = 1 << 20;
 
-    /// Segments of 4 MiB, which hold two of the largest writes.
+    /// Permits the same records as a server, because one can hold all siblings of an item.
     private static final JournalConfig JOURNAL =
-        JournalConfig.embedded(4 * MEBIBYTE, 128 * MEBIBYTE);
+        JournalConfig.embedded(16 * MEBIBYTE, 192 * MEBIBYTE);
 
     private final HeapDisk disk = new HeapDisk();
     private @Nullable MemoryStore store;
