@@ -18,6 +18,7 @@ final class Access {
     PUT,
     INCREMENT,
     DELETE,
+    CHECK,
     DROP
   }
 
@@ -74,6 +75,7 @@ final class Access {
         switch (mutation.action()) {
           case PUT, RESTORE -> Kind.PUT;
           case DELETE -> Kind.DELETE;
+          case CHECK -> Kind.CHECK;
           case INCREMENT -> Kind.INCREMENT;
         };
     Optional<Exchange> unknown = first(attempts, mutation.key(), Status.UNKNOWN);
@@ -93,7 +95,10 @@ final class Access {
   }
 
   boolean mayHaveWritten() {
-    return kind != Kind.READ && !isListedAsLost && (isOk() || item.status() == Status.UNKNOWN);
+    return kind != Kind.READ
+        && kind != Kind.CHECK
+        && !isListedAsLost
+        && (isOk() || item.status() == Status.UNKNOWN);
   }
 
   boolean hasValue() {

@@ -13,6 +13,9 @@ public sealed interface Request {
   /// The indexed field. It is 1 in every document.
   String INDEXED_FIELD = "g";
 
+  /// The user of [Target#userDrivers].
+  String USER = "user";
+
   /// A way to read. Paths other than `GET` and `BATCH` cover the table and follow all pages.
   enum Path {
     GET,
@@ -23,7 +26,8 @@ public sealed interface Request {
     /// Queries the index that `argument` names for the value 1.
     QUERY,
     EXPORT,
-    /// Reads a snapshot, a backup or the result of an SQL query.
+    /// Reads a snapshot, a backup or the result of an SQL query. If `argument` is not empty, a
+    /// driver that can restore the result retains it, and identifies it in [Result#token].
     SNAPSHOT,
     /// Polls from the position in `argument`, or from the start if that is empty, until the feed
     /// reports that it has caught up. Returns one item per change, in order, and the next position
@@ -70,6 +74,8 @@ public sealed interface Request {
     DELETE,
     /// Adds an integer, and returns the sum as the item's value.
     INCREMENT,
+    /// Only evaluates its guard, as part of a transaction.
+    CHECK,
     /// Restores, without `--overwrite`, the lost value whose version is the `token`.
     RESTORE
   }
@@ -110,7 +116,20 @@ public sealed interface Request {
     MOVE,
     /// Starts to rebuild a replica, without force. Has the options `partition` and `node`.
     REBUILD,
-    /// Returns one item per partition, whose values are the nodes of its replicas.
+    /// Replaces the table with the `backup` that the same driver retained.
+    RESTORE,
+    /// Lets [#USER] read and write the table.
+    GRANT,
+    /// Removes all privileges of [#USER] on the table.
+    REVOKE,
+    /// Returns what remains of the token `session` after the session has used many other tables.
+    OVERFLOW_SESSION,
+    /// Returns one item per waiter of the `lock`, in order. Its key is the name of the driver.
+    LIST_WAITERS,
+    /// Acquires the `lock` for `leaseMillis`, as [Acquire] does, but never renews or releases it.
+    ABANDON_LOCK,
+    /// Returns one item per replica set, whose values are its nodes. A moving partition has two
+    /// sets. A replica that is being rebuilt has a version that is not empty.
     DESCRIBE
   }
 

@@ -39,6 +39,15 @@ public record Result(
     return new Result(Status.OK, "", items, null, token);
   }
 
+  /// Returns the success of a command, with one item for each node that it did not reach.
+  public static Result confirmed(List<String> unreachable) {
+    return ok(
+        unreachable.stream()
+            .map(node -> new Item(node, Status.UNAVAILABLE, List.of(), "", null))
+            .toList(),
+        unreachable.isEmpty() ? ALL_NODES : "except on " + unreachable);
+  }
+
   /// Returns a copy with a session token.
   public Result inSession(@Nullable String next) {
     return new Result(status, message, items, next, token);

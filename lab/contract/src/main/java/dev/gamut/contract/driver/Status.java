@@ -10,8 +10,16 @@ public enum Status {
   FENCED,
   /// No table has that name.
   NO_TABLE,
-  /// Not applied, for a reason other than a fault: an invalid request, overload or contention.
+  /// The request is invalid, or the table does not support it.
   REJECTED,
+  /// The user lacks the privilege.
+  FORBIDDEN,
+  /// Concurrent writes aborted a transaction.
+  CONFLICT,
+  /// Not applied, because the cluster or the client is overloaded.
+  OVERLOADED,
+  /// The changes after a feed position are no longer retained.
+  GONE,
   /// Not applied, because too few nodes responded. Also a read that timed out.
   UNAVAILABLE,
   /// A write or command that may take effect, now or later.

@@ -8,6 +8,12 @@ public interface Target {
   /// Returns the drivers. Their deadlines must be at least five seconds plus 20 round trips.
   List<Driver> drivers();
 
+  /// Returns drivers with names such as `user@n1`, which act as [Request#USER]. That user exists,
+  /// and initially has no privileges.
+  default List<Driver> userDrivers() {
+    return List.of();
+  }
+
   /// Returns the site of every node. It is empty in a cluster without sites.
   SortedMap<String, String> sites();
 

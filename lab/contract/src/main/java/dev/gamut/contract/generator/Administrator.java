@@ -7,6 +7,7 @@ import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.history.Settings;
 import dev.gamut.contract.history.TableHistory;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +26,7 @@ final class Administrator {
     this.draws = draws;
     current = table.settings;
     verbs = new ArrayList<>(new TreeSet<>(permitted));
+    verbs.removeAll(EnumSet.range(Verb.RESTORE, Verb.ABANDON_LOCK));
     verbs.removeIf(verb -> !draws.chance(verb == Verb.ALTER ? 0.5 : 0.15));
     if (current.isAsync()) {
       // The checker needs the table's list of losses at the end of the run.
@@ -74,7 +76,7 @@ final class Administrator {
       case DROP -> recreate();
       case MOVE, REBUILD -> changeReplica(verb);
       case CREATE_INDEX -> createIndex("local");
-      case CREATE, DESCRIBE -> {}
+      default -> {}
     }
   }
 

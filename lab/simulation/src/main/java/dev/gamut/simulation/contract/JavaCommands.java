@@ -43,6 +43,8 @@ record JavaCommands(Gamut gamut, Duration deadline) {
                   table,
                   IndexSpec.local(option(command, "name"), Request.INDEXED_FIELD)
                       .with(IndexSpec.Scope.parse(option(command, "scope")))));
+      case RESTORE, GRANT, REVOKE, OVERFLOW_SESSION, LIST_WAITERS, ABANDON_LOCK ->
+          Result.UNSUPPORTED;
       case MOVE, REBUILD, DESCRIBE -> {
         Reply reply = gamut.call(new Call.GetTable(table, deadline.toNanos()));
         yield reply instanceof Reply.TableIs found

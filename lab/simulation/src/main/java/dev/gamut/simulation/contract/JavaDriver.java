@@ -107,11 +107,13 @@ public final class JavaDriver implements Driver {
                   mutations.stream()
                       .map(
                           each ->
-                              new Call.Part(
-                                  table,
-                                  Key.of(each.key()),
-                                  new Condition.Always(),
-                                  single(table, each, plain)))
+                              each.action() == Request.Action.CHECK
+                                  ? new Call.Part(table, Key.of(each.key()), condition(each), null)
+                                  : new Call.Part(
+                                      table,
+                                      Key.of(each.key()),
+                                      new Condition.Always(),
+                                      single(table, each, plain)))
                       .toList(),
                   terms);
         };
@@ -129,6 +131,7 @@ public final class JavaDriver implements Driver {
     Key key = Key.of(mutation.key());
     return switch (mutation.action()) {
       case PUT, RESTORE -> new Call.Put(table, key, value(mutation), condition(mutation), terms);
+      case CHECK -> throw new IllegalArgumentException("a check needs a transaction");
       case DELETE -> new Call.Delete(table, key, condition(mutation), terms);
       case INCREMENT ->
           new Call.Update(

@@ -36,7 +36,11 @@ final class CallFailure extends RuntimeException {
       case "condition_not_met", "lock_held", "claim_gone" -> Status.CONDITION_FAILED;
       case "fenced" -> Status.FENCED;
       case "no_such_table" -> Status.NO_TABLE;
-      case "unavailable" -> Status.UNAVAILABLE;
+      case "unavailable", "read_only", "body_timeout" -> Status.UNAVAILABLE;
+      case "transaction_conflict" -> Status.CONFLICT;
+      case "overloaded" -> Status.OVERLOADED;
+      case "changes_gone" -> Status.GONE;
+      case "forbidden" -> Status.FORBIDDEN;
       default -> Status.REJECTED;
     };
   }

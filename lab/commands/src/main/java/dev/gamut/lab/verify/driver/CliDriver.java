@@ -134,6 +134,7 @@ record CliDriver(String node, List<String> connection) implements Driver {
           case PUT -> List.of("put", table, key, mutation.value(), "--receipt");
           case DELETE -> List.of("delete", table, key, "--receipt");
           case INCREMENT -> List.of("update", table, key, "--add=" + mutation.value(), "--receipt");
+          case CHECK -> throw CallFailure.unsupported();
           case RESTORE -> List.of("conflicts", table, key, "--restore=" + mutation.token());
         };
     return Stream.concat(command.stream(), options.stream()).toList();

@@ -69,7 +69,7 @@ record CliRun(int exit, String out, String err, @Nullable Refusal refusal) {
       return CallFailure.statusOf(refusal.outcome(), refusal.label());
     }
     if (exit == ExitCode.UNAVAILABLE.code()) {
-      return error.startsWith("transaction aborted") ? Status.REJECTED : Status.UNAVAILABLE;
+      return error.startsWith("transaction aborted") ? Status.CONFLICT : Status.UNAVAILABLE;
     }
     if (error.startsWith("condition failed")) {
       return Status.CONDITION_FAILED;

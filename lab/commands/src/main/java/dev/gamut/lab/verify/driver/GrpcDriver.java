@@ -238,7 +238,7 @@ final class GrpcDriver implements Driver {
         UpdateResponse sum = stub.update(update.build());
         yield Items.written(mutation.key(), sum.getNumbersOrThrow(""), sum.getVersion());
       }
-      case RESTORE -> throw CallFailure.unsupported();
+      case CHECK, RESTORE -> throw CallFailure.unsupported();
     };
   }
 

@@ -108,7 +108,7 @@ final class GrpcMessages {
       switch (mutation.action()) {
         case PUT -> transaction.addItemsBuilder().setPut(put(write.table(), mutation));
         case DELETE -> transaction.addItemsBuilder().setDelete(delete(write.table(), mutation));
-        case INCREMENT, RESTORE -> throw CallFailure.unsupported();
+        case INCREMENT, CHECK, RESTORE -> throw CallFailure.unsupported();
       }
     }
     return transaction.build();

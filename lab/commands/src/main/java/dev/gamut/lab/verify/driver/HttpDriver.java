@@ -216,6 +216,7 @@ final class HttpDriver implements Driver {
                 ttl.isEmpty() ? JsonFields.NONE : ttl);
         yield http.json("PATCH", item + query("fenced-by", fence), Json.write(change));
       }
+      case CHECK -> throw CallFailure.unsupported();
       case RESTORE -> {
         Object lost = Map.of("key", mutation.key(), "version", mutation.token());
         yield http.json("POST", ledger(http, table) + "/restore", Json.write(lost));

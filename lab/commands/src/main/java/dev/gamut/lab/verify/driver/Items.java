@@ -24,7 +24,7 @@ final class Items {
   static final int FEED_PAGES_MAX = 10;
 
   static final Result BUSY_FEED =
-      Result.of(Status.REJECTED, "concurrent writes kept the feed busy");
+      Result.of(Status.OVERLOADED, "concurrent writes kept the feed busy");
 
   private Items() {}
 
@@ -85,7 +85,7 @@ final class Items {
     switch (mutation.action()) {
       case PUT -> entry.put("document", new Json.Raw(mutation.value()));
       case DELETE -> entry.put("delete", true);
-      case INCREMENT, RESTORE -> throw CallFailure.unsupported();
+      case INCREMENT, CHECK, RESTORE -> throw CallFailure.unsupported();
     }
     switch (mutation.guard()) {
       case NONE -> {}
