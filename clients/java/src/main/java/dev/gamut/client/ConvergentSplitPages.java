@@ -18,6 +18,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.TableIdentity;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +53,10 @@ final class ConvergentSplitPages implements RowPages {
       throw new ViewLostException(ClusterSnapshot.describe(reply));
     }
     Table found = Results.as(Reply.TableIs.class, reply).table();
-    if (!TableCopy.hasOrderOf(found, id)) {
+    boolean isSuccessor =
+        TableIdentity.of(found).table().equals(id)
+            && TableIdentity.of(found).order() == found.spec().partitionBy();
+    if (!isSuccessor && !TableCopy.hasOrderOf(found, id)) {
       throw new ViewLostException("table " + split.table() + " was converted or replaced");
     }
     return found;

@@ -54,6 +54,9 @@ public record NodeStatus(
   /// The bytes that it has received in bulk transfers since it started.
   public static final String TRANSFER_RECEIVED_BYTES = "transfer_received_bytes";
 
+  /// The number of partition views that snapshots hold on a node; absent if there are none.
+  public static final String OPEN_VIEWS = "open_views";
+
   /// The number of replicas that have a leader, and have not caught up with it since they started;
   /// absent if 0.
   public static final String REPLICAS_STARTING = "replicas_starting";

@@ -172,12 +172,7 @@ final class Router {
   }
 
   private void view(NodeCall call, PartitionId partition) {
-    Replica replica = shards.of(partition).replicas().get(partition);
-    if (replica == null || replica.descriptor().isLeaderless()) {
-      call.refuse(Result.Reason.BAD_REQUEST, "the read view no longer exists on this node");
-    } else {
-      replica.handle(call);
-    }
+    shards.of(partition).views().handle(call, partition);
   }
 
   private void conflicts(NodeCall call, PartitionId partition) {

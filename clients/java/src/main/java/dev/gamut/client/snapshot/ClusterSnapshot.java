@@ -60,8 +60,8 @@ public final class ClusterSnapshot implements AutoCloseable {
 
   private @Nullable ReplicaScans replicas;
 
-  /// A part cannot be read to its end, because its node restarted, its replica moved, or its table
-  /// was converted. A new [ClusterSnapshot] can read it.
+  /// A part cannot be read to its end, because its node restarted, or its leaderless table was
+  /// converted. A new [ClusterSnapshot] can read it.
   public static final class ViewLostException extends IOException {
     private static final long serialVersionUID = 1;
 

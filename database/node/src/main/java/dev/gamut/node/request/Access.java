@@ -74,6 +74,7 @@ public final class Access {
   private static final Result.Refused NODES_ONLY =
       forbidden("only cluster nodes may send this request");
 
+  private final MigratedPartitions migrated;
   private final boolean isOpen;
   private final boolean hasInstance;
   private final Map<String, User> users;
@@ -86,6 +87,15 @@ public final class Access {
   /// @param isOpen whether who proves nothing may do everything
   /// @param ofPartitions the table of each partition, by its number
   public Access(boolean isOpen, Catalog catalog, List<@Nullable TableId> ofPartitions) {
+    this(isOpen, catalog, ofPartitions, MigratedPartitions.NONE);
+  }
+
+  public Access(
+      boolean isOpen,
+      Catalog catalog,
+      List<@Nullable TableId> ofPartitions,
+      MigratedPartitions migrated) {
+    this.migrated = migrated;
     this.isOpen = isOpen;
     this.ofPartitions = ofPartitions;
     users = catalog.users();
@@ -426,8 +436,14 @@ public final class Access {
   }
 
   private Result.@Nullable Refused of(User user, Right right, PartitionId partition) {
-    TableId table = tableOf(partition);
+    TableId table = tableOrSuccessor(partition);
     return table == null ? notKnown(partition) : of(user, right, table);
+  }
+
+  /// Returns the table to which a partition was migrated, or else its own.
+  public @Nullable TableId tableOrSuccessor(PartitionId partition) {
+    TableId successor = migrated.successors().get(partition);
+    return successor == null ? tableOf(partition) : successor;
   }
 
   private @Nullable TableId tableOf(PartitionId partition) {

@@ -7,6 +7,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.request.Access;
+import dev.gamut.node.request.MigratedPartitions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class AppliedCatalog implements Supplier<Catalog> {
   private final boolean isOpen;
   private Access access;
+  private MigratedPartitions migrated = MigratedPartitions.NONE;
   private Consumer<Access> listener = _ -> {};
   private Consumer<Catalog> ofCatalog = _ -> {};
   private Catalog catalog;
@@ -73,13 +75,14 @@ public final class AppliedCatalog implements Supplier<Catalog> {
   }
 
   public void apply(Catalog next, Shards shards) {
+    migrated = migrated.follow(catalog, next);
     catalog = next;
     partitions = null;
     tables = null;
     Map<TableId, TableSpec> specs = new HashMap<>();
     next.tables().values().forEach(table -> specs.put(table.id(), table.spec()));
     List<@Nullable TableId> ofPartitions = tablesOfPartitions(next);
-    Access granted = new Access(isOpen, next, ofPartitions);
+    Access granted = new Access(isOpen, next, ofPartitions, migrated);
     access = granted;
     listener.accept(granted);
     ofCatalog.accept(next);

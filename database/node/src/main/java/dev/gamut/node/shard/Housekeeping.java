@@ -58,6 +58,7 @@ public final class Housekeeping {
     }
 
     void stop() {
+      shard.views().retain(_ -> false);
       if (next != null) {
         next.cancel();
       }
@@ -70,6 +71,7 @@ public final class Housekeeping {
     }
     shard.flushStoreBuffer();
     flushWhenDue(shard);
+    shard.views().expire();
     shard.pressure().dotLogs().measure(shard.replicas().values());
     for (Replica each : List.copyOf(shard.replicas().values())) {
       // That of the catalog may end others meanwhile, and begin some.

@@ -76,6 +76,9 @@ public final class MetricsCollector {
     shard.replicas().values().forEach(replica -> replica.addFigures(figures));
     shard.hosts().values().forEach(host -> host.transfer().addFigures(figures));
     figures.put(NodeStatus.TRANSFER_RECEIVED_BYTES, shard.counters().transferredBytes());
+    if (shard.views().count() > 0) {
+      figures.put(NodeStatus.OPEN_VIEWS, shard.views().count());
+    }
     shard.counters().requests().uses().addFigures(figures, shard.monotonicNanos());
     for (Replica replica : shard.replicas().values()) {
       TableId table = replica.descriptor().table();

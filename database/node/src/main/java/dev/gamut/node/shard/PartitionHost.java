@@ -14,6 +14,7 @@ import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.statemachine.ReplicaLimits;
+import dev.gamut.node.strategy.replica.OpenViews;
 import dev.gamut.node.strategy.replica.OtherPartitions;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
@@ -148,6 +149,11 @@ public final class PartitionHost implements ReplicaHost {
   @Override
   public Store store() {
     return shard.store();
+  }
+
+  @Override
+  public OpenViews views() {
+    return shard.views();
   }
 
   @Override

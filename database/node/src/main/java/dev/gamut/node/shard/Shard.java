@@ -30,6 +30,7 @@ import dev.gamut.node.request.Access;
 import dev.gamut.node.request.RequestChain;
 import dev.gamut.node.request.RequestCounters;
 import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.OpenViews;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.storage.BufferingStore;
@@ -65,6 +66,7 @@ public final class Shard implements ConnectionHost {
   private final PeerReleases releases;
   private final PeerReachability reachability = new PeerReachability();
   private final Store store;
+  private final OpenViews views = new OpenViews(this::monotonicNanos);
   private final DiskSpaceMonitor room;
   private final CachedClock time;
   private final OutgoingMessages outgoing;
@@ -186,6 +188,10 @@ public final class Shard implements ConnectionHost {
     store.flush();
   }
 
+  public OpenViews views() {
+    return views;
+  }
+
   public Store store() {
     return store;
   }
@@ -240,6 +246,7 @@ public final class Shard implements ConnectionHost {
       List<@Nullable TableId> ofPartitions,
       Access access) {
     chain.access(access);
+    views.retain(partition -> access.tableOrSuccessor(partition) != null);
     releases.follow(catalog);
     tables = changed;
     history = catalog.history();

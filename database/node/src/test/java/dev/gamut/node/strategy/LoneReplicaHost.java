@@ -12,6 +12,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.OperationId;
 import dev.gamut.node.admission.Backpressure;
+import dev.gamut.node.strategy.replica.OpenViews;
 import dev.gamut.node.strategy.replica.OtherPartitions;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -43,6 +44,7 @@ public final class LoneReplicaHost implements ReplicaHost {
   private final TransferProgress transfer =
       new TransferProgress(new PartitionId(1), this::monotonicNanos, this::event, _ -> {});
 
+  private final OpenViews views = new OpenViews(this::monotonicNanos);
   private final NodeId self;
   private final StepLoop loop;
   private final Store store;
@@ -163,6 +165,11 @@ public final class LoneReplicaHost implements ReplicaHost {
   @Override
   public Store store() {
     return store;
+  }
+
+  @Override
+  public OpenViews views() {
+    return views;
   }
 
   @Override

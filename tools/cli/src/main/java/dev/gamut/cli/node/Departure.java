@@ -16,8 +16,10 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /// A node whose replicas go to others.
 ///
@@ -31,6 +33,7 @@ record Departure(
   /// A node that answers does so at once, unless it is very busy.
   private static final long STATUS_NANOS = 3_000_000_000L;
 
+  private static final long SNAPSHOT_POLL_MILLIS = 500;
   private static final long STATUS_PAUSE_NANOS = 5_000_000_000L;
 
   /// Makes a change. What the cluster has against it is no wrong usage: it may have nothing against
@@ -82,7 +85,33 @@ record Departure(
                   return words(catalog);
                 },
                 catalog -> left(catalog).isEmpty());
+    if (left(last).isEmpty()) {
+      awaitSnapshots();
+    }
     return left(last).size();
+  }
+
+  /// A snapshot is read from the node on which it was opened, even after the replica has moved.
+  private void awaitSnapshots() throws InterruptedException {
+    if (!servesSnapshots()) {
+      return;
+    }
+    output.progress(node + " still serves open snapshots, which its removal would end");
+    long startNanos = System.nanoTime();
+    while (System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(waitSeconds)
+        && servesSnapshots()) {
+      Thread.sleep(SNAPSHOT_POLL_MILLIS);
+    }
+  }
+
+  private boolean servesSnapshots() {
+    return client.submit(new Call.GetStatus(STATUS_NANOS)).join()
+            instanceof Reply.Statuses(List<Reply.MemberStatus> members)
+        && members.stream()
+            .filter(each -> each.member().id().equals(node))
+            .map(Reply.MemberStatus::status)
+            .anyMatch(
+                status -> status != null && status.figures().containsKey(NodeStatus.OPEN_VIEWS));
   }
 
   /// Tells whoever waits that the node does not answer, once each time that it stops to.

@@ -180,9 +180,6 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   @Override
   public void handle(NodeCall call) {
     Operation operation = call.request().operation();
-    if (items.reader().views().handle(call)) {
-      return;
-    }
     if (operation instanceof Operation.Read read
         && ReplicaReads.mayAnyAnswer(call)
         && isServedHere(call, read)) {

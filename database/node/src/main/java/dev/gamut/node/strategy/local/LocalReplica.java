@@ -101,9 +101,6 @@ public final class LocalReplica implements Replica {
 
   @Override
   public void handle(NodeCall call) {
-    if (reader.views().handle(call)) {
-      return;
-    }
     switch (call.request().operation()) {
       case Operation.Read read -> {
         if (applier.position().index() < recoveredIndex

@@ -55,7 +55,7 @@ public final class AppliedStateReader {
   private final @Nullable IndexReader indexes;
   private final @Nullable ChangeFeedReader changes;
   private final Applied applied;
-  private final OpenViews views;
+  private final ViewOpener views;
 
   /// The state as it is now.
   ///
@@ -82,7 +82,7 @@ public final class AppliedStateReader {
     this.host = host;
     this.descriptor = descriptor;
     this.expiry = expiry;
-    this.views = new OpenViews(host, expiry, applied.position(), feed);
+    this.views = new ViewOpener(host, expiry, applied.position(), feed);
     this.indexes =
         indexes == null
             ? null
@@ -93,7 +93,7 @@ public final class AppliedStateReader {
             : new ChangeFeedReader(host, feed, FeedProgress.ofLog(applied.position()));
   }
 
-  public OpenViews views() {
+  public ViewOpener views() {
     return views;
   }
 
@@ -225,7 +225,6 @@ public final class AppliedStateReader {
   }
 
   void close() {
-    views.close();
     if (changes != null) {
       changes.close();
     }

@@ -1,26 +1,21 @@
 package dev.gamut.node.strategy.replica;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
-import dev.gamut.base.Frontier;
+import dev.gamut.base.Invariant;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Item;
 import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.PartitionPosition;
-import dev.gamut.node.statemachine.ChangeFeed;
-import dev.gamut.node.statemachine.Fences;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
-import dev.gamut.wire.CutStep;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadViewChanges;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TrackedChanges;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,10 +24,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The views of a replica's items that are open for a backup or a report: later writes do not
-/// change them. A view that nobody reads for some minutes is closed.
+/// The views that are open on one event loop for snapshots and backups. Later writes do not change
+/// a view, and neither does the deletion of its replica, so it outlives a move or migration. It
+/// ends when it is closed or idle for some minutes, or when its table is dropped.
 public final class OpenViews {
   private static final int COUNT_MAX = 100;
 
@@ -44,44 +41,19 @@ public final class OpenViews {
   private static final Result.Refused GONE =
       Result.Refused.of(
           Result.Reason.BAD_REQUEST,
-          "the read view no longer exists: it was closed, its replica stopped, or it was"
-              + " idle for "
+          "the read view no longer exists: it was closed, its node restarted, its"
+              + " table was dropped, or it was idle for "
               + IDLE_NANOS / 60_000_000_000L
               + " minutes");
 
-  private static final Result.Refused TOO_MANY =
+  static final Result.Refused TOO_MANY =
       Result.Refused.forNow(
           Result.Reason.OVERLOADED, COUNT_MAX + " read views of the partition are already open");
 
-  private final ReplicaHost host;
-  private final Expiry expiry;
-  private final LongSupplier position;
-  private final @Nullable ChangeFeed feed;
-  private final Map<Long, OpenView> open = new TreeMap<>();
+  private final LongSupplier nanos;
+  private final Map<PartitionId, Map<Long, OpenView>> open = new TreeMap<>();
 
-  /// Random. Another replica, or this one after a restore of its disk, may have other items at the
-  /// same log position, so states are comparable only within one incarnation.
-  private final long incarnation;
-
-  private long lastId;
-  private Cuts cuts =
-      (call, of, view) -> {
-        if (of.step().opensView()) {
-          view.accept(List.of());
-        } else {
-          call.answer(new Result.Missing(), null);
-        }
-      };
-
-  /// Holds transactions back while views of several partitions are opened.
-  public interface Cuts {
-    /// Takes a step once the replica has applied all that was acknowledged.
-    ///
-    /// @param view opens a view and responds, given [Result.ViewDetails#homes]
-    void serve(NodeCall call, Operation.OfCut of, Consumer<List<PartitionId>> view);
-  }
-
-  private static final class OpenView {
+  static final class OpenView {
     final PartitionDescriptor partition;
     final Store.View items;
     final long millis;
@@ -114,101 +86,42 @@ public final class OpenViews {
     }
   }
 
-  /// @param position returns the last log entry that is in the store
-  OpenViews(ReplicaHost host, Expiry expiry, LongSupplier position, @Nullable ChangeFeed feed) {
-    this.feed = feed;
-    this.position = position;
-    this.host = host;
-    this.expiry = expiry;
-    this.incarnation = host.seed();
-    this.lastId = incarnation;
+  /// @param nanos the monotonic clock
+  public OpenViews(LongSupplier nanos) {
+    this.nanos = nanos;
   }
 
-  /// The partition has transactions, which such views must not cut apart.
-  public void heldBy(Cuts newCuts) {
-    cuts = newCuts;
-  }
-
-  void serve(NodeCall call, Operation.OfCut of, PartitionDescriptor partition) {
-    cuts.serve(call, of, homes -> open(call, of, partition, homes));
-  }
-
-  private boolean hasRoomFor(@Nullable String backupUser) {
-    return open.size() < COUNT_MAX
+  boolean hasRoomFor(PartitionId partition, @Nullable String backupUser) {
+    Collection<OpenView> views = open.getOrDefault(partition, Map.of()).values();
+    return views.size() < COUNT_MAX
         || (backupUser != null
-            && open.values().stream().filter(view -> backupUser.equals(view.backupUser)).count()
+            && views.stream().filter(view -> backupUser.equals(view.backupUser)).count()
                 < RESERVED_COUNT);
   }
 
-  private void open(
-      NodeCall call, Operation.OfCut of, PartitionDescriptor partition, List<PartitionId> homes) {
-    String backupUser =
-        of.step() == CutStep.OPEN_FOR_BACKUP ? call.request().envelope().principal() : null;
-    if (!hasRoomFor(backupUser)) {
-      call.answer(TOO_MANY, null);
-      return;
-    }
-    OpenView view =
-        new OpenView(
-            partition,
-            host.store()
-                .view(
-                    StoreKeys.item(partition.table(), partition.from()),
-                    StoreKeys.itemsTo(partition)),
-            expiry.now());
-    view.backupUser = backupUser;
-    view.usedNanos = host.monotonicNanos();
-    if (feed != null && feed.isTracked()) {
-      Store.Range all = ChangeFeed.all(partition);
-      Store.View records = host.store().view(all.from(), requireNonNull(all.to()));
-      view.records = records;
-      view.changes =
-          new ChangedKeys(
-              feed,
-              new PartitionPosition(position.getAsLong(), 0, 0, Frontier.EMPTY),
-              records::scan);
-    }
-    long id = ++lastId;
-    open.put(id, view);
-    if (!of.isScoped()) {
-      // A client of release 0.4.0 does not expect details.
-      call.answer(new Result.ViewResult(host.self(), id, view.millis, null), null);
-      return;
-    }
-    long base = Defect.VIEW_STATE_WITHOUT_INCARNATION.isPlanted() ? 0 : incarnation;
-    long state = (base + position.getAsLong()) & Long.MAX_VALUE;
-    view.reading.add(call);
-    // The tokens may be newer than the view. They only rise, so they still fence all its writes.
-    Fences.read(
-        host.store(),
-        partition,
-        fences -> {
-          if (view.reading.remove(call)) {
-            Result.ViewDetails details = new Result.ViewDetails(state, homes, fences);
-            call.answer(new Result.ViewResult(host.self(), id, view.millis, details), null);
-          }
-        });
+  void add(long id, OpenView view) {
+    view.usedNanos = nanos.getAsLong();
+    open.computeIfAbsent(view.partition.id(), _ -> new TreeMap<>()).put(id, view);
   }
 
-  /// Takes a request about a view that is open.
-  ///
-  /// @return whether it was one
-  public boolean handle(NodeCall call) {
+  public long count() {
+    return open.values().stream().mapToLong(Map::size).sum();
+  }
+
+  /// Executes a request that reads or closes a view of a partition.
+  public void handle(NodeCall call, PartitionId partition) {
+    Map<Long, OpenView> views = open.getOrDefault(partition, Map.of());
     switch (call.request().operation()) {
-      case Operation.ReadView of -> read(call, of, open.get(of.view()));
-      case ReadViewChanges of -> readChanges(call, of, open.get(of.view()));
+      case Operation.ReadView of -> read(call, of, views.get(of.view()));
+      case ReadViewChanges of -> readChanges(call, of, views.get(of.view()));
       case Operation.CloseView(_, long id) -> {
-        OpenView view = open.remove(id);
-        if (view != null) {
-          view.close();
+        if (views.containsKey(id)) {
+          views.remove(id).close();
         }
         call.answer(new Result.Missing(), null);
       }
-      default -> {
-        return false;
-      }
+      default -> throw Invariant.unreachable("not a request for a view: " + call.request());
     }
-    return true;
   }
 
   private void read(NodeCall call, Operation.ReadView of, @Nullable OpenView view) {
@@ -216,7 +129,7 @@ public final class OpenViews {
       call.answer(GONE, null);
       return;
     }
-    view.usedNanos = host.monotonicNanos();
+    view.usedNanos = nanos.getAsLong();
     view.reading.add(call);
     PartitionDescriptor partition = view.partition;
     Bytes from = of.from().compareTo(partition.from()) < 0 ? partition.from() : of.from();
@@ -240,7 +153,7 @@ public final class OpenViews {
           null);
       return;
     }
-    view.usedNanos = host.monotonicNanos();
+    view.usedNanos = nanos.getAsLong();
     view.reading.add(call);
     Consumer<Result> answer =
         result -> {
@@ -315,22 +228,21 @@ public final class OpenViews {
     return new Result.Page(items, next == null ? null : StoreKeys.encodedKeyOf(next));
   }
 
-  /// Closes what nobody reads any more.
-  void expire() {
-    long now = host.monotonicNanos();
-    open.values()
-        .removeIf(
-            view -> {
-              boolean isIdle = now - view.usedNanos > IDLE_NANOS;
-              if (isIdle) {
-                view.close();
-              }
-              return isIdle;
-            });
+  /// Closes the idle views.
+  public void expire() {
+    closeIf(view -> nanos.getAsLong() - view.usedNanos > IDLE_NANOS);
   }
 
-  void close() {
-    open.values().forEach(OpenView::close);
-    open.clear();
+  /// Closes the views of all other partitions.
+  public void retain(Predicate<PartitionId> isRetained) {
+    closeIf(view -> !isRetained.test(view.partition.id()));
+  }
+
+  private void closeIf(Predicate<OpenView> hasEnded) {
+    List<OpenView> ended =
+        open.values().stream().flatMap(views -> views.values().stream()).filter(hasEnded).toList();
+    open.values().forEach(views -> views.values().removeAll(ended));
+    open.values().removeIf(Map::isEmpty);
+    ended.forEach(OpenView::close);
   }
 }

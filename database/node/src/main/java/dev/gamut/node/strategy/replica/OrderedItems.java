@@ -160,7 +160,6 @@ public final class OrderedItems {
 
   public void runMaintenance() {
     keepChanges();
-    reader.views().expire();
     if (maintenance != null) {
       maintenance.run();
     }

@@ -44,6 +44,8 @@ public interface ReplicaHost {
 
   Store store();
 
+  OpenViews views();
+
   /// A number that differs between nodes, partitions and starts.
   long seed();
 

@@ -6,8 +6,8 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.node.statemachine.CommitRecord;
 import dev.gamut.node.statemachine.Transactions;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.node.strategy.replica.OpenViews;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.node.strategy.replica.ViewOpener;
 import dev.gamut.wire.CutStep;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -33,7 +33,7 @@ import java.util.function.Function;
 /// A viewed partition also delays its own writes from the hold until the view opens ([WritePause]).
 ///
 /// A hold belongs to one term: another leader does not know it, and rejects the next step.
-final class DecisionHold implements OpenViews.Cuts {
+final class DecisionHold implements ViewOpener.Cuts {
   /// A hold expires in case its client has failed. Within these limits, its duration is
   /// proportional to the timeout of its request, which the client derives from measured round
   /// trips.

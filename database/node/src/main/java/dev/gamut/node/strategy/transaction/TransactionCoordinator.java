@@ -161,7 +161,7 @@ public final class TransactionCoordinator {
     hold.writes.admit(() -> log.begin(call));
   }
 
-  /// Serves it, see [OpenViews.Cuts].
+  /// Serves it, see [ViewOpener.Cuts].
   public void serve(NodeCall call, Operation.OfCut of, Consumer<List<PartitionId>> view) {
     followLeadership();
     hold.serve(call, of, view);

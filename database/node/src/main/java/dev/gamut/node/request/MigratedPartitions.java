@@ -1,0 +1,39 @@
+package dev.gamut.node.request;
+
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The partitions that migrations have replaced since this node started. The catalog forgets them,
+/// but their open views remain readable with the privileges on the successor. Immutable.
+///
+/// @param successors the table that now has the items of each partition
+public record MigratedPartitions(Map<PartitionId, TableId> successors) {
+  public static final MigratedPartitions NONE = new MigratedPartitions(Map.of());
+
+  /// Returns the state after a change of the catalog.
+  public MigratedPartitions follow(Catalog before, Catalog after) {
+    Map<TableId, TableId> current = new HashMap<>();
+    for (Table table : after.tables().values()) {
+      current.putIfAbsent(table.id(), table.id());
+      TableId replaced = TableCopy.replaced(table.spec());
+      if (replaced != null) {
+        current.put(replaced, table.id());
+      }
+    }
+    Map<PartitionId, TableId> next = new TreeMap<>(successors);
+    for (Table table : before.tables().values()) {
+      if (!current.getOrDefault(table.id(), table.id()).equals(table.id())) {
+        table.partitions().forEach(partition -> next.putIfAbsent(partition.id(), table.id()));
+      }
+    }
+    next.values().retainAll(current.keySet());
+    next.replaceAll((_, table) -> current.getOrDefault(table, table));
+    return new MigratedPartitions(next);
+  }
+}
