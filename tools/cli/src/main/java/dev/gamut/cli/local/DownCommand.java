@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
       "  gamut down --wipe --yes  # skip the confirmation",
       "",
       "Exit codes: 0 all nodes are stopped; 1 the directory contains no cluster, or the"
-          + " confirmation was declined."
+          + " confirmation was declined; 4 a node stopped with unreplicated async writes."
     })
 public final class DownCommand implements Callable<Integer> {
   @Mixin private OutputOptions output = new OutputOptions();
@@ -60,6 +60,7 @@ public final class DownCommand implements Callable<Integer> {
     if (wipe && !sure && Terminal.Stream.INPUT.isTerminal()) {
       requireConfirmed(cluster);
     }
+    UnreplicatedWrites unreplicated = new UnreplicatedWrites(cluster.nodes());
     try (FolderLock _ = FolderLock.take(cluster.folder())) {
       List<LocalNode> running = new ArrayList<>();
       for (LocalNode node : cluster.nodes()) {
@@ -84,6 +85,9 @@ public final class DownCommand implements Callable<Integer> {
     fields.put("wiped", wipe);
     String what = ended.isEmpty() ? "No node was running" : "Stopped " + String.join(", ", ended);
     output.sayDone(what + (wipe ? "; the cluster's data was deleted." : "."), fields);
+    if (!wipe) {
+      unreplicated.requireNone();
+    }
     return ExitCode.DONE.code();
   }
 

@@ -68,6 +68,7 @@ public abstract class NodesCommand implements Callable<Integer> {
   public final Integer call() throws IOException, InterruptedException {
     LocalCluster cluster = LocalCluster.open(data.directory());
     List<LocalNode> nodes = names.stream().map(cluster::node).distinct().toList();
+    UnreplicatedWrites unreplicated = new UnreplicatedWrites(nodes);
     try (FolderLock _ = FolderLock.take(cluster.folder())) {
       requirePossible(nodes);
       action.act(this, cluster, nodes);
@@ -76,6 +77,7 @@ public abstract class NodesCommand implements Callable<Integer> {
     for (LocalNode node : nodes) {
       output.sayDone(node.name() + " " + done, JsonFields.of("node", node.name(), "done", done));
     }
+    unreplicated.requireNone();
     return ExitCode.DONE.code();
   }
 
@@ -92,7 +94,8 @@ public abstract class NodesCommand implements Callable<Integer> {
         "Example:",
         "  gamut stop n2",
         "",
-        "Exit codes: 0 stopped; 1 the node is not running or was not found."
+        "Exit codes: 0 stopped; 1 the node is not running or was not found; 4 it stopped with"
+            + " unreplicated async writes."
       })
   public static final class Stop extends NodesCommand {
     public Stop() {
@@ -116,7 +119,8 @@ public abstract class NodesCommand implements Callable<Integer> {
         "  gamut restart n1 n2 n3  # the whole cluster, without downtime",
         "",
         "Exit codes: 0 the nodes are serving; 1 a node is not running or was not found; 4 a"
-            + " node did not start, and the remaining nodes were not restarted."
+            + " node did not start, and the remaining nodes were not restarted, or one stopped"
+            + " with unreplicated async writes."
       })
   public static final class Restart extends NodesCommand {
     public Restart() {

@@ -142,6 +142,14 @@ final class LoadedTables implements AutoCloseable {
     return !approximated.isEmpty();
   }
 
+  /// Returns the folded names of the fields whose numbers no `DECIMAL` holds.
+  List<String> floatFields() {
+    return fields().stream()
+        .filter(each -> each.content() == Content.FLOATS)
+        .map(each -> Identifiers.fold(each.field().name()))
+        .toList();
+  }
+
   boolean hasDecimals() {
     return fields().stream().anyMatch(each -> each.scalar().isDecimal());
   }

@@ -129,8 +129,12 @@ final class Queries implements AutoCloseable {
       try (LoadedTables loaded = new LoadedTables(database, names, isWrite)) {
         List<String> missing = loaded.load(source, needed, bytesMax);
         Result result = execute(parts, used, names, loaded, encoding);
-        isExact &= missing.isEmpty() && !loaded.isRounded();
-        if (loaded.isRounded()) {
+        boolean isRounded =
+            loaded.isRounded()
+                || FloatArithmetic.isIn(
+                    tree.isMissingNode() ? parseQuery(parts) : tree, loaded.floatFields());
+        isExact &= missing.isEmpty() && !isRounded;
+        if (isRounded) {
           progress.accept(
               "the result is rounded, because it needs more than 38 digits; to accept that, cast"
                   + " an operand to DOUBLE");

@@ -50,7 +50,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Exit codes: 0 success; 1 table not found or not readable by this user; 2 invalid query; 4"
           + " the result is incomplete because some data could not be read, or rounded because a"
-          + " product needs more than 38 digits."
+          + " sum or product needs more than 38 digits."
     })
 public final class SqlCommand implements Callable<Integer> {
   /// More is read only if it is asked for.

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Queries for which DuckDB by itself would round numbers or compare values as text.
 final class ExactResultsTest {
@@ -208,6 +210,22 @@ final class ExactResultsTest {
     assertEquals("0.30000003", column("select sum(d), sum(f * f * f) from t"));
     assertFalse(queries.isExact());
     assertEquals("2", column("select count(d * d * d * d * d) from t"));
+    assertFalse(queries.isExact());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "sum(f) from t",
+        "f * 3 from t",
+        "g + 1 from (select abs(f) g from t)",
+        "sum(t.f) over () from t"
+      })
+  void arithmeticOnAFieldThatNoDecimalHoldsIsNotExact(String query) throws Exception {
+    fill("{'f':0.1,'n':1}", "{'f':1.5e-40,'n':2}");
+    assertEquals("5", column("select count(f) + sum(n), max(-f), sum(f::double * f) from t"));
+    assertTrue(queries.isExact());
+    var _ = column("select " + query);
     assertFalse(queries.isExact());
   }
 
