@@ -285,11 +285,15 @@ public abstract sealed class GamutException extends RuntimeException {
     private final Outcome.Cause cause;
 
     UnknownOutcomeException(Outcome.Cause cause) {
-      super(
-          Refusal.UNKNOWN_OUTCOME,
+      this(
+          cause,
           "the outcome is unknown ("
               + cause
               + "); check whether the operation was applied before you retry it");
+    }
+
+    UnknownOutcomeException(Outcome.Cause cause, String message) {
+      super(Refusal.UNKNOWN_OUTCOME, message);
       this.cause = cause;
     }
 

@@ -22,7 +22,10 @@ final class Results {
           "the unreachable nodes {0} apply the catalog change when they reconnect",
           confirmed.unreachable());
     }
-    Reply.Changed unused = as(Reply.Changed.class, confirmed.withoutNodes());
+    if (!confirmed.isInForce()) {
+      throw new GamutException.UnknownOutcomeException(
+          Outcome.Cause.QUORUM_NOT_REACHED, confirmed.whyNotInForce());
+    }
   }
 
   static ReadResult read(Reply reply) {

@@ -76,6 +76,20 @@ final class GrpcChangesTest extends GrpcTests {
   }
 
   @Test
+  void aStreamReportsTheEndOfItsBacklogBeforeTheFirstHeartbeat() throws Exception {
+    var busy = dev.gamut.api.v1.Table.newBuilder().setName("busy").setChangesMillis(60_000);
+    var _ = gamut.createTable(CreateTableRequest.newBuilder().setTable(busy).build());
+    gamut.put(put("a", "1").setTable("busy").build());
+    var request = WatchChangesRequest.newBuilder().setTable("busy").setFrom("start").build();
+    try (Context.CancellableContext context = Context.current().withCancellation()) {
+      var pages =
+          context.call(() -> gamut.withDeadlineAfter(9, TimeUnit.SECONDS).watchChanges(request));
+      assertEquals(1, pages.next().getChangesCount());
+      assertTrue(pages.next().getCaughtUp());
+    }
+  }
+
+  @Test
   void onePartitionIsFollowedForItself() throws Exception {
     var kept =
         dev.gamut.api.v1.Table.newBuilder()

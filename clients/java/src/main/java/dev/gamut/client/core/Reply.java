@@ -44,6 +44,14 @@ public sealed interface Reply {
       unreachable = List.copyOf(unreachable);
     }
 
+    /// Returns the cause and remedy for a change that is not in force.
+    public String whyNotInForce() {
+      return "the change is committed, but the unreachable nodes "
+          + unreachable
+          + " can still serve the table as before; it completes when they reconnect. If they are"
+          + " stopped, `gamut table alter --force` lowers a write quorum immediately";
+    }
+
     /// Returns the reply that a [Call.Change] receives.
     public Reply withoutNodes() {
       return isInForce

@@ -101,7 +101,8 @@ final class BatchRead {
     if (part.isEmpty()) {
       return next();
     }
-    boolean isLast = left <= patienceNanos;
+    // If no other key waits, a short attempt would only fail between distant sites.
+    boolean isLast = left <= patienceNanos || (wanted.isEmpty() && putOff.isEmpty());
     long time = isLast ? left : patienceNanos;
     ReadTerms terms = all.terms().with(all.terms().level(), time);
     List<Key> keys = part.stream().map(all.keys()::get).toList();

@@ -5,6 +5,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionMarks;
+import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.SessionToken;
 import org.jspecify.annotations.Nullable;
 
@@ -54,12 +55,16 @@ final class CallerSession {
             terms.level(), terms.receiptWanted(), terms.quorum(), terms.timeoutNanos(), session);
   }
 
+  private WriteTerms in(WriteTerms terms) {
+    return new WriteTerms(true, terms.quorum(), terms.timeoutNanos(), terms.session()).in(session);
+  }
+
   /// The same call in the session, if it is about items.
   Call in(Call call) {
     return switch (call) {
-      case Call.Get get -> new Call.Get(get.table(), get.key(), in(get.terms()));
+      case Call.Get get -> new Call.Get(get.table(), get.key(), in(withReceipt(get.terms())));
       case Call.GetMany many -> in(many);
-      case Call.ItemWrite write -> WriteCalls.withTerms(write, write.terms().in(session));
+      case Call.ItemWrite write -> WriteCalls.withTerms(write, in(write.terms()));
       case Call.Scan scan ->
           new Call.Scan(scan.table(), scan.range(), scan.page(), in(scan.terms()));
       case Call.Query query ->
@@ -70,13 +75,19 @@ final class CallerSession {
   }
 
   Call.GetMany in(Call.GetMany many) {
-    return new Call.GetMany(many.table(), many.keys(), in(many.terms()));
+    return new Call.GetMany(many.table(), many.keys(), in(withReceipt(many.terms())));
+  }
+
+  /// The nodes send a receipt for the session anyway, so passing it on costs no message.
+  private static ReadTerms withReceipt(ReadTerms terms) {
+    return new ReadTerms(
+        terms.level(), true, terms.quorum(), terms.timeoutNanos(), terms.session());
   }
 
   /// Tells the caller how to go on; on the client's loop, where nothing of the session is under way
   /// any more.
   Reply told(Reply reply) {
-    request.setSessionToken(session.token().text());
+    request.setResultHeaders(session.token().text(), ReceiptHeader.of(reply));
     return reply;
   }
 

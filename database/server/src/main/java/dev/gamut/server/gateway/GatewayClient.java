@@ -18,6 +18,7 @@ import dev.gamut.model.Level;
 import dev.gamut.model.Member;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Priority;
+import dev.gamut.model.Refusal;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.request.Access;
 import dev.gamut.real.RealClientWorld;
@@ -187,6 +188,9 @@ public final class GatewayClient implements AutoCloseable {
       context.setAdditionalResponseHeader(
           "gamut-unreachable-nodes",
           confirmed.unreachable().stream().map(NodeId::toString).collect(Collectors.joining(",")));
+    }
+    if (!confirmed.isInForce()) {
+      throw new ApiException(ApiError.of(Refusal.UNKNOWN_OUTCOME, confirmed.whyNotInForce()));
     }
     return confirmed.withoutNodes();
   }

@@ -35,8 +35,9 @@ public abstract class GatewayRequest {
   /// Returns the earliest time at which the request may have been sent, or null if it is unknown.
   protected abstract @Nullable Long sentSinceNanos();
 
-  /// Sets the session header of the response. Called from any thread, before it is built.
-  protected abstract void setSessionToken(String token);
+  /// Sets the session and receipt headers of the response. Called from any thread, before it is
+  /// built. An empty receipt is omitted.
+  protected abstract void setResultHeaders(String token, String receipt);
 
   /// Returns the request of an Armeria context.
   public static GatewayRequest of(ServiceRequestContext context) {
@@ -97,8 +98,16 @@ public abstract class GatewayRequest {
     }
 
     @Override
-    protected void setSessionToken(String token) {
-      context.mutateAdditionalResponseHeaders(headers -> headers.set(CallerSession.HEADER, token));
+    protected void setResultHeaders(String token, String receipt) {
+      context.mutateAdditionalResponseHeaders(
+          headers -> {
+            headers.set(CallerSession.HEADER, token);
+            if (receipt.isEmpty()) {
+              headers.remove(ReceiptHeader.NAME);
+            } else {
+              headers.set(ReceiptHeader.NAME, receipt);
+            }
+          });
     }
   }
 }

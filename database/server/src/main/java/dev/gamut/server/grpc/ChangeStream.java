@@ -12,6 +12,7 @@ import dev.gamut.server.gateway.ApiException;
 import dev.gamut.server.gateway.GatewayClient;
 import dev.gamut.server.gateway.RequestMemoryLimiter;
 import dev.gamut.server.gateway.Revocation;
+import dev.gamut.server.gateway.StreamWait;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
@@ -21,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// The changes of a table as a stream that goes on. The next page is read when the caller has room
 /// for it. Lives on the connection's event loop.
 final class ChangeStream {
-  /// While there is no change, the caller hears so often up to where there is none.
-  private static final Duration QUIET = Duration.ofSeconds(10);
+  private final StreamWait waits = new StreamWait();
 
   private final ServerCallStreamObserver<WatchChangesResponse> observer;
   private final ServiceRequestContext context = ServiceRequestContext.current();
@@ -81,7 +81,6 @@ final class ChangeStream {
 
   private void answered(@Nullable Reply reply, @Nullable Throwable failure) {
     isReading = false;
-    wait = QUIET;
     if (isOver) {
       return;
     }
@@ -91,6 +90,7 @@ final class ChangeStream {
     }
     try {
       if (reply instanceof Reply.Changes changes) {
+        wait = waits.after(changes);
         if (changes.position().kind() != ChangePosition.Kind.OF_TABLE) {
           // It is not known yet where it begins, and the caller must not begin there anew.
           readMore();

@@ -16,6 +16,7 @@ import dev.gamut.model.Item;
 import dev.gamut.server.gateway.ApiError;
 import dev.gamut.server.gateway.ApiException;
 import dev.gamut.server.gateway.Revocation;
+import dev.gamut.server.gateway.StreamWait;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,9 +34,6 @@ final class ChangeRoutes {
 
   /// With the rest of a request's first line it is as long as that may be.
   private static final int POSITION_LENGTH_MAX = 30 << 10;
-
-  /// While there is no change, the stream says so often that it is alive, and up to where it is.
-  private static final Duration QUIET = Duration.ofSeconds(10);
 
   private static final long ANSWER_BYTES = 512 << 10;
 
@@ -147,6 +145,7 @@ final class ChangeRoutes {
     private final Exchange exchange;
     private final ChangePages pages;
     private final HttpResponseWriter out = HttpResponse.streaming();
+    private final StreamWait waits = new StreamWait();
 
     Events(Exchange exchange, ChangePages pages) {
       this.exchange = exchange;
@@ -172,9 +171,9 @@ final class ChangeRoutes {
       return out;
     }
 
-    private void readMore() {
+    private void readMore(Duration wait) {
       var _ =
-          Revocation.guardWait(exchange.context(), pages.next(QUIET))
+          Revocation.guardWait(exchange.context(), pages.next(wait))
               .whenCompleteAsync(
                   (reply, failure) -> {
                     if (reply instanceof Reply.Changes page) {
@@ -212,7 +211,7 @@ final class ChangeRoutes {
                 .thenRun(
                     () -> {
                       exchange.place().release(size);
-                      readMore();
+                      readMore(waits.after(page));
                     });
       }
     }

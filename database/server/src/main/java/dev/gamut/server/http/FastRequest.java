@@ -6,6 +6,7 @@ import com.linecorp.armeria.common.RequestHeadersBuilder;
 import dev.gamut.server.gateway.CallerAttempt;
 import dev.gamut.server.gateway.FastResponse;
 import dev.gamut.server.gateway.GatewayRequest;
+import dev.gamut.server.gateway.ReceiptHeader;
 import dev.gamut.server.gateway.RequestMemoryLimiter;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -32,6 +33,7 @@ final class FastRequest extends GatewayRequest {
           .toList();
 
   private static final AsciiString SESSION = HttpHeaderNames.of(Exchange.SESSION);
+  private static final AsciiString RECEIPT = HttpHeaderNames.of(ReceiptHeader.NAME);
 
   private static volatile HttpDate date = new HttpDate(0, AsciiString.EMPTY_STRING);
 
@@ -41,6 +43,7 @@ final class FastRequest extends GatewayRequest {
   private final RequestMemoryLimiter.Place place;
   private final CompletableFuture<Void> gone = new CompletableFuture<>();
   private volatile @Nullable String sessionToken;
+  private volatile String receipt = "";
 
   private record HttpDate(long second, AsciiString text) {}
 
@@ -124,6 +127,9 @@ final class FastRequest extends GatewayRequest {
     if (token != null) {
       target.accept(SESSION, token);
     }
+    if (!receipt.isEmpty()) {
+      target.accept(RECEIPT, receipt);
+    }
   }
 
   private static AsciiString date() {
@@ -163,7 +169,8 @@ final class FastRequest extends GatewayRequest {
   }
 
   @Override
-  protected void setSessionToken(String token) {
+  protected void setResultHeaders(String token, String receipt) {
+    this.receipt = receipt;
     sessionToken = token;
   }
 }

@@ -14,6 +14,7 @@ import dev.gamut.model.Refusal;
 import dev.gamut.server.config.AllowedOrigins;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.gateway.ApiError;
+import dev.gamut.server.gateway.ReceiptHeader;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -51,6 +52,7 @@ final class WebPageFilter {
   private static final List<String> ANSWERED =
       List.of(
           "gamut-unreachable-nodes",
+          ReceiptHeader.NAME,
           "etag",
           "retry-after",
           "www-authenticate",

@@ -41,6 +41,7 @@ final class BatchReadTest {
   private long silentUntil = Long.MAX_VALUE;
   private int valueSize = 1;
   private long held;
+  private long latencyNanos;
 
   private static Table table() {
     Bytes middle = Key.placePrefix(Bytes.utf8("m"));
@@ -60,6 +61,10 @@ final class BatchReadTest {
   private CompletableFuture<Reply> ask(Call call) {
     if (!(call instanceof Call.GetMany(_, List<Key> keys, ReadTerms terms))) {
       return CompletableFuture.completedFuture(new Reply.TableIs(table()));
+    }
+    now += Math.min(latencyNanos, terms.timeoutNanos());
+    if (terms.timeoutNanos() < latencyNanos) {
+      return CompletableFuture.completedFuture(SILENT);
     }
     boolean waits = keys.stream().anyMatch(this::isSilent);
     if (waits) {
@@ -105,6 +110,14 @@ final class BatchReadTest {
     assertTrue(read(1_000).stream().allMatch(found()::equals));
     assertTrue(now < 2 * SECOND, now + " ns");
     assertEquals(1_000, held);
+  }
+
+  @Test
+  void aSmallBatchFromADistantSiteIsReadInOneAttempt() {
+    silentUntil = 0;
+    latencyNanos = 3 * SECOND;
+    assertEquals(List.of(found(), found()), read(2));
+    assertEquals(latencyNanos, now);
   }
 
   @Test

@@ -11,8 +11,10 @@ import dev.gamut.api.v1.Key;
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Gamut;
+import dev.gamut.client.GamutException;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -22,6 +24,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,6 +73,29 @@ final class QuorumNeedTest {
         var request = HttpRequest.newBuilder(evaluation).POST(HttpRequest.BodyPublishers.noBody());
         String value = client.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
         assertTrue(value.contains(percent == 0 ? "false" : "true"), value);
+      }
+    }
+  }
+
+  @Test
+  void anErrorThatOnlyTheCommandLineCanOverrideNamesTheOption() throws Exception {
+    try (EmbeddedCluster cluster =
+        Gamut.embedded(EmbeddedConfig.inMemory().withNodes(3).withHttp())) {
+      Map<String, String> options =
+          Map.of(
+              "strategy", "leaderless", "partitions", "1", "readQuorum", "1", "writeQuorum", "3");
+      var carts = cluster.client().createTable(TableOptions.create("carts", options));
+      assertTrue(carts.put("alice", "1").isApplied());
+      cluster.stop(3);
+      String address = cluster.httpAddresses().getFirst();
+
+      for (String error :
+          List.of(
+              http(address, "PATCH", "", "{\"writeQuorum\": 2}"),
+              assertThrows(GamutException.class, () -> cluster.client().dropTable("carts"))
+                  .toString(),
+              http(address, "DELETE", "", ""))) {
+        assertTrue(error.contains("[n3]") && error.contains("--force"), error);
       }
     }
   }

@@ -74,6 +74,31 @@ final class SessionHeaderTest {
     }
   }
 
+  @Test
+  void aReceiptReportsTheDeliveredLevel(@TempDir Path folder) throws Exception {
+    try (RealGateway gateway = RealGateway.start(folder)) {
+      String table = "{\"name\": \"carts\", \"strategy\": \"leaderless\"}";
+      gateway.send(new Sent("post", "/v1/tables", Map.of(), table));
+      assertEquals("eventual;node=n1;replicas=1", receipt(gateway, "put", ITEM, "1"));
+      assertEquals(
+          "atomic;node=n1;replicas=1",
+          receipt(gateway, "get", ITEM + "?level=atomic,eventual", ""));
+      assertEquals("regular;node=n1;replicas=1", receipt(gateway, "delete", ITEM, ""));
+      assertEquals("regular;node=n1;replicas=1", receipt(gateway, "get", ITEM, ""));
+      String keys = "{\"keys\": [\"a\", \"b\"]}";
+      assertEquals("regular", receipt(gateway, "post", "/v1/tables/carts/batch/get", keys));
+    }
+  }
+
+  private static String receipt(RealGateway gateway, String method, String path, String body)
+      throws Exception {
+    return gateway
+        .send(new Sent(method, path, Map.of(), body))
+        .headers()
+        .firstValue("gamut-receipt")
+        .orElse("");
+  }
+
   private static SessionToken token(RealGateway gateway, Sent sent) throws Exception {
     return SessionToken.parse(
         gateway.send(sent).headers().firstValue("gamut-session").orElseThrow());
