@@ -57,7 +57,6 @@ final class GroupCommit {
   private String fault = "";
   private String writeFault = "";
   private String creationFault = "";
-  private boolean lastCreationFailed;
   private boolean stalled;
   private boolean tick;
   private boolean markBlocked;
@@ -161,7 +160,7 @@ final class GroupCommit {
     List<JournalEvent> told = notices;
     notices = new ArrayList<>();
     boolean probe =
-        failure == null && (room != DiskSpace.OPEN || supply.hasFailed() || upkeepReadErrors > 0);
+        failure == null && (room != DiskSpace.OPEN || supply.awaitsRetry() || upkeepReadErrors > 0);
     boolean markWanted = failure == null && tail.needsMark();
     boolean more = failure == null && !stalled && wantsMore();
     boolean tight = room != DiskSpace.OPEN || segments.bytes() > supply.copyForwardBytes();
@@ -183,7 +182,7 @@ final class GroupCommit {
 
   /// Returns each loop's share of the bytes that certainly fit before the end of the reserve.
   long spareBytesPerLoop() {
-    if (!lastCreationFailed || supply.count() > supply.reserved()) {
+    if (!supply.hasFailed() || supply.count() > supply.reserved()) {
       return Long.MAX_VALUE;
     }
     // Appends never get the last free segment.
@@ -282,7 +281,6 @@ final class GroupCommit {
       case JournalCommand.Tick() -> tick();
       case JournalCommand.Created(var segment, var cause) -> {
         supply.created(segment);
-        lastCreationFailed = segment == null;
         creationFault = cause == null ? "" : describe(cause);
       }
       case JournalCommand.Deleted(Segment segment, boolean done) -> supply.deleted(segment, done);

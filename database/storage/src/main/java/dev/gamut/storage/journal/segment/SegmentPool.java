@@ -30,6 +30,7 @@ public final class SegmentPool {
   private long freeBytes;
   private boolean taskUnderWay;
   private boolean creationFailed;
+  private boolean awaitsRetry;
   private boolean spareKept = true;
 
   public SegmentPool(JournalConfig config) {
@@ -103,8 +104,10 @@ public final class SegmentPool {
     if (taskUnderWay) {
       return null;
     }
-    boolean isWanted = free.size() < wanted(usedBytes) && canGrow(usedBytes);
-    if ((isWanted || (isReleaseWaiting && free.size() <= 1)) && !creationFailed) {
+    // A full store has released its reserve in order to flush, so that space must stay free.
+    boolean isWanted =
+        free.size() < (spareKept ? wanted(usedBytes) : reserved()) && canGrow(usedBytes);
+    if ((isWanted || (isReleaseWaiting && free.size() <= 1)) && !awaitsRetry) {
       taskUnderWay = true;
       return new Task.Create(firstUnusedSlot());
     }
@@ -137,6 +140,7 @@ public final class SegmentPool {
   public void created(@Nullable Segment segment) {
     taskUnderWay = false;
     creationFailed = segment == null;
+    awaitsRetry = creationFailed;
     if (segment != null) {
       know(segment.slot);
       add(segment);
@@ -153,9 +157,14 @@ public final class SegmentPool {
 
   /// Time has passed: what failed may be tried again.
   public void retry() {
-    creationFailed = false;
+    awaitsRetry = false;
   }
 
+  public boolean awaitsRetry() {
+    return awaitsRetry;
+  }
+
+  /// Returns whether the last completed attempt to create a segment failed.
   public boolean hasFailed() {
     return creationFailed;
   }

@@ -1,8 +1,11 @@
 package dev.gamut.storage.journal.segment;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
@@ -30,5 +33,32 @@ final class SegmentPoolTest {
     }
     assertEquals(SEGMENTS - deleted, supply.count());
     assertEquals(supply.reserved() + 1, supply.count());
+  }
+
+  @Test
+  void aDiskIsFullUntilASegmentHasBeenCreated() {
+    useAllButTheReserve();
+    assertInstanceOf(SegmentPool.Task.Create.class, supply.next(0, false));
+    supply.created(null);
+    supply.retry();
+    var retry = assertInstanceOf(SegmentPool.Task.Create.class, supply.next(0, false));
+    assertFalse(supply.isSecured(0));
+    supply.created(new Segment(retry.slot(), CONFIG.segmentBytes(), null));
+    assertTrue(supply.isSecured(0));
+  }
+
+  @Test
+  void theSpaceThatAFullStoreReleasesIsNotTakenForASpareSegment() {
+    useAllButTheReserve();
+    supply.keepSpare(false);
+    assertNull(supply.next(0, false));
+    assertNotNull(supply.takeForAppends());
+    assertInstanceOf(SegmentPool.Task.Create.class, supply.next(0, false));
+  }
+
+  private void useAllButTheReserve() {
+    while (supply.count() > supply.reserved()) {
+      assertNotNull(supply.takeForAppends());
+    }
   }
 }
