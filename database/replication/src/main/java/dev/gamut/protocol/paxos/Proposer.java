@@ -233,12 +233,6 @@ public final class Proposer {
     return choosing(operation).id;
   }
 
-  /// Returns whether an acceptor that promised to an operation still records a decision.
-  public boolean followsDecision(long operation) {
-    return choosing(operation).promises.values().stream()
-        .anyMatch(promise -> !promise.state().committed().equals(Ballot.NONE));
-  }
-
   /// Returns whether a new operation on a key can probably skip the prepare phase.
   public boolean mayContinue(Bytes key) {
     KeyRound round = keys.get(key);

@@ -4,6 +4,7 @@ import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -178,9 +179,12 @@ final class QuorumOverlapTest {
   @Test
   void aSloppyReadIsLinearizableOnlyIfItFindsAConditionalWrite() {
     create(Quorums.majorities(3).orSloppy());
+    write(NEAR, put(ALWAYS), Level.Kind.EVENTUAL);
+    assertFalse(NodeClient.isApplied(call(NEAR, put(new Condition.Absent()))));
     assertEquals(
         Level.Kind.EVENTUAL, requireNonNull(read(NEAR, Level.linearizable()).receipt()).level());
-    write(NEAR, put(new Condition.Absent()), Level.Kind.LINEARIZABLE);
+    write(NEAR, put(new Condition.Present()), Level.Kind.LINEARIZABLE);
+    world.runFor(60 * SECOND);
     assertEquals(
         Level.Kind.LINEARIZABLE,
         requireNonNull(read(NEAR, Level.linearizable()).receipt()).level());

@@ -327,8 +327,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
       // A write is rejected only once nothing that an attempt at it proposed can be decided.
       nothing(id, attempt);
     } else {
-      if (home.terms().table().quorums().sloppy()
-          && (known.siblings().isEmpty() || !proposer.followsDecision(id))) {
+      if (home.terms().table().quorums().sloppy() && !attempt.seesConditionalWrite()) {
         attempt.level = Level.Kind.EVENTUAL;
       }
       writeBack.respondAfterRepair(
@@ -400,9 +399,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
       return;
     }
     Version version =
-        given == null
-            ? home.give(merged.time())
-            : new Version(home.timestamp(merged.time()), given.dot());
+        given == null ? home.give(merged.time()) : home.renew(given.dot(), merged.time());
     if (version == null) {
       attempt.answer(
           home, ConditionEvaluator.refused(call, LeaderlessEffect.Reason.CLOCK_AHEAD), List.of());

@@ -41,7 +41,7 @@ interface PaxosHost {
   /// in this turn: see [dev.gamut.protocol.leaderless.Leaderless#give].
   @Nullable Version give(HybridTime after);
 
-  HybridTime timestamp(HybridTime after);
+  Version renew(Dot dot, HybridTime after);
 
   /// Returns how long it is until this replica may adopt a timestamp; not positive if it may now.
   long aheadMillis(HybridTime timestamp);

@@ -7,6 +7,7 @@ import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.protocol.leaderless.state.HybridClock;
 import dev.gamut.wire.Result;
 import dev.gamut.world.Loop;
 import java.util.ArrayList;
@@ -74,6 +75,12 @@ final class PaxosOperation {
             holders.add(node);
           }
         });
+  }
+
+  /// Returns whether the view of a sloppy table contains a conditional write.
+  boolean seesConditionalWrite() {
+    return view.siblings().stream()
+        .anyMatch(each -> HybridClock.isConditional(each.version().time()));
   }
 
   /// Answers the caller, if there is one that was not answered.

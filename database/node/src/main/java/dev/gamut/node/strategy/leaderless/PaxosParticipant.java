@@ -350,12 +350,19 @@ final class PaxosParticipant implements PaxosHost {
 
   @Override
   public @Nullable Version give(HybridTime after) {
-    return replica.core().give(after, now());
+    Version version = replica.core().give(after, now());
+    return version == null ? null : ofProposal(version);
   }
 
   @Override
-  public HybridTime timestamp(HybridTime after) {
-    return replica.core().clock().again(after, now());
+  public Version renew(Dot dot, HybridTime after) {
+    return ofProposal(new Version(replica.core().clock().again(after, now()), dot));
+  }
+
+  private Version ofProposal(Version version) {
+    return terms().table().quorums().sloppy()
+        ? replica.core().clock().asConditional(version)
+        : version;
   }
 
   @Override

@@ -22,6 +22,10 @@ public final class HybridClock {
   /// How long a coordinator does not trust its clock after too many others refused it.
   private static final long DISTRUST_NANOS = 1_000_000_000L;
 
+  /// The bits that are all set in the timestamp of a conditional write to a sloppy table. Other
+  /// writes skip those timestamps, so a read can tell them apart for as long as they are stored.
+  private static final long CONDITIONAL_BITS = 0xff;
+
   private final long aheadMillisMax;
   private final long origin;
   private long lastSequence;
@@ -75,6 +79,7 @@ public final class HybridClock {
   @Nullable
   public Version next(HybridTime after, Now now) {
     HybridTime stamp = later(after).next(now.wallMillis());
+    stamp = isConditional(stamp) ? stamp.next(0) : stamp;
     if (now.monotonicNanos() < distrustUntilNanos || aheadMillis(stamp, now) > 0) {
       return null;
     }
@@ -86,6 +91,18 @@ public final class HybridClock {
   public HybridTime again(HybridTime after, Now now) {
     lastTime = later(after).next(now.wallMillis());
     return lastTime;
+  }
+
+  /// Advances the timestamp of a proposal to the next one that identifies a conditional write.
+  public Version asConditional(Version version) {
+    HybridTime stamp = new HybridTime(version.time().value() | CONDITIONAL_BITS);
+    adopt(stamp);
+    return new Version(stamp, version.dot());
+  }
+
+  /// Returns whether a timestamp is a result of [#asConditional].
+  public static boolean isConditional(HybridTime stamp) {
+    return (stamp.value() & CONDITIONAL_BITS) == CONDITIONAL_BITS;
   }
 
   private HybridTime later(HybridTime time) {
