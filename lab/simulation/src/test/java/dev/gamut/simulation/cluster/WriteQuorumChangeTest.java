@@ -26,6 +26,7 @@ import dev.gamut.model.Quorums;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
@@ -187,5 +188,26 @@ final class WriteQuorumChangeTest {
 
   private static void assertContains(List<Key> keys, Reply.Page page) {
     assertTrue(page.rows().stream().map(Reply.Row::key).toList().containsAll(keys), page::toString);
+  }
+
+  @Test
+  void aReplicaThatMissedTheLoweringStillCountsForWrites() {
+    List<SimulatedMachine> pair =
+        create(2, 2, false).stream().limit(2).map(cluster::machine).toList();
+    List<SimulatedMachine> others = new ArrayList<>(cluster.cluster.machines());
+    others.remove(pair.getFirst());
+    var cut = world.network().partition(pair.subList(0, 1), others);
+    world.runFor(5 * SECOND);
+    assertInstanceOf(Reply.Confirmed.class, alter(1, false));
+    others.remove(pair.getLast());
+    others.forEach(SimulatedMachine::kill);
+    world.runFor(5 * SECOND);
+    world.network().mend(cut);
+    world.runFor(5 * SECOND);
+
+    WriteTerms both = new WriteTerms(false, 2, 5 * SECOND);
+    Reply reply =
+        cluster.call(new Call.Put("t", Key.of("k"), Value.text("v"), new Condition.Always(), both));
+    assertTrue(NodeClient.isApplied(reply), reply::toString);
   }
 }

@@ -325,7 +325,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     int channel = message.u8();
     if (!calls.isOpen()
         || gate.isBeingFilled()
-        || (channel != SYNC && calls.sync.isOutdated(from))) {
+        || (channel == PAXOS && calls.sync.isOutdated(from))) {
       return;
     }
     switch (channel) {
@@ -356,6 +356,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     boolean hasSpace = !message.isLogged() || (host.hasDiskSpace() && !collector.isFull());
     if (isCurrent
         && hasSpace
+        && !calls.sync.isOutdatedRead(from, message)
         && !preparation.receive(from, message)
         && !calls.rounds().receive(from, message)) {
       step(new LeaderlessEvent.Received(from, message));

@@ -11,6 +11,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.world.Loop;
 import java.util.Collection;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// earlier requests have finished, its frontier. The first frontiers together contain every write
 /// with too few copies. A replica that sees all replicas cover them notifies the catalog.
 ///
-/// After W was lowered, a node with an older catalog reads too few replicas. Its messages are
+/// After W was lowered, a node with an older catalog reads too few replicas. Its reads are
 /// therefore ignored, and writes keep the former W until such nodes cannot form a read quorum.
 ///
 /// A report is `since varint · wants a report u8 · has frontier u8 · frontier`.
@@ -140,6 +141,14 @@ final class QuorumSync {
   /// Returns whether a node may not know yet that W was lowered.
   boolean isOutdated(NodeId node) {
     return timer != null && state.formerWrite() > 0 && !informed.contains(node);
+  }
+
+  /// Returns whether a message belongs to a read or lookup that may ask too few replicas.
+  boolean isOutdatedRead(NodeId from, LeaderlessMessage message) {
+    return isOutdated(from)
+        && (message instanceof LeaderlessMessage.DigestRequest
+            || message instanceof LeaderlessMessage.ItemRequest
+            || message instanceof LeaderlessMessage.RetryLookupRequest);
   }
 
   void receive(NodeId from, ByteReader in) throws MalformedException {
