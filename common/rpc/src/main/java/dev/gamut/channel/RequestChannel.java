@@ -212,7 +212,8 @@ public final class RequestChannel {
     return health.status(channels.now());
   }
 
-  long roundTripNanos() {
+  /// Returns the measured round-trip time to the node, or 0 if it is not known.
+  public long roundTripNanos() {
     return health.roundTripNanos();
   }
 

@@ -211,6 +211,12 @@ public sealed interface Result {
             Reason.STALE_EPOCH,
             "the table was replaced by an online migration, and this write was not applied to it");
 
+    /// Rejects an attempt of a leaderless write whose other attempts cannot be looked up.
+    public static final Refused LOOKUP_BLOCKED =
+        forNow(
+            Reason.QUORUM_NOT_REACHED,
+            "an unreachable replica may have applied another attempt of this write: retry later");
+
     /// Rejects a request that was planned before the last alteration of its table.
     public static final Refused ALTERED = of(Reason.STALE_EPOCH, "the table was altered");
 

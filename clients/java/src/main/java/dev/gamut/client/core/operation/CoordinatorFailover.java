@@ -75,6 +75,13 @@ final class CoordinatorFailover {
     attempt.lackedQuorum =
         meant instanceof Result.Refused refused
             && refused.reason() == Result.Reason.QUORUM_NOT_REACHED;
-    return meant;
+
+    PendingOperation pending = attempt.pending;
+    boolean isBlocked = Result.Refused.LOOKUP_BLOCKED.equals(result);
+    pending.hasLackedQuorum |= attempt.lackedQuorum;
+    pending.isLookupBlocked |= isBlocked && pending.operation.isUnconditionalWrite();
+    // A node that forwarded the attempt can report an unknown outcome while it is still in transit.
+    pending.hasSoleAttempt &= attempt.passOn && !(result instanceof Result.Refused);
+    return isBlocked && !pending.isCallersFirst() ? NOT_FOUND_YET : meant;
   }
 }

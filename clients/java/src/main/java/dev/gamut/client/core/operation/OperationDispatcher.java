@@ -229,6 +229,10 @@ public final class OperationDispatcher {
   }
 
   void send(PendingOperation pending, RequestChannel peer, @Nullable Route route, long nowNanos) {
+    if (pending.hasSoleAttempt) {
+      endWithoutRetry(pending);
+      return;
+    }
     if (pending.cancellation != null
         && !pending.cancellation.isLocal()
         && nowNanos - pending.wantedAtNanos > WANTED_NANOS) {

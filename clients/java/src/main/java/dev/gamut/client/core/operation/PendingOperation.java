@@ -105,6 +105,15 @@ public final class PendingOperation extends CatalogWaiter {
   /// leads; null while nobody was.
   @Nullable RequestChannel leader;
 
+  /// Whether a node has rejected an attempt for lack of a quorum.
+  boolean hasLackedQuorum;
+
+  /// Whether a node could not look up this write's other attempts, so that a retry would fail.
+  boolean isLookupBlocked;
+
+  /// Whether an attempt that must not be overtaken has had no response; see [#transitNanos].
+  boolean hasSoleAttempt;
+
   boolean retryCharged;
 
   /// Whether the retry budget paid for a retry while this write's outcome was uncertain.
@@ -255,6 +264,7 @@ public final class PendingOperation extends CatalogWaiter {
   void sent(long nowNanos) {
     if (outcome.isCertain()) {
       firstSentNanos = nowNanos;
+      hasSoleAttempt = isLookupBlocked && age == null;
     }
     outcome.sent();
   }
@@ -277,9 +287,15 @@ public final class PendingOperation extends CatalogWaiter {
 
   /// For how long a first attempt has been on its way, since another caller may have sent the write
   /// again; 0 where that does not matter.
+  ///
+  /// A node executes an attempt with a transit time without a lookup, however late it arrives. If
+  /// lookups are blocked, the client requests that, and in return does not overtake the attempt.
   long transitNanos(long nowNanos) {
-    if (age == null || ageNanos(nowNanos) != 0) {
+    if (ageNanos(nowNanos) != 0) {
       return 0;
+    }
+    if (age == null) {
+      return isLookupBlocked ? 1 : 0;
     }
     return name == null ? 1 : Math.max(1, age.nanos() + nowNanos - begunNanos);
   }

@@ -48,6 +48,10 @@ final class TimeoutPolicy {
       // A node executes a write that is delayed for less without looking for other attempts.
       waitNanos = Math.max(waitNanos, Request.SENT_AGAIN_NANOS);
     }
+    if (pending.operation.changes() && pending.isOfLeaderless() && pending.latest != null) {
+      // No response can come sooner, and a needless second attempt can be executed too.
+      waitNanos += pending.latest.peer.roundTripNanos();
+    }
     dispatcher.waitUntil(pending, nowNanos + waitNanos);
   }
 
@@ -134,7 +138,9 @@ final class TimeoutPolicy {
       attempt.peer.suspect(nowNanos);
     } else if (waited >= silence.quietNanos()) {
       dispatcher.waitUntil(pending, pending.attemptAtNanos + dispatcher.channels().silentNanos());
-      if (attempt.peer.isUnresponsiveFor(attempt)) {
+      // A rejected write can start again only at a moment when none of its attempts is in flight.
+      boolean isDraining = pending.hasLackedQuorum && !pending.outcome.isCertain();
+      if (attempt.peer.isUnresponsiveFor(attempt) && !isDraining) {
         askAnother(pending, attempt, budget, nowNanos);
       }
     } else {

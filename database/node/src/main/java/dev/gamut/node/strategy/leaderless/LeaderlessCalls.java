@@ -41,23 +41,6 @@ import org.jspecify.annotations.Nullable;
 /// The callers of a leaderless replica: what they ask in the terms of the protocol, and what it
 /// answers in theirs.
 final class LeaderlessCalls {
-  /// Limits the lookup of a write that was delayed in transit. Only the client knows whether it has
-  /// sent another attempt, and asking it is faster than waiting for a slow replica or site.
-  private static final long DELAYED_LOOKUP_NANOS = 500_000_000;
-
-  /// With less time left, the lookup may take most of it: every attempt of a distant client is
-  /// delayed, and the replicas may never answer within the limit above.
-  private static final long LONG_LOOKUP_NANOS = 2_000_000_000L;
-
-  /// The time that a long lookup leaves for one more attempt, which may not be delayed.
-  private static final long LAST_ATTEMPT_NANOS = 300_000_000;
-
-  private static final Result.Refused SEND_AGAIN =
-      Result.Refused.forNow(
-          Result.Reason.QUORUM_NOT_REACHED,
-          "the write was delayed in transit, and the replicas could not confirm that no later"
-              + " attempt was applied: send it again");
-
   private static final String TOO_FEW_READERS =
       "%d of %d replicas responded in time, too few for the read";
 
@@ -82,13 +65,13 @@ final class LeaderlessCalls {
 
   /// @param counter the stored item after an increment; null until it is known, and for other calls
   /// @param copies the number of replicas that must have what an atomic read returns; otherwise 0
-  /// @param isDelayedLookup whether this is the lookup of an attempt that was delayed in transit
+  /// @param lookup the limit of a search for other attempts; null if the call is being executed
   private record Asked(
       NodeCall call,
       Level.Kind level,
       @Nullable Item counter,
       int copies,
-      boolean isDelayedLookup) {}
+      @Nullable LookupLimit lookup) {}
 
   /// @param common what every replica has seen, as far as is known
   /// @param firstTime carries out a call that nobody knows of although it was sent before, or of
@@ -192,18 +175,20 @@ final class LeaderlessCalls {
       return null;
     }
     int quorum = terms.isDecided(call) ? decidedCopies(isReplaced) : terms.writeQuorum(call);
-    boolean isDelayed = envelope.attempts().isDelayed();
+    int copies = sync.earlierQuorum(call, quorum);
+    boolean isBlocked = !isKnown && !isLate && isLookupBlocked(envelope, copies);
+    LookupLimit limit = LookupLimit.of(call, isBlocked, host);
     long now = host.monotonicNanos();
     return new LeaderlessEvent.LookUpRetry(
-        note(new Asked(call, terms.writeLevel(call), null, 0, isDelayed)),
+        note(new Asked(call, terms.writeLevel(call), null, 0, limit)),
         write.encodedKey(),
         ConditionEvaluator.written(write),
         name,
         isLate ? Attempts.AGE_UNKNOWN : Math.max(1, call.ageNanos(now)),
         envelope.attempts().isOfSite(),
         quorum,
-        sync.earlierQuorum(call, quorum),
-        isDelayed ? now + delayedLookupNanos(call.deadlineNanos() - now) : call.deadlineNanos());
+        copies,
+        limit.untilNanos());
   }
 
   /// Returns how many replicas must have a conditional write before its retry is acknowledged.
@@ -212,10 +197,15 @@ final class LeaderlessCalls {
     return isReplaced ? 1 : rounds.reaches(copies) ? copies : terms.majority();
   }
 
-  private long delayedLookupNanos(long remainingNanos) {
-    long longNanos = remainingNanos > LONG_LOOKUP_NANOS ? 0 : remainingNanos - LAST_ATTEMPT_NANOS;
-    return Math.min(
-        remainingNanos, Math.max(host.withRoundTrips(DELAYED_LOOKUP_NANOS, 2), longNanos));
+  /// Returns whether ruling out an attempt with so many copies can need an unreachable node.
+  private boolean isLookupBlocked(Envelope envelope, int copies) {
+    boolean needsAll =
+        machine.rules().counts()
+            || (table.strategy().isOfSites() && !envelope.attempts().isOfSite());
+    return needsAll
+        ? descriptor.participants().stream()
+            .anyMatch(node -> !node.equals(host.self()) && host.isUnreachable(node))
+        : !rounds.reaches(terms.replicaCount() + 1 - Math.min(copies, terms.majority()));
   }
 
   /// What a call asks of the protocol; null when it is answered already, or later.
@@ -354,7 +344,7 @@ final class LeaderlessCalls {
   }
 
   private long note(NodeCall call, Level.Kind level, int copies) {
-    return note(new Asked(call, level, null, copies, false));
+    return note(new Asked(call, level, null, copies, null));
   }
 
   private long note(Asked pending) {
@@ -395,8 +385,8 @@ final class LeaderlessCalls {
           LeaderlessScans.sendTo(
               carriesOut, "a retried counter write must be sent to " + carriesOut, call);
       case LeaderlessEffect.WriteForgotten _, LeaderlessEffect.WriteUnknown _
-          when done.isDelayedLookup() ->
-          call.answer(SEND_AGAIN, null);
+          when done.lookup() instanceof LookupLimit(_, var rejection) && rejection != null ->
+          call.answer(rejection, null);
       case LeaderlessEffect.WriteForgotten _ ->
           call.answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.FORGOTTEN)), null);
       case LeaderlessEffect.WriteUnknown(_, List<NodeId> stored) ->
@@ -439,7 +429,7 @@ final class LeaderlessCalls {
   void applied(long id, Item item) {
     if (machine.rules().counts()) {
       asked.computeIfPresent(
-          id, (_, of) -> new Asked(of.call(), of.level(), item, of.copies(), false));
+          id, (_, of) -> new Asked(of.call(), of.level(), item, of.copies(), null));
     }
   }
 
@@ -485,7 +475,9 @@ final class LeaderlessCalls {
   }
 
   private static void close(Asked left) {
-    if (left.call().request().operation() instanceof Operation.Write) {
+    if (left.lookup() instanceof LookupLimit(_, var rejection) && rejection != null) {
+      left.call().answer(rejection, null);
+    } else if (left.call().request().operation() instanceof Operation.Write) {
       left.call().answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.DISCONNECTED)), null);
     } else {
       left.call().refuse(Result.Reason.DRAINING, "the replica is stopping");

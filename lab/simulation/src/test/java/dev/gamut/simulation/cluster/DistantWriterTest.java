@@ -1,0 +1,82 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Key;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
+import dev.gamut.simulation.event.LinkProfile;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.simulation.world.SimulatedWorld;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A client that is far from every replica writes while one replica is unavailable.
+final class DistantWriterTest {
+  private static final WriteTerms TERMS = new WriteTerms(true, 0, 15 * SECOND);
+  private static final Condition ALWAYS = new Condition.Always();
+
+  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final SimulatedWorld world = cluster.world;
+  private final List<SimulatedMachine> nodes = cluster.cluster.machines();
+  private final NodeClient client =
+      new NodeClient(world, nodes.getFirst(), cluster.cluster.addresses());
+
+  private void createAndIsolateFirstReplica(int writeQuorum, int oneWayMillis) {
+    Quorums quorums = new Quorums(2, writeQuorum, false, ConflictPolicy.SIBLINGS);
+    cluster.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(quorums));
+    LinkProfile slow = new LinkProfile(oneWayMillis * 1_000_000L, 0, 1L << 30, 1L << 26);
+    for (int i = 0; i < nodes.size(); i++) {
+      world.network().between(client.machine(), nodes.get(i), slow);
+      world.network().between(nodes.get(i), nodes.get((i + 1) % nodes.size()), slow);
+    }
+    client.await(put("first", ALWAYS), NodeClient::isApplied);
+
+    SimulatedMachine first =
+        requireNonNull(
+            world.node(cluster.table("t").partitions().getFirst().replicas().getFirst()));
+    world
+        .network()
+        .partition(List.of(first), nodes.stream().filter(node -> node != first).toList());
+    world.runFor(11 * SECOND);
+  }
+
+  private static Call put(String key, Condition condition) {
+    return new Call.Put("t", Key.of(key), Value.text("v"), condition, TERMS);
+  }
+
+  private void write(Call call) {
+    List<Reply> replies = new ArrayList<>();
+    client.submit(call, replies::add);
+    world.runUntil(() -> !replies.isEmpty(), world.nowNanos() + 20 * SECOND);
+    assertTrue(NodeClient.isApplied(replies.getFirst()), replies::toString);
+  }
+
+  @Test
+  void aWriteThatNeedsOneCopySucceedsAlthoughEveryAttemptArrivesLate() {
+    createAndIsolateFirstReplica(1, 200);
+    write(put("k", ALWAYS));
+    write(new Call.Delete("t", Key.of("k"), ALWAYS, TERMS));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {100, 200})
+  void aConditionalWriteLeavesAnIsolatedReplica(int oneWayMillis) {
+    createAndIsolateFirstReplica(2, oneWayMillis);
+    for (int i = 0; i < 3; i++) {
+      write(put("k" + i, new Condition.Absent()));
+      world.runFor(11 * SECOND);
+    }
+  }
+}
