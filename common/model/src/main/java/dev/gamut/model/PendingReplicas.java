@@ -21,6 +21,9 @@ import java.util.TreeMap;
 public record PendingReplicas(boolean isTracked, SortedMap<NodeId, Long> fromOrigins) {
   public static final PendingReplicas UNTRACKED = new PendingReplicas(false, new TreeMap<>());
 
+  /// The catalog survives the loss of at most this many of its voters' disks.
+  private static final int LOST_DISKS_MAX = 2;
+
   public PendingReplicas {
     fromOrigins = Collections.unmodifiableSortedMap(new TreeMap<>(fromOrigins));
   }
@@ -28,6 +31,17 @@ public record PendingReplicas(boolean isTracked, SortedMap<NodeId, Long> fromOri
   /// Returns the lowest origin that is pending on a node, or [Long#MAX_VALUE] if none is.
   public long fromOrigin(NodeId node) {
     return fromOrigins.getOrDefault(node, Long.MAX_VALUE);
+  }
+
+  /// Returns whether the replicas of a new partition start as pending.
+  ///
+  /// A Raft group whose replicas are all empty determines that it is new. A leaderless replica is
+  /// rebuilt if another one remains, unless a restore is loading its table.
+  public static boolean needsAcceptance(Table table, PartitionDescriptor partition) {
+    int replicas = partition.replicas().size();
+    return partition.isLeaderless()
+        ? replicas <= LOST_DISKS_MAX || TableRestore.isStaged(table.spec())
+        : replicas == 1;
   }
 
   void write(ByteWriter out) {

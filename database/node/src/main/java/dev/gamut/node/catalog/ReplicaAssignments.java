@@ -6,7 +6,6 @@ import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PendingReplicas;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableRestore;
 import dev.gamut.wire.CatalogChange;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -18,9 +17,6 @@ import java.util.TreeMap;
 /// therefore required only of a node that joins, and for partitions that could not recover if a
 /// node with an empty disk mistook its new replica for a lost one.
 final class ReplicaAssignments {
-  /// The catalog survives the loss of at most this many of its voters' disks.
-  private static final int LOST_DISKS_MAX = 2;
-
   private ReplicaAssignments() {}
 
   /// Returns `next` with the replicas that have become pending since `before`.
@@ -43,21 +39,12 @@ final class ReplicaAssignments {
     for (Table table : next.tables().values()) {
       for (PartitionDescriptor partition : table.partitions()) {
         boolean isNew = partition.id().value() >= before.counters().partition();
-        if (isNew && needsAcceptance(table, partition)) {
+        if (isNew && PendingReplicas.needsAcceptance(table, partition)) {
           partition.participants().forEach(node -> fromOrigins.putIfAbsent(node, origin));
         }
       }
     }
     return with(next, fromOrigins);
-  }
-
-  /// A Raft group whose replicas are all empty determines that it is new. A leaderless replica is
-  /// rebuilt if another one remains, unless a restore is loading its table.
-  private static boolean needsAcceptance(Table table, PartitionDescriptor partition) {
-    int replicas = partition.replicas().size();
-    return partition.isLeaderless()
-        ? replicas <= LOST_DISKS_MAX || TableRestore.isStaged(table.spec())
-        : replicas == 1;
   }
 
   /// Replicas that were assigned after the node proposed the change remain pending, because it may

@@ -142,6 +142,11 @@ public final class SimulatedProcess implements Network {
     };
   }
 
+  /// Returns a [#dialer] that bypasses a cut link through a member, as that of a real client does.
+  public Connection.Dialer relayingDialer() {
+    return new RelayingDialer(this, world);
+  }
+
   @Override
   public void relayConnections(NodeId peer, @Nullable NodeId via) {
     relays.compute(peer, (_, _) -> via);

@@ -97,7 +97,7 @@ final class SiteFailureTest {
     IntStream.range(0, 30).forEach(i -> assertEquals("v", cluster.read("new", "k" + i)));
   }
 
-  private static ConvertingCluster inThreeSites(int nodes) {
+  static ConvertingCluster inThreeSites(int nodes) {
     return new ConvertingCluster(
         new RunParameters(
             nodes,

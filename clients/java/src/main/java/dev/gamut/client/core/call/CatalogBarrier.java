@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.channel.TimedTask;
 import dev.gamut.client.core.Failure;
@@ -13,12 +14,17 @@ import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.PendingReplicas;
+import dev.gamut.model.Table;
+import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Waits until every reachable node has applied a catalog version, and reports the other nodes.
 /// Requests then need not check with the catalog leader.
@@ -38,6 +44,7 @@ final class CatalogBarrier {
   private final Set<NodeId> confirmed = new TreeSet<>();
   private int waiting;
   private boolean mayRevokeCaller;
+  private @Nullable String created;
 
   /// @param done receives the members that have not confirmed the version
   CatalogBarrier(
@@ -55,6 +62,27 @@ final class CatalogBarrier {
   CatalogBarrier revokingCaller() {
     mayRevokeCaller = true;
     return this;
+  }
+
+  /// Also waits until the nodes have started the replicas of a new table. A pending replica needs
+  /// the catalog's majority for that, which the table's requests must not depend on.
+  CatalogBarrier starting(String table) {
+    created = table;
+    return this;
+  }
+
+  /// Returns the replicas of the new table that a node may have to accept before it starts them.
+  private List<PartitionId> pendingOn(NodeId node, Catalog catalog) {
+    Table table = created == null || catalog.members().size() == 1 ? null : catalog.table(created);
+    return table == null
+        ? List.of()
+        : table.partitions().stream()
+            .filter(
+                each ->
+                    each.participants().contains(node)
+                        && PendingReplicas.needsAcceptance(table, each))
+            .map(PartitionDescriptor::id)
+            .toList();
   }
 
   /// @param unreachable nodes that are reported without being asked again
@@ -91,6 +119,7 @@ final class CatalogBarrier {
     private long endNanos;
     private boolean hasConnected;
     private int failures;
+    private List<PartitionId> pending = List.of();
 
     Poll(NodeId node, RequestChannel channel) {
       this.node = node;
@@ -109,12 +138,24 @@ final class CatalogBarrier {
 
     @Override
     public void fire(long nowNanos) {
-      dispatcher.askNode(channel, new Operation.GetCatalog(knownVersion), endNanos, this::answered);
+      dispatcher.askNode(
+          channel,
+          pending.isEmpty() ? new Operation.GetCatalog(knownVersion) : new Operation.GetStatus(),
+          endNanos,
+          this::answered);
     }
 
     private void answered(Reply reply) {
-      if (hasVersion(reply)) {
+      if (pending.isEmpty() && hasVersion(reply)) {
         confirmed.add(node);
+        pending = pendingOn(node, requireNonNull(dispatcher.catalog().view()).catalog());
+        extend(ATTEMPT_TIMEOUTS);
+      } else if (reply instanceof Reply.Part(Result.StatusResult(NodeStatus status))) {
+        List<PartitionId> started =
+            status.replicas().stream().map(NodeStatus.ReplicaStatus::partition).toList();
+        pending = started.containsAll(pending) ? List.of() : pending;
+      }
+      if (confirmed.contains(node) && pending.isEmpty()) {
         finish();
         return;
       }

@@ -152,7 +152,9 @@ final class CatalogCalls {
       case CatalogChange.CopyTable unused -> afterRefresh.run();
       case CatalogChange.SetFlag unused -> (isCommand ? afterAllNodes : afterRefresh).run();
       case CatalogChange.RemoveFlag unused -> (isCommand ? afterAllNodes : afterRefresh).run();
-      case CatalogChange.CreateTable unused -> (isCommand ? afterAllNodes : atOnce).run();
+      case CatalogChange.CreateTable(var table) when isCommand ->
+          barrier.starting(table.name()).await(List.of());
+      case CatalogChange.CreateTable unused -> atOnce.run();
       case CatalogChange.CreateIndex unused -> afterAllNodes.run();
       case CatalogChange.PreSplitTable unused -> atOnce.run();
       case CatalogChange.PrepareNameChange unused -> atOnce.run();

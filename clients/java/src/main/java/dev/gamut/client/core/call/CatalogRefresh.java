@@ -11,7 +11,12 @@ import java.util.function.Consumer;
 
 /// Gets calls a catalog that is newer than they are.
 public final class CatalogRefresh {
+  /// For this long after a futile search for the leader, searches are brief. An operation of
+  /// several steps in an isolated site then waits only once.
+  private static final long NO_LEADER_NANOS = 5_000_000_000L;
+
   private final OperationDispatcher dispatcher;
+  private long briefUntilNanos = Long.MIN_VALUE;
 
   /// How new the client's catalog is, beside a call.
   public enum Knowledge {
@@ -37,19 +42,24 @@ public final class CatalogRefresh {
     }
     long now = dispatcher.now();
     // The first that is asked may be frozen, and another one lead by now.
-    long timeouts =
+    long attemptNanos = dispatcher.config().attemptTimeoutNanos();
+    long fullNanos = attemptNanos / 2 * 3;
+    boolean isBrief = now < briefUntilNanos;
+    long nanos =
         Math.min(
-            dispatcher
-                .channels()
-                .withRoundTrips(dispatcher.config().attemptTimeoutNanos() / 2 * 3, 3),
+            dispatcher.channels().withRoundTrips(isBrief ? attemptNanos / 4 : fullNanos, 3),
             (asked.deadlineNanos() - now) / 2);
     askLeader(
         dispatcher,
-        now + timeouts,
+        now + nanos,
         isNewest -> {
           if (isNewest) {
+            briefUntilNanos = Long.MIN_VALUE;
             found.accept(Knowledge.NEWEST);
           } else {
+            if (!isBrief && nanos >= fullNanos) {
+              briefUntilNanos = dispatcher.now() + NO_LEADER_NANOS;
+            }
             await(asked, () -> found.accept(Knowledge.HEARD), asked.done());
           }
         });

@@ -32,6 +32,7 @@ final class CutPlan {
   final List<Partition> homes = new ArrayList<>();
 
   private final Map<NodeId, NodeStatus> statuses = new TreeMap<>();
+  private boolean hasStatuses;
 
   record Partition(Table table, PartitionDescriptor descriptor) {
     PartitionId id() {
@@ -84,6 +85,7 @@ final class CutPlan {
   }
 
   void note(List<Reply.MemberStatus> members) {
+    hasStatuses = true;
     for (Reply.MemberStatus each : members) {
       NodeStatus status = each.status();
       if (status != null) {
@@ -96,7 +98,7 @@ final class CutPlan {
   @Nullable String outage(PartitionDescriptor partition) {
     List<NodeId> down =
         partition.replicas().stream().filter(node -> isDown(node, partition.id())).toList();
-    return 2 * down.size() < partition.replicas().size()
+    return !hasStatuses || 2 * down.size() < partition.replicas().size()
         ? null
         : "too few replicas are available (unavailable on "
             + down.stream().map(NodeId::toString).collect(Collectors.joining(", "))

@@ -120,11 +120,7 @@ final class CutRun {
     if (plan.viewed.isEmpty()) {
       return new Reply.Views(catalog, List.of(), List.of());
     }
-    Reply statuses = ask(new Call.GetStatus(Math.min(STATUS_NANOS_MAX, timeLeft() / 4 + 1)));
-    if (!(statuses instanceof Reply.Statuses(List<Reply.MemberStatus> members))) {
-      return statuses;
-    }
-    plan.note(members);
+
     return new Attempt(plan, cut).run(isLast);
   }
 
@@ -177,7 +173,14 @@ final class CutRun {
     }
 
     @Nullable Reply run(boolean isLast) {
-      probe(plan.all());
+      if (!areAllLed()) {
+        Reply statuses = ask(new Call.GetStatus(Math.min(STATUS_NANOS_MAX, timeLeft() / 4 + 1)));
+        if (!(statuses instanceof Reply.Statuses(List<Reply.MemberStatus> members))) {
+          return statuses;
+        }
+        plan.note(members);
+        probe(plan.all());
+      }
       if (probeNanos > STEP_NANOS / 2) {
         // The first probe may have waited for a connection or an election, and would prolong the
         // hold.
@@ -206,28 +209,38 @@ final class CutRun {
       return rejection;
     }
 
+    /// Returns whether all leaders respond promptly, so that no other node has to be waited for.
+    private boolean areAllLed() {
+      long nanos =
+          steps.await(answer -> answer.accept(dispatcher.channels().withRoundTrips(STEP_NANOS, 3)));
+      return sendProbes(plan.all(), nanos).stream().allMatch(Reply.Read.class::isInstance);
+    }
+
     /// Sends a step that has no effect, and that only a leader with a majority responds to.
-    private void probe(List<Partition> all) {
+    private List<Reply> sendProbes(List<Partition> all, long timeoutNanos) {
       Set<PartitionId> viewed = new TreeSet<>(ids(plan.viewed));
       PartitionId any = plan.viewed.getFirst().id();
       long start = now();
-      long patientNanos = Math.max(stepNanos(), Math.min(PROBE_NANOS_MAX, timeLeft() / 2));
+      return steps.awaitAll(
+          all,
+          (each, answer) ->
+              submit(
+                  each,
+                  new Operation.OfCut(
+                      0, CutStep.RELEASE, List.of(viewed.contains(each.id()) ? each.id() : any)),
+                  start + (plan.outage(each.descriptor()) == null ? timeoutNanos : STEP_NANOS),
+                  reply -> {
+                    probeNanos =
+                        reply instanceof Reply.Read ? dispatcher.now() - start : probeNanos;
+                    answer.accept(reply);
+                  }));
+    }
+
+    /// Records the partitions that have no leader.
+    private void probe(List<Partition> all) {
+      Set<PartitionId> viewed = new TreeSet<>(ids(plan.viewed));
       List<Reply> replies =
-          steps.awaitAll(
-              all,
-              (each, answer) ->
-                  submit(
-                      each,
-                      new Operation.OfCut(
-                          0,
-                          CutStep.RELEASE,
-                          List.of(viewed.contains(each.id()) ? each.id() : any)),
-                      start + (plan.outage(each.descriptor()) == null ? patientNanos : STEP_NANOS),
-                      reply -> {
-                        probeNanos =
-                            reply instanceof Reply.Read ? dispatcher.now() - start : probeNanos;
-                        answer.accept(reply);
-                      }));
+          sendProbes(all, Math.max(stepNanos(), Math.min(PROBE_NANOS_MAX, timeLeft() / 2)));
       for (int i = 0; i < all.size(); i++) {
         Partition partition = all.get(i);
         if (replies.get(i) instanceof Reply.Read) {
