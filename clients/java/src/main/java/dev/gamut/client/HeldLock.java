@@ -28,6 +28,9 @@ public final class HeldLock implements AutoCloseable {
   /// For how long closing waits for the cluster; after that the lease ends by itself.
   private static final Duration CLOSE_MAX = Duration.ofSeconds(2);
 
+  /// Exceeds the time that a release gets between the most distant sites.
+  private static final Duration REPLY_WAIT = Duration.ofSeconds(12);
+
   private final Gamut gamut;
   private final Claim claim;
   private final long token;
@@ -226,7 +229,7 @@ public final class HeldLock implements AutoCloseable {
   public void close() {
     CompletableFuture<Boolean> released = giveUp();
     if (!gamut.isOwnThread()) {
-      gamut.scheduler().awaitUninterruptibly(released, CLOSE_MAX.multipliedBy(2));
+      gamut.scheduler().awaitUninterruptibly(released, REPLY_WAIT);
     }
   }
 

@@ -64,6 +64,11 @@ public final class GatewayChannel {
         });
   }
 
+  /// Extends a timeout by a number of round trips to the most distant node.
+  public long withRoundTrips(long nanos, int count) {
+    return shards.first().time().withRoundTrips(nanos, count);
+  }
+
   /// Reports the node's mode.
   public void mode(Consumer<Mode> answer) {
     shards.first().run(() -> answer.accept(mode.current()));

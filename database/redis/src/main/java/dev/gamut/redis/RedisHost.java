@@ -67,6 +67,9 @@ public interface RedisHost {
   /// Logs a condition that lasts until an operator corrects it; from any thread.
   void warn(String table, String problem);
 
+  /// Extends a timeout by a number of round trips to the most distant node; from any thread.
+  long withRoundTrips(long nanos, int count);
+
   /// Returns monotonic time; from any thread.
   default long nanos() {
     return meter().nanos();

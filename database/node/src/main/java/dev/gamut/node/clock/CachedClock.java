@@ -13,7 +13,7 @@ public final class CachedClock {
   private final Runnable askTurnEnd;
   private final CorrectedTime corrected = new CorrectedTime();
   private boolean isRead;
-  private long roundTripNanos;
+  private volatile long roundTripNanos;
   private Now now = new Now(0, 0);
 
   /// @param askTurnEnd has [#turnEnds] called at the end of the turn
@@ -61,7 +61,7 @@ public final class CachedClock {
     roundTripNanos = nanos;
   }
 
-  /// Extends a timeout by a number of round trips to the most distant node.
+  /// Extends a timeout by a number of round trips to the most distant node. Thread-safe.
   public long withRoundTrips(long nanos, int count) {
     return nanos + count * roundTripNanos;
   }

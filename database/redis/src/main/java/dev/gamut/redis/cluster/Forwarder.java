@@ -27,8 +27,10 @@ final class Forwarder implements Route.Listener {
 
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
 
-  /// Well below the time for which an executor keeps the replies of an absent gateway.
   private static final long DOUBT_NANOS = 10_000_000_000L;
+
+  /// Well below the time for which an executor keeps the replies of an absent gateway.
+  private static final long DOUBT_NANOS_MAX = 20_000_000_000L;
 
   /// Acknowledgments travel with the next jobs, or after this time.
   private static final long ACKNOWLEDGE_NANOS = 20_000_000;
@@ -166,7 +168,10 @@ final class Forwarder implements Route.Listener {
   private void expire() {
     long now = host.nanos();
     for (Ticket ticket : unsent()) {
-      long limit = ticket.isInDoubt ? DOUBT_NANOS : TIMEOUT_NANOS;
+      long limit =
+          ticket.isInDoubt
+              ? Math.min(host.withRoundTrips(DOUBT_NANOS, 20), DOUBT_NANOS_MAX)
+              : host.withRoundTrips(TIMEOUT_NANOS, 20);
       if (now - ticket.waitingNanos > limit && (ticket.isInDoubt || !missing.isBusy())) {
         fail(ticket, route.trouble);
       }

@@ -134,7 +134,8 @@ final class Link {
     if (isUp && (++silentTicks > SILENT_TICKS_MAX || isAfterPause())) {
       reset();
     }
-    if (!unacknowledged.isEmpty() && ++stalledTicks > RETRANSMIT_TICKS) {
+    if (!unacknowledged.isEmpty()
+        && ++stalledTicks > RETRANSMIT_TICKS + host.withRoundTrips(0, 1) / Peers.TICK_NANOS) {
       stalledTicks = 0;
       long number = acknowledgedCount;
       for (Bytes chunk : unacknowledged) {

@@ -66,7 +66,7 @@ final class MissingTable {
     List<Ticket> waiting = forwarder.unsent();
     host.call(
         RedisHost.NODE,
-        new Call.GetTable(table, TIMEOUT_NANOS),
+        new Call.GetTable(table, host.withRoundTrips(TIMEOUT_NANOS, 6)),
         reply -> {
           if (reply instanceof Reply.Failed(Failure failure)
               && failure.reason() == Failure.Reason.NO_SUCH_TABLE) {
@@ -175,7 +175,7 @@ final class MissingTable {
   private void create(Ticket ticket, UnaryOperator<Resp> onError) {
     host.call(
         ticket.principal,
-        new Call.CreateTable(specification(), CREATE_NANOS),
+        new Call.CreateTable(specification(), host.withRoundTrips(CREATE_NANOS, 10)),
         reply -> {
           Resp error = RedisService.creationError(table, reply);
           if (error != null && forwarder.isUnsent(ticket)) {

@@ -136,7 +136,10 @@ final class Route {
     confirmedNanos = isOpen && !isContradicted ? now : confirmedNanos;
     // The local executor does not store its replies, so only it can say what became of its jobs.
     if (!target.equals(host.self())
-        && now - confirmedNanos > (isContradicted ? HANDOVER_NANOS : OPEN_NANOS_MAX)) {
+        && now - confirmedNanos
+            > (isContradicted
+                ? host.withRoundTrips(HANDOVER_NANOS, 3)
+                : host.withRoundTrips(OPEN_NANOS_MAX, 12))) {
       send(new Message.Close(attachment));
       close(true, confirmedNanos);
     }

@@ -201,7 +201,7 @@ final class GroupRun {
 
   private boolean isDivisible(Attempt attempt) {
     return attempt.count == 1
-        && state.host.nanos() - startNanos > SNAPSHOT_NANOS_MAX
+        && state.host.nanos() - startNanos > state.host.withRoundTrips(SNAPSHOT_NANOS_MAX, 6)
         && tasks.getFirst().job instanceof Job.Command only
         && only.command().isDivisible();
   }
@@ -248,7 +248,8 @@ final class GroupRun {
     state.access.cache.reset(0);
     conflicts++;
     source = newSource();
-    boolean isLate = state.host.nanos() - startNanos > CONTENDED_NANOS_MAX;
+    boolean isLate =
+        state.host.nanos() - startNanos > state.host.withRoundTrips(CONTENDED_NANOS_MAX, 10);
     return (attempt.count > 1 ? conflicts > 1 : isLate) && reject(attempt, CONTENDED);
   }
 

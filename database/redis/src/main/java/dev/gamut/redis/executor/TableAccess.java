@@ -115,8 +115,12 @@ final class TableAccess {
     return host.steps().await(done -> submit(call, done));
   }
 
-  private static WriteTerms terms(Intent intent) {
-    return WriteTerms.within(TIMEOUT_NANOS).withIntent(intent);
+  private long timeoutNanos() {
+    return host.withRoundTrips(TIMEOUT_NANOS, 4);
+  }
+
+  private WriteTerms terms(Intent intent) {
+    return WriteTerms.within(timeoutNanos()).withIntent(intent);
   }
 
   private static @Nullable Version written(Reply reply) {
@@ -185,7 +189,7 @@ final class TableAccess {
   }
 
   private List<Read> read(List<Key> keys, Level level, long bytesMax, Intent declared) {
-    ReadTerms terms = new ReadTerms(level, true, TIMEOUT_NANOS).withIntent(declared);
+    ReadTerms terms = new ReadTerms(level, true, timeoutNanos()).withIntent(declared);
     List<Reply> replies =
         host.steps().await(done -> readNext(keys, terms, bytesMax, new ArrayList<>(), done));
     List<Read> reads = new ArrayList<>(replies.size());
@@ -280,7 +284,7 @@ final class TableAccess {
 
   private Reply.Page scan(ScanRange range, SliceScan.Slice slice, int count, boolean isKeysOnly) {
     ReadTerms terms =
-        new ReadTerms(Level.linearizable(), false, TIMEOUT_NANOS).withIntent(Intent.INTERNAL);
+        new ReadTerms(Level.linearizable(), false, timeoutNanos()).withIntent(Intent.INTERNAL);
     PageRequest request = PageRequest.first(Math.min(count, Limits.PAGE_COUNT_MAX));
     while (true) {
       Reply reply =

@@ -78,6 +78,12 @@ final class BatchRead {
     }
   }
 
+  /// Allows each read the time that it needs to reach distant nodes.
+  BatchRead withLatency(long nanos) {
+    patienceNanos += nanos;
+    return this;
+  }
+
   private static Reply failed(Failure.Reason reason, String message) {
     return new Reply.Failed(new Failure(reason, message));
   }

@@ -20,6 +20,7 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.TableSpec;
+import dev.gamut.node.GatewayChannel;
 import dev.gamut.node.request.Access;
 import dev.gamut.real.RealClientWorld;
 import dev.gamut.real.tls.TlsEndpoint;
@@ -56,14 +57,16 @@ public final class GatewayClient implements AutoCloseable {
   private static final long PENDING_BYTES_MAX = 64 << 20;
 
   private final PriorityClients clients;
+  private final GatewayChannel peers;
   private final Supplier<Catalog> catalog;
 
   /// The catalog version from which this node's own flags are current.
   private volatile long firstVersion = Long.MAX_VALUE;
 
-  private GatewayClient(PriorityClients clients, Supplier<Catalog> catalog) {
+  private GatewayClient(PriorityClients clients, ServerNode node) {
     this.clients = clients;
-    this.catalog = catalog;
+    this.catalog = node::catalog;
+    this.peers = node.gateways();
   }
 
   /// Opens a client on the event loop of each worker. Requests go to this node first, and fail over
@@ -81,7 +84,7 @@ public final class GatewayClient implements AutoCloseable {
     }
     return new GatewayClient(
         new PriorityClients(clients, priority -> connect(node, openWorld(node), priority, api)),
-        node::catalog);
+        node);
   }
 
   /// Opens the event loop and network of a client that runs inside a node.
@@ -304,6 +307,7 @@ public final class GatewayClient implements AutoCloseable {
     CallerSession session = request == null ? null : CallerSession.of(request, all);
     Call.GetMany asked = session == null ? all : session.in(all);
     return new BatchRead(asked, world)
+        .withLatency(peers.withRoundTrips(0, 3))
         .next()
         .thenApply(reply -> session == null ? reply : session.told(reply))
         .thenCompose(reply -> explained(gamut, principal, all, reply));

@@ -102,7 +102,7 @@ final class OverviewRoutes {
   private CompletableFuture<HttpResponse> gather(
       Exchange exchange, BiFunction<Reply, Told, HttpResponse> answer) {
     return routes
-        .ask(exchange, new Call.GetCatalog(PATIENCE_NANOS))
+        .ask(exchange, new Call.GetCatalog(node.gateways().withRoundTrips(PATIENCE_NANOS, 4)))
         .thenCombineAsync(statuses.latest(), answer, exchange.context().blockingTaskExecutor());
   }
 

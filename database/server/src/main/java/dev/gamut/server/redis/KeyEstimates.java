@@ -70,7 +70,8 @@ final class KeyEstimates {
     }
 
     void read(PageRequest page) {
-      ReadTerms terms = new ReadTerms(Level.OF_TABLE, false, TIMEOUT_NANOS);
+      ReadTerms terms =
+          new ReadTerms(Level.OF_TABLE, false, tables.withRoundTrips(TIMEOUT_NANOS, 4));
       tables.ask(
           session.principal(),
           new SliceScan(

@@ -65,7 +65,7 @@ final class KeyQueues {
   }
 
   private void start(Queued first) {
-    if (System.nanoTime() - first.sinceNanos > Tables.TIMEOUT_NANOS) {
+    if (System.nanoTime() - first.sinceNanos > first.tables.timeoutNanos()) {
       first.job.done().accept(LATE);
       ended(List.of(first.job));
     } else {

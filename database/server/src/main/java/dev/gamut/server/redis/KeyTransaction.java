@@ -77,7 +77,7 @@ final class KeyTransaction {
   }
 
   private long leftNanos() {
-    return Math.max(1, begunNanos + Tables.TIMEOUT_NANOS - System.nanoTime());
+    return Math.max(1, begunNanos + tables.timeoutNanos() - System.nanoTime());
   }
 
   private void run(@Nullable Map<KeyName, Item.Sibling> read) {
@@ -219,7 +219,9 @@ final class KeyTransaction {
         again -> {
           boolean isSame = slots.stream().allMatch(slot -> slot.isAsRead(again.get(name(slot))));
           if (isSame
-              || (first.isDivisible() && System.nanoTime() - begunNanos > SNAPSHOT_NANOS_MAX)) {
+              || (first.isDivisible()
+                  && System.nanoTime() - begunNanos
+                      > tables.withRoundTrips(SNAPSHOT_NANOS_MAX, 8))) {
             answer();
           } else {
             again();
@@ -275,7 +277,7 @@ final class KeyTransaction {
   }
 
   private void again() {
-    if (leftNanos() < Tables.TIMEOUT_NANOS / 5) {
+    if (leftNanos() < tables.timeoutNanos() / 5) {
       // With less time the outcome of a write could stay unknown.
       fail(BUSY);
     } else if (attempts++ == 0) {

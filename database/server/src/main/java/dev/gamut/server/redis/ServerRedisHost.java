@@ -182,6 +182,11 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
   }
 
   @Override
+  public long withRoundTrips(long nanos, int count) {
+    return node.gateways().withRoundTrips(nanos, count);
+  }
+
+  @Override
   public long wallMillis() {
     return System.currentTimeMillis();
   }

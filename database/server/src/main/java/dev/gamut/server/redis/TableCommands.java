@@ -75,7 +75,7 @@ final class TableCommands {
   private void pages(
       String table, ScanRange range, PageRequest page, Visitor visitor, Runnable atEnd) {
     ReadTerms terms =
-        new ReadTerms(Level.linearizable(), false, Tables.TIMEOUT_NANOS).withIntent(intent);
+        new ReadTerms(Level.linearizable(), false, tables.timeoutNanos()).withIntent(intent);
     tables.ask(
         session.principal(),
         new SliceScan(new Call.Scan(table, range, page, terms), Slice.ALL, !needsValues),
@@ -267,7 +267,7 @@ final class TableCommands {
   }
 
   private void delete(String table, List<Reply.Row> rows, Runnable next) {
-    WriteTerms terms = WriteTerms.within(Tables.TIMEOUT_NANOS);
+    WriteTerms terms = WriteTerms.within(tables.timeoutNanos());
     tables.askAll(
         session.principal(),
         rows.stream()

@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// The cluster as the Redis interface asks it. All is called, and answered, on one event loop, on
 /// which the client runs too.
 final class Tables implements AutoCloseable {
-  static final long TIMEOUT_NANOS = GatewayClient.TIMEOUT_NANOS_DEFAULT;
 
   private static final int PAUSE_NANOS = 300_000;
 
@@ -80,6 +79,15 @@ final class Tables implements AutoCloseable {
   boolean lacksExecutor(String name) {
     Table table = table(name);
     return table != null && RequestRules.onePartition(table.spec()) != null;
+  }
+
+  /// Returns the timeout of a command, which a Redis client cannot choose.
+  long timeoutNanos() {
+    return withRoundTrips(GatewayClient.TIMEOUT_NANOS_DEFAULT, 20);
+  }
+
+  long withRoundTrips(long nanos, int count) {
+    return shared.host.withRoundTrips(nanos, count);
   }
 
   CommandTable commands() {

@@ -138,6 +138,11 @@ final class SimulatedRedisHost implements RedisHost, Meter {
   }
 
   @Override
+  public long withRoundTrips(long nanos, int count) {
+    return node.gateways().withRoundTrips(nanos, count);
+  }
+
+  @Override
   public long wallMillis() {
     return process.clock().wall().latestMillis();
   }

@@ -31,6 +31,7 @@ public final class LeaseKeeper {
   private final Claim claim;
   private final Listener listener;
   private long endsNanos;
+  private long responseNanos;
   private boolean isEnded;
   private boolean isAsking;
   private Loop.@Nullable Timer renewal;
@@ -84,6 +85,7 @@ public final class LeaseKeeper {
   }
 
   private void extend(long askedNanos) {
+    responseNanos = clock.monotonicNanos() - askedNanos;
     endsNanos = askedNanos + leaseNanos() - leaseNanos() / DRIFT_PARTS;
     if (clock.monotonicNanos() >= endsNanos) {
       lose("the lease expired before the response arrived");
@@ -108,7 +110,7 @@ public final class LeaseKeeper {
     }
     isAsking = true;
     // A question that got lost must leave time for another one.
-    long timeout = Math.max(Math.min(left, leaseNanos() / RENEWALS), 1);
+    long timeout = Math.clamp(Math.max(leaseNanos() / RENEWALS, 2 * responseNanos), 1, left);
     client.accept(new LockCall.Renew(claim.id(), timeout), this::answered);
   }
 

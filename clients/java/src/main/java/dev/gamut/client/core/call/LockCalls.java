@@ -94,8 +94,14 @@ final class LockCalls {
       case LockCall.Acquire acquire -> new Acquisition(asked, table, acquire).ask();
       case LockCall.Renew(ClaimId claim, var unused) ->
           ask(asked, table, new LockRequest.Renew(claim, 0));
-      case LockCall.Release(ClaimId claim, var unused) ->
-          ask(asked, table, new LockRequest.Release(claim));
+      case LockCall.Release(ClaimId claim, var unused) -> {
+        // Callers allow a release little time, because the lease is the fallback.
+        long earliestNanos = dispatcher.channels().withRoundTrips(dispatcher.now(), 5);
+        ask(
+            asked.with(Math.max(asked.deadlineNanos(), earliestNanos), asked.done()),
+            table,
+            new LockRequest.Release(claim));
+      }
       case LockCall.ListLocks(String from, int countMax, var unused) ->
           ask(asked, table, new LockRequest.List(from, countMax));
     }
@@ -230,7 +236,8 @@ final class LockCalls {
       if (left > 0) {
         renew(Math.min(Math.min(POLL_MILLIS_MAX, claim.leaseMillis() / 3), left));
       } else if (!hasAskedAfterLateAnswer
-          && dispatcher.now() - questionNanos > 2 * POLL_MILLIS_MAX * MILLI) {
+          && dispatcher.now() - questionNanos
+              > dispatcher.channels().withRoundTrips(2 * POLL_MILLIS_MAX * MILLI, 2)) {
         // A gateway may have been paused, while its caller got the lock through another node with
         // the same claim. A release would take the lock from it.
         hasAskedAfterLateAnswer = true;
@@ -244,6 +251,9 @@ final class LockCalls {
     private void renew(long waitMillis) {
       pollMillis = waitMillis;
       long soon = dispatcher.now() + (waitMillis + POLL_MILLIS_MAX) * MILLI;
+      if (dispatcher.now() < asked.deadlineNanos()) {
+        soon = dispatcher.channels().withRoundTrips(soon, 3);
+      }
       ask(
           new LockRequest.Renew(claim.id(), (int) waitMillis),
           Math.max(asked.deadlineNanos(), soon));

@@ -1,0 +1,65 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.LockCall;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.call.LeaseKeeper;
+import dev.gamut.model.lock.Claim;
+import dev.gamut.model.lock.ClaimId;
+import dev.gamut.simulation.world.SimulatedProcess;
+import dev.gamut.world.Loop;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The timeouts of lock requests allow for a leader that is distant from its client and followers.
+final class DistantLocksTest {
+  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final Claim claim = new Claim(new ClaimId(1, 1), "lock", "app", 1, 6_000);
+
+  private Reply.LockIs acquire() {
+    cluster.setRoundTrip(11 * SECOND / 10);
+    for (int i = 0; i < 8; i++) {
+      var _ = cluster.call(new LockCall.ListLocks("", 1, 30 * SECOND));
+      var _ = cluster.call(new Call.GetStatus(30 * SECOND));
+    }
+    return assertInstanceOf(
+        Reply.LockIs.class, cluster.call(new LockCall.Acquire(claim, 0, 30 * SECOND)));
+  }
+
+  @Test
+  void aReleaseIsConfirmed() {
+    var _ = acquire();
+    assertInstanceOf(
+        Reply.LockIs.class, cluster.call(new LockCall.Release(claim.id(), 2 * SECOND)));
+  }
+
+  @Test
+  void aLeaseIsRetainedAlthoughARenewalTakesMoreThanAThirdOfIt() {
+    long askedNanos = acquire().askedNanos();
+    SimulatedProcess process = requireNonNull(cluster.client.machine().process());
+    Loop loop = process.loops().getFirst();
+    List<String> losses = new ArrayList<>();
+    LeaseKeeper.Listener listener =
+        new LeaseKeeper.Listener() {
+          @Override
+          public void lasts(long untilNanos) {}
+
+          @Override
+          public void lost(String why) {
+            losses.add(why);
+          }
+        };
+    loop.post(
+        () ->
+            new LeaseKeeper(cluster.client::submit, loop, process.clock(), claim, listener)
+                .start(askedNanos));
+    cluster.world.runFor(15 * SECOND);
+    assertEquals(List.of(), losses);
+  }
+}
