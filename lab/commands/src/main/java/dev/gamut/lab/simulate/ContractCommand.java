@@ -29,9 +29,11 @@ import picocli.CommandLine.Option;
       "  gamut simulate contract --seeds 100",
       "  gamut simulate contract --seed 7 --table strategy=leaderless,conflict=counter",
       "",
-      "Exit codes: 0 no violation; 1 a violation; 2 usage."
+      "Exit codes: 0 no violation; 1 a violation, or 100 or more seeds with all tables and faults",
+      "did not exercise a guarantee; 2 usage."
     })
 final class ContractCommand extends Experiment {
+  private static final int CAMPAIGN_SEEDS = 100;
   private static final List<String> FIXABLE =
       List.of(
           "strategy",
@@ -62,20 +64,7 @@ final class ContractCommand extends Experiment {
 
   @Override
   public Integer call() {
-    if (seeds < 1) {
-      throw CommandException.usage("--seeds is " + seeds, "Specify 1 or more");
-    }
-    if (!FIXABLE.containsAll(table.keySet())
-        || !table.getOrDefault("ttl", "1s").matches("[1-9]s")) {
-      throw CommandException.usage(
-          "--table cannot be " + table,
-          "Use only " + String.join(", ", FIXABLE) + ", and a TTL of 1s to 9s");
-    }
-    try {
-      TableSpec _ = TableOptions.create("t", withStrategy());
-    } catch (IllegalArgumentException e) {
-      throw CommandException.usage(String.valueOf(e.getMessage()), "Correct --table");
-    }
+    checkOptions();
     List<Report> reports = new ArrayList<>();
     List<Map<String, Object>> violations = new ArrayList<>();
     StringBuilder text = new StringBuilder();
@@ -101,8 +90,15 @@ final class ContractCommand extends Experiment {
     Report total = Report.sum(reports);
     Map<String, Long> checks = new LinkedHashMap<>();
     total.exercised().forEach((guarantee, count) -> checks.put(guarantee.label(), count));
+    boolean isIncomplete =
+        seeds >= CAMPAIGN_SEEDS
+            && table.isEmpty()
+            && !hasNoFaults
+            && !total.unexercised().isEmpty();
     output.say(
-        text + summary(total),
+        text
+            + summary(total)
+            + (isIncomplete ? "\nfailed: never exercised " + total.unexercised() : ""),
         JsonFields.of(
             "seeds",
             seeds,
@@ -113,8 +109,27 @@ final class ContractCommand extends Experiment {
             "checks",
             checks,
             "counts",
-            total.counts()));
-    return code(violations.isEmpty());
+            total.counts(),
+            "unexercised",
+            total.unexercised()));
+    return code(violations.isEmpty() && !isIncomplete);
+  }
+
+  private void checkOptions() {
+    if (seeds < 1) {
+      throw CommandException.usage("--seeds is " + seeds, "Specify 1 or more");
+    }
+    if (!FIXABLE.containsAll(table.keySet())
+        || !table.getOrDefault("ttl", "1s").matches("[1-9]s")) {
+      throw CommandException.usage(
+          "--table cannot be " + table,
+          "Use only " + String.join(", ", FIXABLE) + ", and a TTL of 1s to 9s");
+    }
+    try {
+      TableSpec _ = TableOptions.create("t", withStrategy());
+    } catch (IllegalArgumentException e) {
+      throw CommandException.usage(String.valueOf(e.getMessage()), "Correct --table");
+    }
   }
 
   /// A conflict policy by itself selects the strategies that have one.

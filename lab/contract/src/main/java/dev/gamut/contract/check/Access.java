@@ -7,6 +7,7 @@ import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +85,42 @@ final class Access {
     start = attempts.getFirst().start();
     end = item.status() == Status.UNKNOWN ? Environment.NEVER : call.end();
     lastAttempt = unknown.isPresent() ? Environment.NEVER : attempts.getLast().end();
+  }
+
+  /// Returns this write with an unknown outcome.
+  Access uncertain() {
+    return new Access(
+        Objects.requireNonNull(mutation),
+        attempts.stream()
+            .map(
+                each ->
+                    new Exchange(
+                        each.driver(),
+                        each.node(),
+                        each.session(),
+                        each.request(),
+                        Result.of(
+                            Status.UNKNOWN, "may have gone to the table before or after a restore"),
+                        each.start(),
+                        each.end(),
+                        each.basis()))
+            .toList());
+  }
+
+  /// Returns the write of this value by the restore of a backup.
+  Access restoredBy(Exchange restore) {
+    Request.Action action = kind == Kind.PUT ? Request.Action.PUT : Request.Action.INCREMENT;
+    Access restored =
+        new Access(
+            new Request.Mutation(item.key(), action, value(), Request.Guard.NONE, "", 0),
+            List.of(restore));
+    restored.earliestExpiry = earliestExpiry;
+    restored.latestExpiry = latestExpiry;
+    return restored;
+  }
+
+  boolean isRestored() {
+    return call.requests(Request.Verb.RESTORE);
   }
 
   private static Optional<Exchange> first(List<Exchange> attempts, String key, Status status) {

@@ -5,6 +5,7 @@ import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.Settings;
 import dev.gamut.contract.history.TableHistory;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -30,9 +32,14 @@ final class Accesses {
   private final Timeline timeline;
   private final Findings findings;
 
-  Accesses(Timeline timeline, Findings findings) {
-    this.timeline = timeline;
+  final Era era;
+
+  /// Creates the accesses of an era, which starts with the values of the `restored` writes.
+  Accesses(Era era, List<Access> restored, Findings findings) {
+    this.era = era;
     this.findings = findings;
+    timeline = era.timeline();
+    restored.forEach(write -> add(write.restoredBy(Objects.requireNonNull(era.opening()))));
     Map<String, List<Exchange>> writes = new LinkedHashMap<>();
     for (Exchange call : timeline.table.calls()) {
       call.keys().forEach(this::of);
@@ -46,7 +53,7 @@ final class Accesses {
       }
     }
     writes.values().forEach(this::addWrite);
-    timeline.table.calls().forEach(this::addOther);
+    timeline.table.calls().stream().filter(era::contains).forEach(this::addOther);
     for (List<Access> accesses : byKey.values()) {
       accesses.sort(Comparator.comparingLong(access -> access.start));
       accesses.forEach(this::link);
@@ -108,7 +115,15 @@ final class Accesses {
     List<Access> parts = new ArrayList<>();
     for (Request.Mutation mutation : write.mutations()) {
       Access access = new Access(mutation, attempts);
-      access.isBelowQuorum = timeline.isBelowQuorum(access.call);
+      if (!era.contains(access)) {
+        boolean isRestored =
+            access.hasValue() && writeOf(mutation.key(), mutation.value()).isPresent();
+        if (isRestored || !access.mayHaveWritten() || !era.mayContain(access)) {
+          continue;
+        }
+        access = access.uncertain();
+      }
+      access.isBelowQuorum = timeline.isBelowQuorum(access.call) || hasOnlyMajority(access);
       if (access.kind == Access.Kind.PUT) {
         setExpiry(access, mutation.ttlMillis());
       }
@@ -120,13 +135,23 @@ final class Accesses {
     }
   }
 
+  /// Trade-off 10: during a fault, a conditional write can proceed with fewer than W replicas.
+  private boolean hasOnlyMajority(Access write) {
+    return write.isConditional()
+        && write.receiptLevel().equals("eventual")
+        && !timeline.environment.affecting(write.call).isEmpty()
+        && timeline.mayBe(write.call, table -> table.writeQuorum() > table.majority());
+  }
+
   private void setExpiry(Access put, long ownMillis) {
-    long latest = timeline.initial.isOrdered() ? put.end : put.lastAttempt;
+    long latest =
+        timeline.settings(put).stream().allMatch(Settings::isOrdered) ? put.end : put.lastAttempt;
     List<Long> ttls =
-        timeline.settings(put.start, latest).stream()
-            .map(each -> ownMillis > 0 ? ownMillis : each.ttlMillis())
-            .map(millis -> millis == 0 ? Environment.NEVER : millis * 1_000_000)
-            .toList();
+        (latest == put.lastAttempt ? timeline.settings(put) : timeline.settings(put.start, latest))
+            .stream()
+                .map(each -> ownMillis > 0 ? ownMillis : each.ttlMillis())
+                .map(millis -> millis == 0 ? Environment.NEVER : millis * 1_000_000)
+                .toList();
     put.earliestExpiry = put.start + Collections.min(ttls) - timeline.environment.skewNanos();
     put.latestExpiry = latest + Collections.max(ttls) + timeline.environment.skewNanos();
   }
@@ -167,7 +192,9 @@ final class Accesses {
         && current.result().items().stream().noneMatch(item -> item.key().equals(key))) {
       Exchange previous = current.basis();
       if (previous == null) {
-        return timeline.ranBefore(current.end(), Request.Verb.MIGRATE) ? null : current.item(key);
+        return timeline.ranBefore(current.end(), Request.Verb.MIGRATE, Request.Verb.RESTORE)
+            ? null
+            : current.item(key);
       }
       current = previous;
     }
@@ -227,7 +254,14 @@ final class Accesses {
     String key = read.item.key();
     Access write = writeOf(key, text).orElse(null);
     findings.exercised(Guarantee.NO_INVENTED_DATA);
-    if (write == null || !write.mayHaveWritten() || write.start > read.end) {
+    if (write == null && era.opening() != null) {
+      findings.violated(
+          List.of(Guarantee.NAMES),
+          text + " is neither in the restored backup nor a later write",
+          key,
+          read.call,
+          timeline.table.calls().stream().filter(call -> call.keys().contains(key)).toList());
+    } else if (write == null || !write.mayHaveWritten() || write.start > read.end) {
       Guarantee guarantee =
           write != null && write.isListedAsLost
               ? Guarantee.ASYNCHRONOUS_LOSS

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /// The results that the guarantees permit for one access.
@@ -19,6 +20,8 @@ final class Bounds {
   /// The values that must be returned or, if the policy picks a winner, rule out an empty result.
   final Map<Access, Guarantee> required = new LinkedHashMap<>();
 
+  final Policy policy;
+
   private final Views views;
   private final Views.View view;
   private final Access access;
@@ -28,6 +31,7 @@ final class Bounds {
     this.views = views;
     this.access = access;
     view = views.of(access);
+    policy = views.policyUntil(access.end);
     may =
         views.writes.stream()
             .filter(
@@ -56,9 +60,25 @@ final class Bounds {
   /// Returns whether only one result is permitted.
   boolean isExact() {
     return allowed.isEmpty()
-        || (views.policy.returnsAll()
+        || (policy.returnsAll()
             ? required.size() == allowed.size()
             : allowed.size() == 1 && !required.isEmpty());
+  }
+
+  /// Returns the value that every policy returns, because it was written after all else had ended.
+  Optional<Access> latest() {
+    return view.must().keySet().stream()
+        .filter(
+            value ->
+                value.hasValue()
+                    && value.earliestExpiry > access.end
+                    && may.stream()
+                        .allMatch(
+                            other ->
+                                other == value
+                                    || (other.kind != Access.Kind.DROP
+                                        && views.isLater(value, other))))
+        .findFirst();
   }
 
   private List<Guarantee> whyStale(Access value, Set<Access> removable) {
@@ -81,7 +101,7 @@ final class Bounds {
         return List.of(reason);
       }
     }
-    if (views.policy == Policy.ADD_WINS) {
+    if (policy == Policy.ADD_WINS) {
       for (Map.Entry<Access, Guarantee> seen : view.must().entrySet()) {
         Access put = seen.getKey();
         if (put.hasValue() && views.isLater(put, value) && !removable.contains(put)) {
@@ -96,7 +116,7 @@ final class Bounds {
   private Set<Access> removable() {
     Set<Access> removable = new LinkedHashSet<>(may);
     removable.removeIf(write -> write.hasValue() && write.earliestExpiry > access.end);
-    if (views.policy == Policy.ORDERED || views.policy == Policy.LAST_WRITER_WINS) {
+    if (!policy.returnsAll() && policy != Policy.ADD_WINS) {
       boolean canWin =
           removable.stream()
               .anyMatch(
@@ -105,7 +125,7 @@ final class Bounds {
                           .allMatch(write -> views.certainlyReplaces(write, last) == null));
       return canWin ? new LinkedHashSet<>(may) : Set.of();
     }
-    Collection<Access> replacing = views.policy.returnsAll() ? may : removable;
+    Collection<Access> replacing = policy.returnsAll() ? may : removable;
     boolean hasGrown = true;
     while (hasGrown) {
       hasGrown =
@@ -114,7 +134,7 @@ final class Bounds {
                   .filter(
                       value ->
                           replacing.stream()
-                              .anyMatch(write -> views.possiblyReplaces(write, value)))
+                              .anyMatch(write -> views.possiblyReplaces(policy, write, value)))
                   .toList());
     }
     return removable;

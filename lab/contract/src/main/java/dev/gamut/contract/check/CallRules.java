@@ -4,6 +4,7 @@ import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.Settings;
 import java.util.Objects;
 
 /// Checks receipts, retries, fencing tokens and table names, none of which depend on views.
@@ -35,14 +36,9 @@ final class CallRules {
             call);
       }
     }
-    if (call.request() instanceof Request.Read read) {
-      checkName(
-          call,
-          read.table(),
-          !timeline.initial.isSloppy()
-              && timeline.levels(call).stream().allMatch(Demand::isStrong));
-    } else if (call.request() instanceof Request.Write write && write.attempt() == null) {
-      checkName(call, write.table(), !timeline.isBelowQuorum(call));
+    if (call.request() instanceof Request.Read
+        || (call.request() instanceof Request.Write && !timeline.isRetry(call))) {
+      checkName(call);
     }
   }
 
@@ -58,10 +54,17 @@ final class CallRules {
                           case "session" ->
                               read.call.session() == 0 || !delivered.equals("eventual");
                           case "linearizable" ->
-                              timeline.initial.isSloppy() && delivered.equals("eventual");
+                              timeline.mayBe(read.call, Settings::isSloppy)
+                                  && delivered.equals("eventual");
                           case "atomic" -> delivered.equals("linearizable");
                           default -> Demand.isStrong(delivered);
                         });
+    findings.require(
+        timeline.mayBe(read.call, table -> Support.offers(table, Request.Path.GET, delivered)),
+        Guarantee.HONEST_SUCCESS,
+        "the table cannot provide the level " + delivered,
+        read.item.key(),
+        read.call);
     findings.require(
         isPermitted,
         Guarantee.HONEST_SUCCESS,
@@ -80,7 +83,7 @@ final class CallRules {
         boolean differs =
             item.status() == Status.CONDITION_FAILED
                 || (item.status() == Status.OK
-                    && timeline.initial.isOrdered()
+                    && timeline.settings(write).stream().allMatch(Settings::isOrdered)
                     && !item.values().equals(write.item.values()));
         findings.require(
             !differs,
@@ -93,16 +96,19 @@ final class CallRules {
   }
 
   private void checkFence(Access write) {
-    if (write.guard() != Request.Guard.FENCE
-        || timeline.ranBefore(write.call.end(), Request.Verb.DROP)
-        || timeline.exceedsDurability(write.call)) {
+    if (write.guard() != Request.Guard.FENCE || timeline.exceedsDurability(write.call)) {
+
       return;
     }
     for (Access earlier : accesses.of(write.item.key())) {
       if (earlier.guard() == Request.Guard.FENCE
           && earlier.isOk()
           && earlier.end < write.start
-          && token(earlier) > token(write)) {
+          && token(earlier) > token(write)
+          && !timeline.ranDuring(
+              earlier.start, write.call.end(), Request.Verb.DROP, Request.Verb.RESTORE)
+          && timeline.settings(earlier.start, write.call.end()).stream()
+              .allMatch(Settings::isOrdered)) {
         findings.require(
             !write.isOk(),
             Guarantee.FENCING,
@@ -115,17 +121,15 @@ final class CallRules {
   }
 
   private static long token(Access write) {
-    String fence = Objects.requireNonNull(write.mutation).token();
-    return Long.parseLong(fence.substring(fence.lastIndexOf(':') + 1));
+    return RejectionRules.fencingToken(Objects.requireNonNull(write.mutation));
   }
 
-  /// Names are not reused after a rename. Unreachable nodes are exempt, but cannot form a quorum.
-  private void checkName(Exchange call, String name, boolean needsQuorum) {
+  /// Names are not reused after a rename.
+  private void checkName(Exchange call) {
     for (Exchange rename : timeline.commands) {
-      if (rename.mayHaveRun(Request.Verb.RENAME)
-          && rename.result().isOk()
-          && ((Request.Command) rename.request()).table().equals(name)
-          && (needsQuorum ? rename.end() : timeline.inForce(rename)) < call.start()) {
+      if (rename.requests(Request.Verb.RENAME)
+          && rename.table().equals(call.table())
+          && timeline.governsName(rename, call)) {
         String key = call.keys().isEmpty() ? "" : call.keys().getFirst();
         findings.require(
             call.item(key).status() != Status.OK,

@@ -21,24 +21,45 @@ public final class ContractChecker {
   public static Report check(TableHistory table, Environment environment) {
     Timeline timeline = new Timeline(table, environment);
     Findings findings = new Findings(timeline);
-    Accesses accesses = new Accesses(timeline, findings);
+    Accesses all = new Accesses(new Era(timeline, null, null), List.of(), findings);
+    List<Era> eras = Era.of(timeline);
+    for (Era era : eras) {
+      checkViews(
+          eras.size() == 1 ? all : new Accesses(era, restored(era, all), findings), findings);
+    }
+    CallRules calls = new CallRules(timeline, all, findings);
+    RejectionRules rejections = new RejectionRules(timeline, findings);
+    AvailabilityRules availability = new AvailabilityRules(timeline, findings);
+    new LockRules(timeline, findings).check();
+    for (Exchange call : table.calls()) {
+      calls.check(call);
+      rejections.check(call);
+      availability.check(call);
+    }
+    return findings.report();
+  }
+
+  private static List<Access> restored(Era era, Accesses all) {
+    Exchange backup = era.opening() == null ? null : era.opening().basis();
+    return backup != null
+        ? all.of(backup).stream().flatMap(read -> read.returned.stream()).toList()
+        : List.of();
+  }
+
+  private static void checkViews(Accesses accesses, Findings findings) {
+    Timeline timeline = accesses.era.timeline();
     Map<Access, Bounds> counted = new HashMap<>();
     for (String key : accesses.byKey.keySet()) {
       counted.putAll(new KeyRules(key, accesses, timeline, findings).check());
     }
-    CallRules calls = new CallRules(timeline, accesses, findings);
-    AvailabilityRules availability = new AvailabilityRules(timeline, findings);
+    TransactionRules.check(accesses, findings);
     LogRules logs = new LogRules(timeline, accesses, findings);
-    LockRules.check(table.calls(), findings);
-    for (Exchange call : table.calls()) {
+    for (Exchange call : timeline.table.calls().stream().filter(accesses.era::contains).toList()) {
       logs.check(call);
-      calls.check(call);
-      availability.check(call);
       if (call.reads(Request.Path.COUNT) && call.result().isOk()) {
         checkCount(call, accesses.of(call), counted, findings);
       }
     }
-    return findings.report();
   }
 
   private static void checkCount(

@@ -49,7 +49,7 @@ record Demand(
     if (levels.stream().anyMatch(level -> level.startsWith(delivered))) {
       levels = levels.stream().filter(level -> level.startsWith(delivered)).toList();
       seesSession = !levels.contains("eventual");
-    } else if (timeline.initial.isSloppy()
+    } else if (timeline.mayBe(read.call, Settings::isSloppy)
         && delivered.equals("eventual")
         && levels.contains("linearizable")) {
       return new Demand(
@@ -65,10 +65,10 @@ record Demand(
     return new Demand(
         horizon,
         horizon == read.start ? Guarantee.STRONG_READS : Guarantee.BOUNDED_STALENESS,
-        scope(timeline.initial),
+        scope(timeline.settings(read)),
         seesSession,
         levels.equals(List.of("causal")),
-        isFinal && !timeline.initial.isSloppy());
+        isFinal && !timeline.mayBe(read.call, Settings::isSloppy));
   }
 
   /// Bounds are in milliseconds.
@@ -83,7 +83,7 @@ record Demand(
     if (write.kind == Access.Kind.DROP) {
       return new Demand(write.start, Guarantee.NAMES, Scope.ALL, false, false, false);
     }
-    if (timeline.initial.policy().equals("ordered")) {
+    if (timeline.settings(write).stream().allMatch(each -> each.policy().equals("ordered"))) {
       return new Demand(write.start, Guarantee.LINEARIZABILITY, Scope.ALL, true, false, true);
     }
     boolean hasFault =
@@ -91,7 +91,7 @@ record Demand(
     // Trade-off 10: during a fault, a write proceeds without the replicas that only its view needs.
     boolean isDegraded = hasFault && !isStrong(write.receiptLevel());
     List<Settings> settings = timeline.settings(write.start, write.call.end());
-    Scope scope = scope(timeline.initial);
+    Scope scope = scope(settings);
     if (write.isConditional()) {
       // Trade-off 3: it also proceeds without an unreachable past of its session.
       boolean seesSession = !isDegraded;
@@ -127,10 +127,10 @@ record Demand(
         .anyMatch(each -> needed.apply(each) + each.writeQuorum() <= each.replicas());
   }
 
-  private static Scope scope(Settings settings) {
-    if (settings.isSloppy()) {
+  private static Scope scope(List<Settings> settings) {
+    if (settings.stream().anyMatch(Settings::isSloppy)) {
       return Scope.CONDITIONAL;
     }
-    return settings.isMultiLeader() ? Scope.SAME_SITE : Scope.ALL;
+    return settings.stream().anyMatch(Settings::isMultiLeader) ? Scope.SAME_SITE : Scope.ALL;
   }
 }

@@ -63,8 +63,13 @@ final class Findings {
   private List<String> history(String key, Exchange call, List<Exchange> related) {
     TreeMap<Long, String> lines = new TreeMap<>();
     for (Exchange command : timeline.commands) {
-      if (!command.mayHaveRun(Request.Verb.DESCRIBE)
-          && !command.mayHaveRun(Request.Verb.CREATE_INDEX)) {
+      if (!command.requests(
+              Request.Verb.DESCRIBE,
+              Request.Verb.CREATE_INDEX,
+              Request.Verb.LIST_WAITERS,
+              Request.Verb.ABANDON_LOCK)
+          && (command.session() == 0
+              || related.stream().anyMatch(each -> each.session() == command.session()))) {
         lines.put(command.start(), "  " + HistoryText.of(command, key));
       }
     }

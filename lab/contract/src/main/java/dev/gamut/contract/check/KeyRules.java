@@ -1,6 +1,7 @@
 package dev.gamut.contract.check;
 
 import dev.gamut.base.Text;
+import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
@@ -9,7 +10,6 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 
 /// Checks the results of one key against their [Bounds], up to the first violation.
@@ -53,10 +53,22 @@ final class KeyRules {
   }
 
   private void checkValues(Access read, Bounds bounds) {
+    if (bounds.policy == Policy.MIXED
+        && read.call.reads(Request.Path.FEED)
+        && read.returned.size() > 1) {
+      // A migration can remove siblings, which is not a change in the feed.
+      return;
+    }
     read.returned.forEach(value -> checkAllowed(read, value, bounds));
-    if (views.policy.returnsAll() || read.returned.isEmpty()) {
+    if (bounds.policy.returnsAll() || read.returned.isEmpty()) {
       checkRequired(read, read.returned, bounds);
-    } else if (read.returned.size() > 1) {
+    }
+    if (bounds.policy == Policy.MIXED) {
+      bounds
+          .latest()
+          .filter(value -> !read.returned.contains(value))
+          .ifPresent(value -> violated(read, value, List.of(), value.value() + " is missing"));
+    } else if (!bounds.policy.returnsAll() && read.returned.size() > 1) {
       violated(read, read, List.of(), "several values were returned");
     }
     countCoverage(read, bounds);
@@ -81,7 +93,10 @@ final class KeyRules {
 
   private void checkCondition(Access write, Bounds bounds) {
     if (write.guard() == Request.Guard.VERSION) {
-      Set<Access> expected = Objects.requireNonNull(write.basis).returned;
+      if (write.basis == null) {
+        return;
+      }
+      Set<Access> expected = write.basis.returned;
       if (write.isOk()) {
         expected.forEach(value -> checkAllowed(write, value, bounds));
       } else if (bounds.isExact() && bounds.allowed.equals(expected) && hasOneVersion(write)) {
@@ -101,7 +116,7 @@ final class KeyRules {
 
   /// On convergent tables, a plain write can have the version of any attempt.
   private boolean hasOneVersion(Access write) {
-    return views.policy == Policy.ORDERED
+    return views.policyUntil(write.end) == Policy.ORDERED
         || views.writes.stream().allMatch(each -> each.start > write.end || each.isConditional());
   }
 
@@ -111,6 +126,14 @@ final class KeyRules {
             .mapToLong(write -> write.attempts.getLast().end())
             .max()
             .orElse(Environment.NEVER);
+    for (Exchange command : timeline.commands) {
+      if (command.mayHaveRun(Request.Verb.MIGRATE)
+          && views.policyUntil(Environment.NEVER) == Policy.MIXED) {
+        // It can remove siblings.
+        lastWrite =
+            Math.max(lastWrite, command.result().isOk() ? command.end() : Environment.NEVER);
+      }
+    }
     long converged = timeline.environment.afterQuiet(lastWrite, Environment.CONVERGENCE_NANOS);
     List<Access> reads =
         table.of(key).stream()
@@ -140,13 +163,13 @@ final class KeyRules {
     }
     used.forEach(findings::exercised);
     if (!used.isEmpty() && access.call.request() instanceof Request.Read read) {
-      findings.count("checks." + Text.label(views.policy) + "." + Text.label(read.path()));
+      findings.count("checks." + Text.label(bounds.policy) + "." + Text.label(read.path()));
     }
   }
 
   /// Adds the guarantees that extend the given ones to this policy, read path and history.
   private Set<Guarantee> involved(Access access, Access value, List<Guarantee> reasons) {
-    Set<Guarantee> all = EnumSet.of(views.policy.guarantee);
+    Set<Guarantee> all = EnumSet.of(views.policyUntil(access.end).guarantee);
     all.addAll(reasons);
     if (access.call.request() instanceof Request.Read read && read.path() != Request.Path.GET) {
       all.add(
@@ -166,7 +189,11 @@ final class KeyRules {
     addIf(all, timeline.hadMaintenance(value.start, access.end), Guarantee.MAINTENANCE);
     boolean hadCrash =
         timeline.environment.faults().stream()
-            .anyMatch(fault -> fault.cuts().isEmpty() && fault.overlaps(value.start, access.start));
+            .anyMatch(
+                fault ->
+                    fault.kind() != Fault.Kind.MAINTENANCE
+                        && fault.cuts().isEmpty()
+                        && fault.overlaps(value.start, access.start));
     addIf(
         all,
         hadCrash,

@@ -1,50 +1,132 @@
 package dev.gamut.contract.check;
 
 import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/// Checks that the holders of a lock exclude each other and have increasing tokens (guarantee 28).
+/// Checks exclusion, tokens, queue order and expiration of one lock (guarantee 28).
 final class LockRules {
-  private LockRules() {}
+  private final Timeline timeline;
+  private final Findings findings;
+  private final List<Exchange> requests;
+  private final List<Exchange> grants;
 
-  static void check(List<Exchange> calls, Findings findings) {
-    List<Exchange> grants =
-        calls.stream()
-            .filter(call -> call.request() instanceof Request.Acquire && call.result().isOk())
+  LockRules(Timeline timeline, Findings findings) {
+    this.timeline = timeline;
+    this.findings = findings;
+    requests =
+        timeline.table.calls().stream()
+            .filter(
+                call ->
+                    call.request() instanceof Request.Acquire
+                        || call.requests(Request.Verb.ABANDON_LOCK))
             .toList();
+    grants = requests.stream().filter(call -> call.result().isOk()).toList();
+  }
+
+  void check() {
     for (Exchange earlier : grants) {
-      for (Exchange later : grants) {
-        if (earlier.end() < later.start()) {
-          findings.require(
-              token(earlier) < token(later),
-              Guarantee.LOCKS,
-              "the token did not increase",
-              "",
-              later,
-              earlier);
-        }
+      grants.stream()
+          .filter(later -> earlier.end() < later.start())
+          .forEach(
+              later ->
+                  require(
+                      token(earlier) < token(later), "the token did not increase", later, earlier));
+    }
+    requests.forEach(this::checkExpiration);
+    for (Exchange call : timeline.table.calls()) {
+      if (!call.result().isOk()) {
+        continue;
+      }
+      if (call.request() instanceof Request.Release && call.basis() != null) {
+        checkExclusion(call.basis(), call.start(), call);
+      } else if (call.requests(Request.Verb.ABANDON_LOCK)) {
+        // A holder can rely on seven eighths of its lease.
+        checkExclusion(
+            call, call.start() + Long.parseLong(call.option("leaseMillis")) * 875_000, call);
+      } else if (call.requests(Request.Verb.LIST_WAITERS)) {
+        checkQueue(call);
       }
     }
-    for (Exchange release : calls) {
-      Exchange grant = release.basis();
-      if (release.request() instanceof Request.Release
-          && release.result().isOk()
-          && grant != null) {
-        grants.stream()
-            .filter(other -> token(other) >= token(grant) && other.start() != grant.start())
-            .forEach(
-                next ->
-                    findings.require(
-                        release.start() < next.end(),
-                        Guarantee.LOCKS,
-                        "the lock had two holders",
-                        "",
-                        release,
-                        grant,
-                        next));
-      }
+  }
+
+  private void checkExclusion(Exchange grant, long heldUntil, Exchange evidence) {
+    grants.stream()
+        .filter(other -> token(other) >= token(grant) && other.start() != grant.start())
+        .forEach(
+            next ->
+                require(
+                    heldUntil < next.end(),
+                    "the lock had two holders",
+                    next.end() > evidence.end() ? next : evidence,
+                    grant,
+                    next));
+  }
+
+  /// A lock that no client has requested for 30 seconds without faults is free.
+  private void checkExpiration(Exchange request) {
+    if (requests.stream()
+        .allMatch(
+            other ->
+                other.start() == request.start()
+                    || other.start() > request.end()
+                    || timeline.environment.afterQuiet(other.end(), Environment.CONVERGENCE_NANOS)
+                        < request.start())) {
+      require(
+          request.result().status() != Status.CONDITION_FAILED,
+          "an abandoned lock did not expire",
+          request);
     }
+  }
+
+  private void checkQueue(Exchange listing) {
+    List<Exchange> queue =
+        listing.result().items().stream()
+            .flatMap(waiter -> waiting(waiter.key(), listing).stream())
+            .toList();
+    for (int i = 0; i < queue.size(); i++) {
+      Exchange waiter = queue.get(i);
+      Stream.concat(
+              queue.stream().skip(i + 1L),
+              grants.stream().filter(later -> later.start() > listing.end()))
+          .forEach(
+              later ->
+                  require(
+                      token(waiter) <= token(later),
+                      "a waiter was overtaken",
+                      waiter,
+                      listing,
+                      later));
+    }
+  }
+
+  /// Returns the granted request that a listing shows, if no other request can be meant. During a
+  /// fault, a waiter can lose its lease, and with it its position.
+  private Optional<Exchange> waiting(String driver, Exchange listing) {
+    List<Exchange> candidates =
+        requests.stream()
+            .filter(
+                each ->
+                    each.driver().equals(driver)
+                        && each.start() < listing.end()
+                        && listing.start()
+                            < each.end() + (each.result().isOk() ? 0 : Environment.RECOVERY_NANOS))
+            .toList();
+    return candidates.stream()
+        .filter(
+            each ->
+                candidates.size() == 1
+                    && each.result().isOk()
+                    && timeline.environment.affecting(each).isEmpty())
+        .findFirst();
+  }
+
+  private void require(boolean holds, String message, Exchange... calls) {
+    findings.require(holds, Guarantee.LOCKS, message, "", calls);
   }
 
   private static long token(Exchange grant) {

@@ -3,15 +3,21 @@ package dev.gamut.contract.check;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.Settings;
 import dev.gamut.contract.history.TableHistory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the contents of change feeds (guarantee 21) and of the conflict log (14 and 17).
 final class LogRules {
+  private static final long CONFLICT_LOG_NANOS = Duration.ofHours(24).toNanos();
+
   private final Timeline timeline;
   private final Accesses accesses;
   private final Findings findings;
@@ -23,21 +29,88 @@ final class LogRules {
   }
 
   void check(Exchange call) {
-    if (timeline.ranBefore(call.end(), Request.Verb.DROP, Request.Verb.MIGRATE)
-        || timeline.exceedsDurability(call)) {
+    if (timeline.exceedsDurability(call)) {
       return;
     }
-    if (call.reads(Request.Path.FEED) && call.result().isOk() && timeline.initial.isOrdered()) {
+    if (call.reads(Request.Path.FEED) && call.result().isOk()) {
+      if (!checkPosition(call)
+          || !timeline.settings(-Environment.NEVER, call.end()).stream()
+              .allMatch(Settings::isOrdered)) {
+        return;
+      }
       accesses.byKey.keySet().stream()
           .filter(key -> !key.startsWith(TableHistory.COUNTER_PREFIX))
           .forEach(key -> checkFeed(call, key));
-    } else if (call.reads(Request.Path.LOST_VALUES)
-        && call.result().isOk()
-        && timeline.initial.policy().equals("last-writer-wins")) {
+    } else if (call.reads(Request.Path.LOST_VALUES) && call.result().isOk()) {
       accesses.byKey.keySet().forEach(key -> checkConflictLog(call, key));
     } else if (call.request() instanceof Request.Write write
         && write.mutations().getFirst().action() == Request.Action.RESTORE) {
       checkRestore(call, call.keys().getFirst());
+    }
+  }
+
+  /// Checks that a position does not outlive its table. Returns whether the table is the same.
+  private boolean checkPosition(Exchange poll) {
+    Exchange previous = poll.basis();
+    for (Exchange command : timeline.commands) {
+      if (command.requests(Request.Verb.DROP, Request.Verb.RESTORE)
+          && timeline.governsName(command, poll)
+          && previous != null
+          && previous.end() < command.start()) {
+        findings.violated(
+            List.of(Guarantee.CHANGE_FEEDS, Guarantee.NAMES),
+            "a feed continued from the position of a former table",
+            "",
+            poll,
+            List.of(previous));
+      }
+    }
+    return !timeline.ranDuring(
+        first(poll).start(), poll.end(), Request.Verb.DROP, Request.Verb.RESTORE);
+  }
+
+  private static Exchange first(Exchange poll) {
+    return poll.basis() == null ? poll : first(poll.basis());
+  }
+
+  /// Returns whether a write was applied after the position at which a feed started.
+  private boolean isInFeed(Access write, Exchange poll) {
+    return write.mutation != null
+        && write.isOk()
+        && write.mayHaveWritten()
+        && !timeline.ranDuring(
+            write.start,
+            first(poll).end(),
+            Request.Verb.DROP,
+            Request.Verb.RESTORE,
+            Request.Verb.MIGRATE);
+  }
+
+  /// Checks that a delete between two consecutive values is delivered.
+  private void checkDeletes(Exchange poll, String key) {
+    Access previous = null;
+    for (Result.Item change :
+        poll.result().items().stream().filter(item -> item.key().equals(key)).toList()) {
+      Access put =
+          change.values().isEmpty()
+              ? null
+              : accesses.writeOf(key, change.values().getFirst().text()).orElse(null);
+      for (Access delete : accesses.of(key)) {
+        if (delete.kind == Access.Kind.DELETE
+            && delete.isOk()
+            && previous != null
+            && put != null
+            && previous.end < delete.start
+            && delete.end < Math.min(put.start, previous.earliestExpiry)) {
+          findings.violated(
+              List.of(Guarantee.CHANGE_FEEDS),
+              "a delete was skipped",
+              key,
+              poll,
+              List.of(previous.call, delete.call, put.call));
+        }
+      }
+      previous = put;
     }
   }
 
@@ -56,6 +129,7 @@ final class LogRules {
   }
 
   private void checkFeed(Exchange poll, String key) {
+    checkDeletes(poll, key);
     List<Access> delivered = listed(poll, key);
     for (int i = 0; i < delivered.size(); i++) {
       Access put = delivered.get(i);
@@ -67,7 +141,7 @@ final class LogRules {
           poll,
           put.call);
       for (Access earlier : accesses.of(key)) {
-        if (earlier.hasValue() && earlier.isOk() && earlier.end < put.start) {
+        if (earlier.hasValue() && earlier.end < put.start && isInFeed(earlier, poll)) {
           findings.require(
               delivered.subList(0, i).contains(earlier),
               Guarantee.CHANGE_FEEDS,
@@ -90,20 +164,19 @@ final class LogRules {
     }
     Access winner = last.get().returned.iterator().next();
     for (Access put : all) {
-      boolean isLastWrite =
-          all.stream()
-              .noneMatch(
-                  other -> other != put && other.mayHaveWritten() && other.lastAttempt > put.start);
       if (put != winner
           && put.hasValue()
           && put.isOk()
-          && isLastWrite
           && put.end < last.get().start
-          && put.earliestExpiry > log.end()) {
+          && log.end() < Math.min(put.earliestExpiry, put.start + CONFLICT_LOG_NANOS)
+          && hasLostTo(put, winner, all)
+          && !timeline.ranDuring(put.start, log.end(), Request.Verb.DROP, Request.Verb.RESTORE)
+          && timeline.settings(put.start, log.end()).stream()
+              .allMatch(each -> each.policy().equals("last-writer-wins"))) {
         findings.require(
             listed(log, key).contains(put),
             Guarantee.LAST_WRITER_WINS,
-            "a value lost to an earlier write, but is not in the conflict log",
+            "a value lost to an earlier write or across a network partition, but is not in the conflict log",
             key,
             log,
             put.call,
@@ -111,6 +184,33 @@ final class LogRules {
             last.get().call);
       }
     }
+  }
+
+  /// Returns whether no write can have seen a put, and thereby replaced it without a conflict.
+  private boolean hasLostTo(Access put, Access winner, List<Access> all) {
+    boolean isPartitioned =
+        winner.call.session() == 0
+            && winner.guard() == Request.Guard.NONE
+            && Stream.of(put, winner)
+                .allMatch(
+                    each -> each.attempts.size() == 1 && Timeline.isServedByEntryNode(each.call))
+            && timeline.environment.faults().stream()
+                .anyMatch(
+                    fault ->
+                        fault.fromNanos() < put.start
+                            && winner.end < fault.toNanos()
+                            && new Links(List.of(fault))
+                                .separates(
+                                    put.call.node(),
+                                    winner.call.node(),
+                                    timeline.environment.sites().keySet()));
+    return all.stream()
+        .noneMatch(
+            other ->
+                other != put
+                    && other.mayHaveWritten()
+                    && other.lastAttempt > put.start
+                    && !(other == winner && isPartitioned));
   }
 
   private void checkRestore(Exchange restore, String key) {
@@ -122,7 +222,8 @@ final class LogRules {
     }
     for (Access put : accesses.of(key)) {
       boolean isVisible =
-          !timeline.initial.isMultiLeader() || put.call.node().equals(restore.node());
+          !timeline.mayBe(restore, Settings::isMultiLeader)
+              || put.call.node().equals(restore.node());
       if (put.hasValue()
           && put.isOk()
           && isVisible

@@ -21,8 +21,9 @@ final class OrderRules {
   private OrderRules() {}
 
   static void check(List<Access> accesses, Views views, Findings findings) {
+    Policy policy = views.policyUntil(Environment.NEVER);
     boolean isOrdered =
-        views.policy == Policy.ORDERED || views.writes.stream().allMatch(Access::isConditional);
+        policy == Policy.ORDERED || views.writes.stream().allMatch(Access::isConditional);
     boolean isRegister =
         views.writes.stream()
             .allMatch(
@@ -38,7 +39,7 @@ final class OrderRules {
                     each.mayHaveWritten()
                         || (each.showsValues()
                             && views.demand(each).isFinal()
-                            && (views.policy == Policy.ORDERED
+                            && (policy == Policy.ORDERED
                                 || each.receiptLevel().equals("linearizable"))))
             .toList();
     if (!LinearizabilityChecker.check(history(operations), Model.ITEM, Limits.ofSteps(STEPS_MAX))
@@ -81,7 +82,8 @@ final class OrderRules {
       return history.invoke(process, operation.start, null, "get", null);
     }
     String value = operation.hasValue() ? operation.value() : null;
-    if (operation.guard() == Request.Guard.ABSENT || operation.guard() == Request.Guard.VERSION) {
+    if (operation.guard() == Request.Guard.ABSENT
+        || (operation.guard() == Request.Guard.VERSION && operation.basis != null)) {
       return history.invoke(
           process, operation.start, null, "cas", Arrays.asList(valueOf(operation.basis), value));
     }

@@ -10,7 +10,9 @@ enum Policy {
   SIBLINGS(Guarantee.SIBLINGS),
   LAST_WRITER_WINS(Guarantee.LAST_WRITER_WINS),
   ADD_WINS(Guarantee.ADD_WINS),
-  COUNTER(Guarantee.COUNTERS);
+  COUNTER(Guarantee.COUNTERS),
+  /// A migration has changed the policy since the key's first write.
+  MIXED(Guarantee.MAINTENANCE);
 
   final Guarantee guarantee;
 

@@ -1,7 +1,11 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.base.Text;
+import dev.gamut.contract.driver.Request;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -29,6 +33,25 @@ public record Report(
       return Verdict.VIOLATED;
     }
     return exercised.containsKey(guarantee) ? Verdict.HELD : Verdict.NOT_EXERCISED;
+  }
+
+  /// Returns the guarantees, and the combinations of policy and read path, that no check exercised.
+  public List<String> unexercised() {
+    List<String> missing = new ArrayList<>();
+    Arrays.stream(Guarantee.values())
+        .filter(each -> !exercised.containsKey(each))
+        .forEach(each -> missing.add(each.label()));
+    for (Policy policy : EnumSet.complementOf(EnumSet.of(Policy.MIXED))) {
+      for (Request.Path path :
+          EnumSet.complementOf(EnumSet.of(Request.Path.COUNT, Request.Path.LOST_VALUES))) {
+        String name = Text.label(policy) + "." + Text.label(path);
+        if (!counts.containsKey("checks." + name)
+            && !(policy == Policy.COUNTER && path == Request.Path.QUERY)) {
+          missing.add(name);
+        }
+      }
+    }
+    return missing;
   }
 
   /// Returns the combined result of several runs.

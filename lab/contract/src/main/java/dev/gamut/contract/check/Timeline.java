@@ -1,16 +1,18 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
 import dev.gamut.contract.history.TableHistory;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The settings and commands of one table over time.
@@ -19,8 +21,12 @@ final class Timeline {
   final Environment environment;
   final List<Exchange> commands;
 
-  /// The initial settings. No command changes the policy, or whether the table is ordered.
+  /// The initial settings. No command changes whether the table is asynchronous.
   final Settings initial;
+
+  private final List<Exchange> alterations;
+  private final Map<Long, List<Settings>> settingsByCall = new HashMap<>();
+  private final Map<Long, List<String>> levelsByCall = new HashMap<>();
 
   Timeline(TableHistory table, Environment environment) {
     this.table = table;
@@ -28,27 +34,132 @@ final class Timeline {
     initial = table.settings();
     commands =
         table.calls().stream().filter(call -> call.request() instanceof Request.Command).toList();
+    alterations =
+        commands.stream()
+            .filter(call -> call.mayHaveRun(Request.Verb.ALTER, Request.Verb.MIGRATE))
+            .toList();
   }
 
   /// Returns the settings that may govern a call in this interval.
   List<Settings> settings(long start, long end) {
-    Set<Settings> possible = new LinkedHashSet<>(List.of(initial));
-    for (Exchange call : commands) {
-      if (call.start() < end
-          && (call.mayHaveRun(Request.Verb.ALTER) || call.mayHaveRun(Request.Verb.MIGRATE))) {
-        Map<String, String> options = ((Request.Command) call.request()).options();
-        List<Settings> changed = possible.stream().map(each -> each.with(options)).toList();
-        if (inForce(call) < start) {
-          possible.clear();
-        }
-        possible.addAll(changed);
-      }
-    }
-    return List.copyOf(possible);
+    return settings(command -> inForce(command) < start, end);
   }
 
   List<Settings> settings(Exchange call) {
-    return settings(call.start(), call.end());
+    return settingsByCall.computeIfAbsent(
+        call.start(), _ -> settings(command -> governs(command, call), call.end()));
+  }
+
+  List<Settings> settings(Access access) {
+    return access.lastAttempt == access.call.end() && access.attempts.size() == 1
+        ? settings(access.call)
+        : settings(access.start, access.lastAttempt);
+  }
+
+  private List<Settings> settings(Predicate<Exchange> isInForce, long end) {
+    List<Settings> possible = List.of(initial);
+    for (Exchange call : alterations) {
+      if (call.start() < end) {
+        Map<String, String> options = ((Request.Command) call.request()).options();
+        Stream<Settings> changed = possible.stream().map(each -> each.with(options));
+        possible =
+            (isInForce.test(call) ? changed : Stream.concat(possible.stream(), changed))
+                .distinct()
+                .toList();
+      }
+    }
+    return possible;
+  }
+
+  /// Returns whether any of the settings that may govern a call has a property.
+  boolean mayBe(Exchange call, Predicate<Settings> property) {
+    return settings(call).stream().anyMatch(property);
+  }
+
+  /// Returns whether all settings that may govern a call have a property.
+  boolean mustBe(Exchange call, Predicate<Settings> property) {
+    return settings(call).stream().allMatch(property);
+  }
+
+  /// Returns whether a command applies to a call. Only the nodes that it listed are exempt (23).
+  boolean governs(Exchange command, Exchange call) {
+    return inForce(command) < call.start()
+        || (command.end() < call.start()
+            && !command.result().items().isEmpty()
+            && command.item(call.node()).status() == Status.OK
+            && isServedByEntryNode(call));
+  }
+
+  static boolean isServedByEntryNode(Exchange call) {
+    return !call.keys().isEmpty()
+        && call.keys().stream()
+            .allMatch(
+                key ->
+                    call.item(key).receipt() instanceof Result.Receipt(_, String node, _)
+                        && node.equals(call.node()));
+  }
+
+  /// As [#governs], for a drop, rename or restore, whose exempt nodes cannot form a quorum (24).
+  boolean governsName(Exchange command, Exchange call) {
+    boolean needsQuorum =
+        call.request() instanceof Request.Read
+            ? !mayBe(call, Settings::isSloppy) && levels(call).stream().allMatch(Demand::isStrong)
+            : !isBelowQuorum(call);
+    return governs(command, call)
+        || (needsQuorum && command.result().isOk() && command.end() < call.start());
+  }
+
+  /// Returns whether a state holds throughout a call: a command that starts it governs the call,
+  /// and no command that ends it may have run since.
+  boolean holds(
+      Exchange call, boolean initially, Predicate<Exchange> starts, Predicate<Exchange> ends) {
+    boolean holds = initially;
+    for (Exchange command : commands) {
+      if (command.start() < call.end() && command.start() != call.start()) {
+        holds = !ends.test(command) && (holds || (starts.test(command) && governs(command, call)));
+      }
+    }
+    return holds;
+  }
+
+  /// Returns whether the table has the name that a call uses, throughout the call.
+  boolean exists(Exchange call) {
+    String name = call.table();
+    return holds(
+        call,
+        name.equals(table.name()),
+        command ->
+            command.requests(Request.Verb.CREATE)
+                ? command.table().equals(name)
+                : command.option("to").equals(name),
+        command ->
+            command.mayHaveRun(Request.Verb.DROP, Request.Verb.RENAME)
+                && command.table().equals(name));
+  }
+
+  /// Returns whether an earlier call had the same operation ID.
+  boolean isRetry(Exchange call) {
+    return call.request() instanceof Request.Write write
+        && write.attempt() instanceof Request.Attempt(String ownClient, long ownSequence, _)
+        && table.calls().stream()
+            .anyMatch(
+                other ->
+                    other.start() < call.start()
+                        && other.request() instanceof Request.Write earlier
+                        && earlier.attempt()
+                            instanceof Request.Attempt(String client, long sequence, _)
+                        && sequence == ownSequence
+                        && client.equals(ownClient));
+  }
+
+  /// Returns whether the token of a call's session has overflowed.
+  boolean hasOverflowed(Exchange call) {
+    return commands.stream()
+        .anyMatch(
+            each ->
+                each.mayHaveRun(Request.Verb.OVERFLOW_SESSION)
+                    && each.session() == call.session()
+                    && each.end() < call.start());
   }
 
   /// Returns when a command governs every node, including those that it could not reach.
@@ -64,53 +175,70 @@ final class Timeline {
 
   /// Returns whether one of these commands may have run before a time.
   boolean ranBefore(long time, Request.Verb... verbs) {
-    return commands.stream()
-        .anyMatch(call -> call.start() < time && Arrays.stream(verbs).anyMatch(call::mayHaveRun));
+    return ranDuring(-Environment.NEVER, time, verbs);
   }
 
-  /// Returns whether a move, rebuild, migration or quorum change was requested in an interval.
-  boolean hadMaintenance(long start, long end) {
+  /// Returns whether one of these commands may have taken effect on some node in an interval.
+  boolean ranDuring(long start, long end, Request.Verb... verbs) {
     return commands.stream()
-        .filter(call -> start < call.end() && call.start() < end)
-        .anyMatch(
-            call ->
-                Stream.of(Request.Verb.MOVE, Request.Verb.REBUILD, Request.Verb.MIGRATE)
-                        .anyMatch(call::mayHaveRun)
-                    || (call.mayHaveRun(Request.Verb.ALTER)
-                        && ((Request.Command) call.request())
-                            .options()
-                            .containsKey("writeQuorum")));
+        .anyMatch(call -> call.start() < end && call.mayHaveRun(verbs) && start < inForce(call));
+  }
+
+  /// Returns whether any maintenance that guarantee 25 lists took place in an interval.
+  boolean hadMaintenance(long start, long end) {
+    return environment.faults(Fault.Kind.MAINTENANCE).stream()
+            .anyMatch(each -> each.overlaps(start, end))
+        || ranDuring(start, end, Request.Verb.MOVE, Request.Verb.REBUILD, Request.Verb.MIGRATE)
+        || alterations.stream()
+            .anyMatch(
+                call ->
+                    start < call.end()
+                        && call.start() < end
+                        && !call.option("writeQuorum").isEmpty());
   }
 
   /// Returns whether a write may have requested less than the table's quorum.
   boolean isBelowQuorum(Exchange call) {
     return call.request() instanceof Request.Write write
         && write.quorum() > 0
-        && !initial.isOrdered()
-        && settings(call).stream().anyMatch(each -> write.quorum() < each.writeQuorum());
+        && mayBe(call, each -> !each.isOrdered() && write.quorum() < each.writeQuorum());
   }
 
   /// Returns whether the run lost as many disks as a write required copies (trade-off 5).
   boolean exceedsDurability(Exchange call) {
-    int copies = settings(call).stream().mapToInt(Settings::writeQuorum).min().orElseThrow();
+    long lost = environment.lostDisks();
+    if (lost == 0) {
+      return false;
+    }
+    int copies =
+        settings(call.start(), Environment.NEVER).stream()
+            .mapToInt(Settings::writeQuorum)
+            .min()
+            .orElseThrow();
     if (call.request() instanceof Request.Write write && write.quorum() > 0) {
       copies = Math.min(copies, write.quorum());
     }
-    long lost = environment.lostDisks();
-    if (lost > 0) {
-      // A rebuild that was safe by itself can discard a copy just before a disk is lost.
-      lost += commands.stream().filter(each -> each.mayHaveRun(Request.Verb.REBUILD)).count();
-    }
+    // A rebuild that was safe by itself can discard a copy just before a disk is lost.
+    lost += commands.stream().filter(each -> each.mayHaveRun(Request.Verb.REBUILD)).count();
     return lost >= (initial.isAsync() ? 1 : copies);
   }
 
   /// Returns the levels at which a read may be served.
   List<String> levels(Exchange call) {
     Request.Read read = (Request.Read) call.request();
-    return settings(call).stream()
-        .flatMap(each -> Arrays.stream(level(read, each).split("\\|")))
+    return levelsByCall.computeIfAbsent(
+        call.start(),
+        _ ->
+            settings(call).stream()
+                .flatMap(each -> levels(read, each).stream())
+                .distinct()
+                .toList());
+  }
+
+  /// Returns the level of a read and its fallbacks.
+  static List<String> levels(Request.Read read, Settings settings) {
+    return Arrays.stream(level(read, settings).split("\\|"))
         .map(rung -> rung.replaceAll("<.*", "").strip())
-        .distinct()
         .toList();
   }
 

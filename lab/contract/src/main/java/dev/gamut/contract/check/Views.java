@@ -3,6 +3,7 @@ package dev.gamut.contract.check;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.history.Environment;
+import dev.gamut.contract.history.Settings;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -20,8 +21,10 @@ final class Views {
   /// @param gone the writes that are certainly replaced in the view
   record View(Map<Access, Guarantee> must, Map<Access, List<Guarantee>> gone) {}
 
-  final Policy policy;
   final List<Access> writes;
+  private final String key;
+  private final long firstWrite;
+  private final Map<Access, List<Policy>> policies = new HashMap<>();
   private final List<Access> accesses;
   private final Accesses table;
   private final Timeline timeline;
@@ -34,9 +37,30 @@ final class Views {
     this.table = table;
     this.timeline = timeline;
     environment = timeline.environment;
-    policy = Policy.of(timeline.initial, key);
+    this.key = key;
     accesses = table.of(key);
     writes = accesses.stream().filter(Access::mayHaveWritten).toList();
+    firstWrite =
+        writes.stream()
+            .filter(write -> write.mutation != null)
+            .mapToLong(write -> write.start)
+            .min()
+            .orElse(Environment.NEVER);
+  }
+
+  /// Returns the policy of the key from its first write until a time.
+  Policy policyUntil(long time) {
+    List<Policy> all = policies(timeline.settings(firstWrite, time));
+    return all.size() == 1 ? all.getFirst() : Policy.MIXED;
+  }
+
+  private List<Policy> policies(List<Settings> settings) {
+    return settings.stream().map(each -> Policy.of(each, key)).distinct().toList();
+  }
+
+  /// Returns the policies under which an access may have been served.
+  private List<Policy> policies(Access access) {
+    return policies.computeIfAbsent(access, _ -> policies(timeline.settings(access)));
   }
 
   Demand demand(Access access) {
@@ -102,19 +126,24 @@ final class Views {
     Demand demand = demand(access);
     boolean isMoment =
         access.call.reads(Request.Path.SNAPSHOT)
-            && timeline.initial.isOrdered()
-            && !timeline.initial.isLocal();
+            && timeline.mustBe(access.call, each -> each.isOrdered() && !each.isLocal());
     List<Access> shown =
         isMoment
             ? table.of(access.call).stream().flatMap(read -> read.returned.stream()).toList()
             : List.of();
     for (Access write : writes) {
-      if (write.kind == Access.Kind.DROP) {
-        if (timeline.inForce(write.call) < access.start
+      if (write.isRestored()) {
+        view.must.putIfAbsent(write, Guarantee.NAMES);
+      } else if (write.kind == Access.Kind.DROP) {
+        if (timeline.governs(write.call, access.attempts.getFirst())
             || (write.end < demand.horizon() && demand.scope() != Demand.Scope.CONDITIONAL)) {
           view.must.put(write, Guarantee.NAMES);
         }
-      } else if (write.end < demand.horizon() && !write.isBelowQuorum && isInScope(write, access)) {
+      } else if (write.end < demand.horizon()
+          && (!write.isBelowQuorum
+              || (write.isConditional()
+                  && (access.isConditional() || access.receiptLevel().equals("linearizable"))))
+          && isInScope(write, access)) {
         view.must.merge(write, demand.reason(), Views::preferSession);
       } else if (hasConverged(write, access.start)) {
         view.must.putIfAbsent(write, Guarantee.CONVERGENCE);
@@ -134,7 +163,8 @@ final class Views {
   private boolean isInScope(Access write, Access access) {
     return switch (demand(access).scope()) {
       case ALL -> true;
-      case CONDITIONAL -> write.isConditional();
+      case CONDITIONAL ->
+          write.isConditional() && !timeline.mayBe(access.call, Settings::isMultiLeader);
       case SAME_SITE ->
           site(write) != null
               && Objects.equals(site(write), site(access))
@@ -177,9 +207,9 @@ final class Views {
     if (absent == null) {
       View view = of(read);
       absent = new LinkedHashSet<>(view.gone.keySet());
-      boolean mayBeHidden = policy == Policy.ADD_WINS && !read.returned.isEmpty();
+      boolean mayBeHidden = policies(read).contains(Policy.ADD_WINS) && !read.returned.isEmpty();
       boolean mayBeSkewed =
-          !timeline.initial.isOrdered()
+          !timeline.mustBe(read.call, Settings::isOrdered)
               && writes.stream()
                   .anyMatch(
                       write -> write.earliestExpiry < read.end && read.start < write.latestExpiry);
@@ -196,7 +226,7 @@ final class Views {
 
   /// Under last-writer-wins, a write can have the time of any of its attempts.
   private boolean mayWinAgain(Access write, long time) {
-    return policy == Policy.LAST_WRITER_WINS && write.lastAttempt > time;
+    return write.lastAttempt > time && policies(write).contains(Policy.LAST_WRITER_WINS);
   }
 
   /// Returns the guarantee by which a write replaces another one, or null if it need not.
@@ -207,6 +237,17 @@ final class Views {
     if (write.kind == Access.Kind.DROP || older.kind == Access.Kind.DROP) {
       return Math.min(effectiveBy(older), older.firstSeen) < write.start ? Guarantee.NAMES : null;
     }
+    Guarantee reason = null;
+    for (Policy policy : policies(write)) {
+      reason = replacesUnder(policy, write, older);
+      if (reason == null) {
+        break;
+      }
+    }
+    return reason;
+  }
+
+  private @Nullable Guarantee replacesUnder(Policy policy, Access write, Access older) {
     if (policy == Policy.ORDERED) {
       return Math.min(older.end, older.firstSeen) < write.start ? policy.guarantee : null;
     }
@@ -229,7 +270,7 @@ final class Views {
   }
 
   /// Returns whether a write can have replaced a value, under siblings, add-wins or counters.
-  boolean possiblyReplaces(Access write, Access value) {
+  boolean possiblyReplaces(Policy policy, Access write, Access value) {
     if (write == value
         || write.kind == Access.Kind.INCREMENT
         || (policy == Policy.SIBLINGS && isPlainPut(write))) {

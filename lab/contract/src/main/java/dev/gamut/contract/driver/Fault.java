@@ -14,6 +14,8 @@ public record Fault(
     NETWORK,
     /// The disks of the `nodes` were emptied or reverted.
     DISK_LOSS,
+    /// The cluster was scaled or upgraded. This excuses nothing, but the `nodes` join or leave.
+    MAINTENANCE,
     /// Any request can fail, but disks keep their contents.
     OTHER
   }

@@ -126,7 +126,7 @@ public sealed interface Request {
     OVERFLOW_SESSION,
     /// Returns one item per waiter of the `lock`, in order. Its key is the name of the driver.
     LIST_WAITERS,
-    /// Acquires the `lock` for `leaseMillis`, as [Acquire] does, but never renews or releases it.
+    /// Acquires the `lock` for `leaseMillis`, and never renews or releases it. `number` is random.
     ABANDON_LOCK,
     /// Returns one item per replica set, whose values are its nodes. A moving partition has two
     /// sets. A replica that is being rebuilt has a version that is not empty.

@@ -4,6 +4,8 @@ import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Verb;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.driver.Target;
+import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
 import dev.gamut.contract.history.TableHistory;
 import java.util.ArrayList;
@@ -11,38 +13,57 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Creates a table, runs commands on it during the load, and drops it.
 final class Administrator {
   private final ScratchTable table;
   private final Draws draws;
   private final List<Verb> verbs;
-  private Settings current;
+  private final List<Caller> callers = new ArrayList<>();
   private boolean mayOwnTable;
+  private boolean isGranted;
+  private @Nullable Exchange backup;
 
-  Administrator(ScratchTable table, Set<Verb> permitted, Draws draws) {
+  Administrator(ScratchTable table, Draws draws) {
     this.table = table;
     this.draws = draws;
-    current = table.settings;
-    verbs = new ArrayList<>(new TreeSet<>(permitted));
-    verbs.removeAll(EnumSet.range(Verb.RESTORE, Verb.ABANDON_LOCK));
-    verbs.removeIf(verb -> !draws.chance(verb == Verb.ALTER ? 0.5 : 0.15));
-    if (current.isAsync()) {
-      // The checker needs the table's list of losses at the end of the run.
-      verbs.retainAll(List.of(Verb.ALTER));
+    verbs = new ArrayList<>(table.verbs);
+    verbs.remove(Verb.OVERFLOW_SESSION);
+    if (verbs.contains(Verb.GRANT)) {
+      callers.add(new Caller(table, table.target.userDrivers(), draws.split()));
     }
+    callers.add(new Caller(table, table.target.drivers(), draws.split()));
+  }
+
+  /// Draws the commands of one table. A run with few kinds of commands repeats each more often.
+  static Set<Verb> drawVerbs(Settings settings, Set<Verb> permitted, Target target, Draws draws) {
+    Set<Verb> verbs = EnumSet.range(Verb.ALTER, Verb.OVERFLOW_SESSION);
+    verbs.remove(Verb.REVOKE);
+    verbs.removeIf(
+        verb -> !draws.chance(verb == Verb.ALTER ? 0.5 : 0.15) || !permitted.contains(verb));
+    if (target.userDrivers().isEmpty()) {
+      verbs.remove(Verb.GRANT);
+    }
+    if (settings.isAsync()) {
+      // The checker needs the table's list of losses at the end of the run.
+      verbs.removeAll(List.of(Verb.DROP, Verb.RESTORE, Verb.MIGRATE));
+    }
+    return verbs;
   }
 
   Result create() {
-    Result created = run(Verb.CREATE, current.options());
+    Result created = run(Verb.CREATE, table.current.options());
     mayOwnTable = created.isOk() || created.status() == Status.UNKNOWN;
     if (created.isOk()) {
-      run(Verb.DESCRIBE, Map.of());
-      if (!current.policy().equals("counter") && draws.chance(0.6)) {
+      table.describe(draws);
+      if (!table.current.policy().equals("counter") && draws.chance(0.6)) {
         createIndex("local");
       }
-      if (current.isOrdered() && current.options().containsKey("changes") && draws.chance(0.2)) {
+      if (table.current.isOrdered()
+          && table.current.options().containsKey("changes")
+          && draws.chance(0.2)) {
         createIndex(TableHistory.GLOBAL_INDEX);
       }
     }
@@ -64,11 +85,12 @@ final class Administrator {
     }
   }
 
+  /// Runs a command, and then immediately some calls that it must govern.
   void runCommand() {
     if (verbs.isEmpty()) {
       return;
     }
-    Verb verb = draws.pick(verbs);
+    Verb verb = backup == null ? draws.pick(verbs) : Verb.RESTORE;
     switch (verb) {
       case ALTER -> change(verb, alteration());
       case MIGRATE -> change(verb, migration());
@@ -76,30 +98,67 @@ final class Administrator {
       case DROP -> recreate();
       case MOVE, REBUILD -> changeReplica(verb);
       case CREATE_INDEX -> createIndex("local");
-      default -> {}
+      case RESTORE -> backUpOrRestore();
+      case GRANT -> isGranted ^= run(isGranted ? Verb.REVOKE : Verb.GRANT, Map.of()).isOk();
+      default -> throw new IllegalStateException("not a command of the load: " + verb);
+    }
+    table.target.runAll(callers.stream().<Runnable>map(each -> each::runChain).toList());
+  }
+
+  /// No other command runs between the two, so the restore does not change the settings.
+  private void backUpOrRestore() {
+    String name = table.names.getLast();
+    Exchange taken = backup;
+    backup = null;
+    if (taken == null) {
+      Exchange read =
+          table.call(
+              draws.pick(table.target.drivers()),
+              new Request.Read(name, Request.Path.SNAPSHOT, List.of(), "backup", "", 0, null),
+              0,
+              null);
+      backup = read.result().token().isEmpty() ? null : read;
+    } else {
+      stopIfUnknown(
+          table
+              .call(
+                  table.driverOf(taken),
+                  new Request.Command(name, Verb.RESTORE, Map.of("backup", taken.result().token())),
+                  0,
+                  taken)
+              .result());
     }
   }
 
   private Map<String, String> alteration() {
     if (table.settings.ttlMillis() > 0) {
-      return Map.of("ttl", current.ttlMillis() > 0 ? "never" : "3s");
+      return Map.of("ttl", table.current.ttlMillis() > 0 ? "never" : "3s");
     }
-    if (!current.policy().equals("ordered") && draws.chance(0.8)) {
-      return TableDraw.quorums(current.replicas(), draws);
+    if (!table.current.policy().equals("ordered") && draws.chance(0.8)) {
+      return TableDraw.quorums(table.current.replicas(), draws);
     }
-    return Map.of("defaultLevel", current.defaultLevel().equals("eventual") ? "table" : "eventual");
+    if (table.current.strategy().equals("consensus")
+        && table.target.sites().size() >= 5
+        && table.verbs.contains(Verb.MOVE)) {
+      return Map.of("replicas", table.current.replicas() == 3 ? "5" : "3");
+    }
+    return Map.of(
+        "defaultLevel", table.current.defaultLevel().equals("eventual") ? "table" : "eventual");
   }
 
   private Map<String, String> migration() {
-    if (current.strategy().equals("consensus") && draws.chance(0.5)) {
-      return Map.of("strategy", "single-leader");
-    }
-    return Map.of("partitions", "2".equals(current.options().get("partitions")) ? "1" : "2");
+    Map<String, String> options =
+        draws.chance(0.75)
+            ? TableDraw.migration(
+                table.settings.policy().equals("counter"), table.target.sites(), draws)
+            : new TreeMap<>();
+    options.put("partitions", "2".equals(table.current.options().get("partitions")) ? "1" : "2");
+    return options;
   }
 
   private void change(Verb verb, Map<String, String> options) {
     if (run(verb, options).isOk()) {
-      current = current.with(options);
+      table.current = table.current.with(options);
     }
   }
 
@@ -114,12 +173,12 @@ final class Administrator {
   private void recreate() {
     if (run(Verb.DROP, Map.of()).isOk()) {
       table.indexes.clear();
-      run(Verb.CREATE, current.options());
+      run(Verb.CREATE, table.current.options());
     }
   }
 
   private void changeReplica(Verb verb) {
-    List<Result.Item> partitions = run(Verb.DESCRIBE, Map.of()).items();
+    List<Result.Item> partitions = table.describe(draws);
     if (partitions.isEmpty()) {
       return;
     }
@@ -139,10 +198,14 @@ final class Administrator {
 
   private Result run(Verb verb, Map<String, String> options) {
     Result result = table.callAny(new Request.Command(table.names.getLast(), verb, options), draws);
+    stopIfUnknown(result);
+    return result;
+  }
+
+  /// Such a command could take effect after any later one.
+  private void stopIfUnknown(Result result) {
     if (result.status() == Status.UNKNOWN) {
-      // It could take effect after any later command.
       verbs.clear();
     }
-    return result;
   }
 }

@@ -11,12 +11,13 @@ import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.generator.ScratchTable.Slot;
 import dev.gamut.contract.history.Exchange;
-import dev.gamut.contract.history.Settings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Runs chains of calls on one key. Each call starts as soon as the previous one has returned,
@@ -48,11 +49,12 @@ final class Caller {
           Path.FEED);
   private static final long CLIENT_ID_NANOS = 20_000_000_000L;
   private static final int INCREMENTS_MAX = 26;
+  private static final int SNAPSHOT_WRITES_MAX = 24;
 
   private record Sent(Driver driver, Exchange call, Slot slot) {}
 
   private final ScratchTable table;
-  private final Settings settings;
+  private final List<Driver> drivers;
   private final Draws draws;
   private final List<Sent> resendable = new ArrayList<>();
   private final Map<String, Exchange> clientIds = new HashMap<>();
@@ -63,26 +65,114 @@ final class Caller {
   private long session;
   private @Nullable String token;
   private @Nullable Exchange lastPoll;
+  private boolean staysOnNode;
 
-  Caller(ScratchTable table, Draws draws) {
+  Caller(ScratchTable table, List<Driver> drivers, Draws draws) {
     this.table = table;
+    this.drivers = drivers;
     this.draws = draws;
-    settings = table.settings;
-    driver = draws.pick(table.target.drivers());
+    driver = draws.pick(drivers);
     own = table.newKey(draws);
     previous = table.newKey(draws);
   }
 
   void runChain() {
+    staysOnNode = draws.chance(0.15);
     if (draws.chance(0.5)) {
-      token = draws.chance(0.5) ? "" : null;
-      session = token == null ? 0 : table.nextNumber();
+      startSession(draws.chance(0.5));
     }
+    if (token != null && table.verbs.contains(Request.Verb.OVERFLOW_SESSION) && draws.chance(0.3)) {
+      callInSession(
+          new Request.Command(name(), Request.Verb.OVERFLOW_SESSION, Map.of("session", token)),
+          null);
+    }
+    if (draws.chance(0.03)) {
+      readAsAnotherSession();
+    } else if (table.current.isOrdered() && draws.chance(0.04)) {
+      writeDuringSnapshot();
+    } else if (table.current.hasTransactions() && draws.chance(0.2)) {
+      readAndTransact();
+    } else {
+      useOneKey();
+    }
+  }
+
+  private void startSession(boolean hasSession) {
+    token = hasSession ? "" : null;
+    session = hasSession ? table.nextNumber() : 0;
+  }
+
+  /// Writes two keys in one session, and reads them in reverse order in another.
+  private void readAsAnotherSession() {
+    List<Slot> slots = List.of(table.newKey(draws), table.newKey(draws));
+    startSession(true);
+    slots.forEach(this::write);
+    startSession(true);
+    for (Slot slot : slots.reversed()) {
+      switchDriver();
+      get(slot, "causal");
+    }
+  }
+
+  /// Alternates between keys, and thus between partitions, at growing intervals.
+  private void writeDuringSnapshot() {
+    List<Slot> slots = Stream.generate(() -> table.newKey(draws)).limit(4).toList();
+    Driver reader = draws.pick(drivers);
+    Request snapshot = new Request.Read(name(), Path.SNAPSHOT, List.of(), "", "", 0, null);
+    AtomicBoolean isDone = new AtomicBoolean();
+    long start = table.now();
+    table.target.runAll(
+        List.of(
+            () -> {
+              table.call(reader, snapshot, 0, null);
+              isDone.set(true);
+            },
+            () -> {
+              for (int i = 0; i < SNAPSHOT_WRITES_MAX && !isDone.get(); i++) {
+                switchDriver();
+                Request.Mutation next = mutation(slots.get(i % slots.size()), Guard.NONE, "");
+                callInSession(
+                    new Request.Write(name(), Form.SINGLE, List.of(next), 0, token, null), null);
+                table.target.sleep(1 + (table.now() - start) / 32);
+              }
+            }));
+  }
+
+  /// Reads two shared keys, and writes at least one of them if neither has changed.
+  private void readAndTransact() {
+    int first = draws.below(2);
+    List<Slot> slots = List.of(table.sharedKey(first, draws), table.sharedKey(1 - first, draws));
+    switchDriver();
+    Exchange read =
+        callInSession(
+            new Request.Read(
+                name(), Path.BATCH, slots.stream().map(Slot::key).toList(), "", "", 0, token),
+            null);
+    List<Request.Mutation> parts = new ArrayList<>();
+    for (Slot slot : slots) {
+      String version = slot.isCounter() ? "" : tokenOf(read.item(slot.key()), Guard.VERSION);
+      Guard guard = version.isEmpty() ? Guard.NONE : Guard.VERSION;
+      parts.add(
+          parts.isEmpty() || version.isEmpty() || draws.chance(0.3)
+              ? mutation(slot, guard, version)
+              : new Request.Mutation(slot.key(), Action.CHECK, "", guard, version, 0));
+    }
+    callInSession(new Request.Write(name(), Form.TRANSACTION, parts, 0, token, null), read);
+    slots.forEach(this::read);
+  }
+
+  /// Writes a new key and reads it.
+  void probe() {
+    write(own);
+    get(own, "");
+  }
+
+  private void useOneKey() {
     if (!own.isUsable() || draws.chance(0.2)) {
       previous = own;
       own = table.newKey(draws);
     }
-    Slot slot = draws.chance(0.6) ? own : table.sharedKey(draws);
+    Slot slot = draws.chance(0.6) ? own : table.sharedKey(0, draws);
     for (long steps = draws.between(1, 4); steps > 0 && slot.isUsable(); steps--) {
       if (draws.chance(0.75)) {
         write(slot);
@@ -91,13 +181,15 @@ final class Caller {
       }
     }
     read(slot);
-    if (!resendable.isEmpty() && draws.chance(0.3)) {
+    if (!resendable.isEmpty() && draws.chance(0.25)) {
       resend(resendable.remove(draws.below(resendable.size())));
     }
   }
 
   private void switchDriver() {
-    driver = draws.pick(table.target.drivers());
+    if (!staysOnNode) {
+      driver = draws.pick(drivers);
+    }
   }
 
   private String name() {
@@ -115,7 +207,7 @@ final class Caller {
   private void read(Slot slot) {
     switchDriver();
     Path path = draws.chance(0.6) ? Path.GET : draws.pick(PATHS);
-    if (path == Path.FEED && settings.options().containsKey("changes")) {
+    if (path == Path.FEED && table.current.options().containsKey("changes")) {
       poll();
     } else if (path == Path.EXPORT || path == Path.SNAPSHOT) {
       table.call(driver, new Request.Read(name(), path, List.of(), "", "", 0, null), 0, null);
@@ -130,7 +222,7 @@ final class Caller {
               name(), path, List.of(slot.key(), previous.key()), "", level(), 0, token),
           null);
     } else {
-      get(slot);
+      get(slot, level());
     }
   }
 
@@ -139,11 +231,12 @@ final class Caller {
   }
 
   private int quorum() {
-    return !settings.isOrdered() && draws.chance(0.1) ? 1 + draws.below(settings.replicas()) : 0;
+    return !table.current.isOrdered() && draws.chance(0.1)
+        ? 1 + draws.below(table.current.replicas())
+        : 0;
   }
 
-  private void get(Slot slot) {
-    String level = level();
+  private void get(Slot slot, String level) {
     int quorum = level.isEmpty() && token == null ? quorum() : 0;
     Exchange call =
         callInSession(
@@ -164,7 +257,7 @@ final class Caller {
             lastPoll);
     if (call.result().isOk()) {
       lastPoll = call;
-    } else if (call.result().status() == Status.REJECTED) {
+    } else if (call.result().status() == Status.GONE || call.result().status() == Status.REJECTED) {
       lastPoll = null;
     }
   }
@@ -176,7 +269,7 @@ final class Caller {
         guard == Guard.FENCE ? "fence:" + (table.nextNumber() + draws.below(200)) : "";
     if (guard == Guard.CONTEXT || guard == Guard.VERSION) {
       if (draws.chance(0.7)) {
-        get(slot);
+        get(slot, level());
       }
       basis = lastGets.get(slot.key());
       argument = basis == null ? "" : tokenOf(basis.item(slot.key()), guard);
@@ -208,15 +301,18 @@ final class Caller {
   }
 
   private Guard guard(Slot slot) {
+    if (!table.current.isOrdered() && draws.chance(0.01)) {
+      return Guard.FENCE;
+    }
     if (slot.isCounter()) {
       return Guard.NONE;
     }
-    double conditional = settings.isMultiLeader() ? 0.02 : 0.25;
-    if (draws.chance(settings.isConditionalOnly() ? 0.95 : conditional)) {
+    double conditional = table.current.isMultiLeader() ? 0.02 : 0.25;
+    if (draws.chance(table.current.isConditionalOnly() ? 0.95 : conditional)) {
       return draws.pick(List.of(Guard.ABSENT, Guard.PRESENT, Guard.VERSION));
     }
     if (draws.chance(0.25)) {
-      return settings.isOrdered() ? Guard.FENCE : Guard.CONTEXT;
+      return table.current.isOrdered() ? Guard.FENCE : Guard.CONTEXT;
     }
     return Guard.NONE;
   }
@@ -241,10 +337,9 @@ final class Caller {
   }
 
   private Request.Write request(Request.Mutation first) {
-    if (previous.isUsable() && draws.chance(0.3)) {
+    if (previous.isUsable() && !previous.key().equals(first.key()) && draws.chance(0.3)) {
       Request.Mutation second = mutation(previous, Guard.NONE, "");
-      if (draws.chance(
-          settings.isOrdered() && !settings.isLocal() && !settings.isAsync() ? 0.8 : 0.02)) {
+      if (draws.chance(table.current.hasTransactions() ? 0.8 : 0.02)) {
         return new Request.Write(
             name(), Form.TRANSACTION, List.of(first, second), 0, token, attempt());
       }
@@ -257,7 +352,7 @@ final class Caller {
 
   private Request.@Nullable Attempt attempt() {
     // The retry of a lost asynchronous write is a second write of the same value.
-    if (settings.isAsync() || !draws.chance(0.25)) {
+    if (table.current.isAsync() || !draws.chance(0.25)) {
       return null;
     }
     String kind = driver.getClass().getName();
@@ -268,7 +363,9 @@ final class Caller {
     }
     return grant.result().isOk()
         ? new Request.Attempt(
-            grant.result().token(), table.nextNumber(), draws.chance(0.25) ? -1 : 0)
+            grant.result().token(),
+            table.nextNumber(),
+            draws.chance(table.current.policy().equals("counter") ? 0.02 : 0.25) ? -1 : 0)
         : null;
   }
 
@@ -279,7 +376,7 @@ final class Caller {
     long age = attempt.ageMillis() < 0 ? -1 : Math.ceilDiv(table.now() - first.start(), 1_000_000);
     driver =
         draws.pick(
-            table.target.drivers().stream()
+            drivers.stream()
                 .filter(other -> other.getClass() == sent.driver().getClass())
                 .toList());
     Request.Write again =

@@ -6,6 +6,7 @@ import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.driver.Target;
 import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
@@ -18,13 +19,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 
 /// Runs a random load on scratch tables, and records what the clients observe.
 public final class Generator {
   private static final long SECOND = 1_000_000_000L;
   private static final int LOCK_USERS = 3;
-  private static final long LEASE_MILLIS = 5_000;
+  private static final int BATCH_KEYS = 100;
 
   /// The histories of a run. Times are relative to its start.
   public record Recording(List<TableHistory> tables, Environment environment) {}
@@ -34,6 +37,7 @@ public final class Generator {
   private final Draws draws;
   private final long originNanos;
   private final Map<ScratchTable, Administrator> tables = new LinkedHashMap<>();
+  private final List<LockUser> lockUsers = new ArrayList<>();
 
   /// Prepares one run.
   public Generator(Plan plan, Target target) {
@@ -82,8 +86,10 @@ public final class Generator {
       Settings settings =
           TableDraw.complete(
               kinds.get((first + i) % kinds.size()), plan.options(), target.sites(), draws);
-      ScratchTable table = new ScratchTable(plan.prefix() + i, settings, target, originNanos);
-      tables.put(table, new Administrator(table, plan.commands(), draws.split()));
+      Set<Request.Verb> verbs = Administrator.drawVerbs(settings, plan.commands(), target, draws);
+      ScratchTable table =
+          new ScratchTable(plan.prefix() + i, settings, verbs, target, originNanos);
+      tables.put(table, new Administrator(table, draws.split()));
     }
     List<Result> results = new CopyOnWriteArrayList<>();
     target.runAll(
@@ -100,45 +106,47 @@ public final class Generator {
     tables.forEach(
         (table, administrator) -> {
           for (int i = 0; i < plan.workers(); i++) {
-            tasks.add(repeat(new Caller(table, draws.split())::runChain, plan.pauseNanos()));
+            tasks.add(
+                repeat(
+                    new Caller(table, target.drivers(), draws.split())::runChain,
+                    plan.pauseNanos()));
           }
+          if (table.verbs.contains(Request.Verb.GRANT)) {
+            tasks.add(
+                repeat(
+                    new Caller(table, target.userDrivers(), draws.split())::runChain,
+                    plan.pauseNanos()));
+          }
+          Draws own = draws.split();
+          tasks.add(repeat(() -> table.describe(own), 3 * plan.pauseNanos()));
           tasks.add(
-              repeat(administrator::runCommand, Math.min(plan.durationNanos() / 5, 10 * SECOND)));
+              repeat(
+                  administrator::runCommand,
+                  Math.min(
+                      plan.durationNanos() / 6, Math.max(10 * SECOND, 2 * plan.pauseNanos()))));
         });
     if (draws.chance(plan.tables() / 4.0)) {
       ScratchTable first = tables.keySet().iterator().next();
       for (int i = 0; i < LOCK_USERS; i++) {
-        Draws own = draws.split();
-        tasks.add(repeat(() -> holdLock(first, own), 2 * SECOND));
+        lockUsers.add(new LockUser(first, plan.prefix() + "lock", draws.split()));
+        tasks.add(repeat(lockUsers.getLast()::run, Math.max(2 * SECOND, plan.pauseNanos())));
       }
     }
     return tasks;
   }
 
-  /// The calls are recorded with those of a table.
-  private void holdLock(ScratchTable table, Draws own) {
-    String lock = plan.prefix() + "lock";
-    Exchange grant =
-        table.call(
-            own.pick(target.drivers()),
-            new Request.Acquire(lock, LEASE_MILLIS, LEASE_MILLIS),
-            0,
-            null);
-    for (Driver driver : target.drivers()) {
-      if (grant.result().isOk() && driver.name().equals(grant.driver())) {
-        target.sleep(own.between(1, 2 * SECOND));
-        table.call(driver, new Request.Release(lock, grant.result().token()), 0, grant);
-      }
-    }
-  }
-
+  /// Half of the pauses end on a common tick, so that calls overlap even if they are fast.
   private Runnable repeat(Runnable step, long pauseNanos) {
     Draws pauses = draws.split();
     long endNanos = target.nanoTime() + plan.durationNanos();
     return () -> {
       while (true) {
-        target.sleep(
-            Math.max(1, Math.min(pauses.between(0, 2 * pauseNanos), endNanos - target.nanoTime())));
+        long tick = 1 + 2 * pauseNanos;
+        long nanos =
+            pauses.chance(0.5)
+                ? pauses.below(tick)
+                : tick - (target.nanoTime() - originNanos) % tick;
+        target.sleep(Math.max(1, Math.min(nanos, endNanos - target.nanoTime())));
         if (target.nanoTime() - endNanos >= 0 || target.isStopping()) {
           return;
         }
@@ -151,9 +159,32 @@ public final class Generator {
     List<Runnable> tasks = new ArrayList<>();
     for (ScratchTable table : tables.keySet()) {
       Draws own = draws.split();
-      tasks.add(() -> table.names.forEach(name -> readAll(table, name, own)));
+      tasks.add(
+          () -> {
+            probe(table, own);
+            table.names.forEach(name -> readAll(table, name, own));
+          });
     }
+    lockUsers.stream().findFirst().ifPresent(user -> tasks.add(user::hold));
     return tasks;
+  }
+
+  /// Uses the table through every node, and gets every key, whose receipts show where it is stored.
+  private void probe(ScratchTable table, Draws own) {
+    table.describe(own);
+    target.drivers().stream()
+        .collect(Collectors.groupingBy(Driver::node, TreeMap::new, Collectors.toList()))
+        .values()
+        .forEach(drivers -> new Caller(table, drivers, own).probe());
+    List<String> keys =
+        table.history().calls().stream().flatMap(call -> call.keys().stream()).distinct().toList();
+    for (int from = 0; from < keys.size(); from += BATCH_KEYS) {
+      List<String> batch = keys.subList(from, Math.min(keys.size(), from + BATCH_KEYS));
+      table.callAny(
+          new Request.Read(
+              table.names.getLast(), Request.Path.BATCH, batch, "", "eventual", 0, null),
+          own);
+    }
   }
 
   private void readAll(ScratchTable table, String name, Draws own) {
@@ -177,12 +208,14 @@ public final class Generator {
     for (String index : table.indexes) {
       table.callAny(new Request.Read(name, Request.Path.QUERY, List.of(), index, "", 0, null), own);
     }
-    Exchange log =
-        table.call(
-            own.pick(target.drivers()),
-            new Request.Read(name, Request.Path.LOST_VALUES, List.of(), "", "", 0, null),
-            0,
-            null);
+    Request losses = new Request.Read(name, Request.Path.LOST_VALUES, List.of(), "", "", 0, null);
+    Exchange log = table.call(own.pick(target.drivers()), losses, 0, null);
+    for (Driver driver : target.drivers()) {
+      if (log.result().status() == Status.UNAVAILABLE
+          || log.result().status() == Status.UNSUPPORTED) {
+        log = table.call(driver, losses, 0, null);
+      }
+    }
     if (!log.result().items().isEmpty()) {
       restoreOverNewerValue(table, name, log, own);
     }

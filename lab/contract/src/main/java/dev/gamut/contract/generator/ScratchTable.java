@@ -10,7 +10,10 @@ import dev.gamut.contract.history.Settings;
 import dev.gamut.contract.history.TableHistory;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -36,6 +39,12 @@ final class ScratchTable {
   final Settings settings;
   final Target target;
 
+  /// The commands that run on this table during the load.
+  final Set<Request.Verb> verbs;
+
+  /// The settings after the last command that succeeded.
+  volatile Settings current;
+
   /// Every name that the table has or may have had. The last one is current.
   final List<String> names = new CopyOnWriteArrayList<>();
 
@@ -45,9 +54,12 @@ final class ScratchTable {
   private final AtomicLong numbers = new AtomicLong();
   private final long originNanos;
   private long lastNanos;
-  private @Nullable Slot shared;
+  private final Map<Integer, Slot> shared = new HashMap<>();
 
-  ScratchTable(String name, Settings settings, Target target, long originNanos) {
+  ScratchTable(
+      String name, Settings settings, Set<Request.Verb> verbs, Target target, long originNanos) {
+    this.verbs = verbs;
+    current = settings;
     this.settings = settings;
     this.target = target;
     this.originNanos = originNanos;
@@ -59,7 +71,11 @@ final class ScratchTable {
   }
 
   Slot newKey(Draws draws) {
-    boolean canCount = settings.isOrdered() && !settings.isAsync() && settings.ttlMillis() == 0;
+    boolean canCount =
+        settings.isOrdered()
+            && !settings.isAsync()
+            && settings.ttlMillis() == 0
+            && !verbs.contains(Request.Verb.MIGRATE);
     boolean isCounter = settings.policy().equals("counter") || (canCount && draws.chance(0.2));
     return new Slot(
         (isCounter ? TableHistory.COUNTER_PREFIX : "k") + nextNumber(),
@@ -67,12 +83,10 @@ final class ScratchTable {
         new AtomicBoolean());
   }
 
-  /// Returns the key that all workers use concurrently.
-  synchronized Slot sharedKey(Draws draws) {
-    if (shared == null || !shared.isUsable()) {
-      shared = newKey(draws);
-    }
-    return shared;
+  /// Returns one of the keys that all workers use concurrently.
+  synchronized Slot sharedKey(int index, Draws draws) {
+    return shared.compute(
+        index, (_, slot) -> slot != null && slot.isUsable() ? slot : newKey(draws));
   }
 
   /// Returns the time since the start of the run, never the same twice.
@@ -109,6 +123,20 @@ final class ScratchTable {
       }
     }
     return call;
+  }
+
+  /// Returns the driver that made a call.
+  Driver driverOf(Exchange call) {
+    return target.drivers().stream()
+        .filter(each -> each.name().equals(call.driver()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /// Records where the replicas are, and returns their sets.
+  List<Result.Item> describe(Draws draws) {
+    return callAny(new Request.Command(names.getLast(), Request.Verb.DESCRIBE, Map.of()), draws)
+        .items();
   }
 
   /// Sends a request through a random driver that supports it.

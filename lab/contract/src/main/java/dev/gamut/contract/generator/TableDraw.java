@@ -51,7 +51,32 @@ final class TableDraw {
     if (fixed.containsKey("conditionalOnly")) {
       options.remove("conflict");
     }
-    return new Settings(options).with(fixed);
+    options.putAll(fixed);
+    return new Settings(options);
+  }
+
+  /// Draws the options of a migration to any kind of table that can store the same items.
+  static Map<String, String> migration(
+      boolean hasCounters, Map<String, String> sites, Draws draws) {
+    Settings kind =
+        draws.pick(
+            kinds(sites, Map.of()).stream()
+                .filter(each -> each.isOrdered() || each.policy().equals("counter") == hasCounters)
+                .toList());
+    Settings target = draw(kind, sites, draws);
+    Map<String, String> options = new TreeMap<>(target.options());
+    options.keySet().removeAll(List.of("changes", "ttl"));
+    options.replace("acknowledge", "async", "semi-sync");
+    // An option that is omitted would keep its value.
+    if (target.strategy().equals("leaderless")) {
+      options.putIfAbsent("sloppy", "false");
+      options.putIfAbsent("conditionalOnly", "false");
+    }
+    if (!target.policy().equals("ordered")) {
+      options.put("readQuorum", "" + target.readQuorum());
+      options.put("writeQuorum", "" + target.writeQuorum());
+    }
+    return options;
   }
 
   private static Settings draw(Settings kind, Map<String, String> sites, Draws draws) {

@@ -24,7 +24,7 @@ public record Environment(SortedMap<String, String> sites, List<Fault> faults, l
   public long afterQuiet(long from, long periodNanos) {
     long start = from;
     for (Fault fault : faults) {
-      if (fault.overlaps(start, start + periodNanos)) {
+      if (fault.kind() != Fault.Kind.MAINTENANCE && fault.overlaps(start, start + periodNanos)) {
         start = fault.toNanos();
       }
     }
@@ -34,17 +34,32 @@ public record Environment(SortedMap<String, String> sites, List<Fault> faults, l
   /// Returns the faults from which the cluster may not have recovered during a call.
   public List<Fault> affecting(Exchange call) {
     return faults.stream()
+        .filter(fault -> fault.kind() != Fault.Kind.MAINTENANCE)
         .filter(fault -> fault.overlaps(call.start() - RECOVERY_NANOS, call.end()))
         .toList();
   }
 
-  /// Returns the number of nodes that lost a disk.
+  /// Returns the largest number of nodes that lost a disk without time to recover in between.
   public long lostDisks() {
-    return faults.stream()
-        .filter(fault -> fault.kind() == Fault.Kind.DISK_LOSS)
-        .flatMap(fault -> fault.nodes().stream())
-        .distinct()
-        .count();
+    List<Fault> losses = faults(Fault.Kind.DISK_LOSS);
+    long most = 0;
+    for (Fault first : losses) {
+      long healthy = afterQuiet(first.toNanos(), CONVERGENCE_NANOS);
+      most =
+          Math.max(
+              most,
+              losses.stream()
+                  .filter(loss -> loss.overlaps(first.fromNanos(), healthy))
+                  .flatMap(loss -> loss.nodes().stream())
+                  .distinct()
+                  .count());
+    }
+    return most;
+  }
+
+  /// Returns the faults of one kind.
+  public List<Fault> faults(Fault.Kind kind) {
+    return faults.stream().filter(fault -> fault.kind() == kind).toList();
   }
 
   /// Returns the site of a node.

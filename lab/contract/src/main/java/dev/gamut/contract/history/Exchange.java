@@ -3,6 +3,7 @@ package dev.gamut.contract.history;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,11 +31,41 @@ public record Exchange(
     return new Result.Item(key, result.status(), List.of(), "", null);
   }
 
-  /// Returns whether this is such a command, and may have taken effect.
-  public boolean mayHaveRun(Request.Verb verb) {
+  /// Returns the first outcome of a key that is not a success, or else the outcome of the call.
+  public Result.Item firstFailure() {
+    return keys().stream()
+        .map(this::item)
+        .filter(item -> item.status() != Status.OK)
+        .findFirst()
+        .orElseGet(() -> item(""));
+  }
+
+  /// Returns the table that the request names, or an empty string.
+  public String table() {
+    return switch (request) {
+      case Request.Read read -> read.table();
+      case Request.Write write -> write.table();
+      case Request.Command command -> command.table();
+      default -> "";
+    };
+  }
+
+  /// Returns an option of a command, or an empty string.
+  public String option(String name) {
     return request instanceof Request.Command command
-        && command.verb() == verb
-        && (result.isOk() || result.status() == Status.UNKNOWN);
+        ? command.options().getOrDefault(name, "")
+        : "";
+  }
+
+  /// Returns whether this is one of these commands, whatever its outcome.
+  public boolean requests(Request.Verb... verbs) {
+    return request instanceof Request.Command command
+        && Arrays.asList(verbs).contains(command.verb());
+  }
+
+  /// Returns whether this is one of these commands, and may have taken effect.
+  public boolean mayHaveRun(Request.Verb... verbs) {
+    return requests(verbs) && (result.isOk() || result.status() == Status.UNKNOWN);
   }
 
   /// Returns whether this is a read on that path.

@@ -36,11 +36,25 @@ public final class HistoryText {
         "->",
         Text.label(item.status()),
         item.values().stream().map(Result.Value::text).collect(Collectors.joining(" ")),
+        call.requests(Request.Verb.DESCRIBE, Request.Verb.LIST_WAITERS)
+            ? listing(call.result())
+            : "",
         call.reads(Request.Path.FEED) ? "" : call.result().token(),
         receipt == null
             ? ""
             : Text.format("[%s by %s, %d]", receipt.level(), receipt.node(), receipt.replicas()),
         call.result().message());
+  }
+
+  private static String listing(Result result) {
+    return result.items().stream()
+        .map(
+            item ->
+                item.key()
+                    + item.values().stream()
+                        .map(value -> words(value.text(), value.version()))
+                        .toList())
+        .collect(Collectors.joining(" "));
   }
 
   private static String request(Request request, String key) {
@@ -68,7 +82,9 @@ public final class HistoryText {
           words(
               command.table(),
               Text.label(command.verb()),
-              new TreeMap<>(command.options()).toString());
+              command.verb() == Request.Verb.OVERFLOW_SESSION
+                  ? ""
+                  : new TreeMap<>(command.options()).toString());
       default -> request.toString();
     };
   }

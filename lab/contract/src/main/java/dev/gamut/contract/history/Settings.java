@@ -1,6 +1,7 @@
 package dev.gamut.contract.history;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -11,9 +12,20 @@ public record Settings(Map<String, String> options) {
     options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
   }
 
-  /// Returns the settings after an alteration.
+  /// Returns the settings after an alteration. One with a strategy resets that strategy's options.
   public Settings with(Map<String, String> changes) {
     Map<String, String> all = new TreeMap<>(options);
+    if (changes.containsKey("strategy")) {
+      all.keySet()
+          .removeAll(
+              List.of(
+                  "acknowledge",
+                  "conflict",
+                  "conditionalOnly",
+                  "sloppy",
+                  "readQuorum",
+                  "writeQuorum"));
+    }
     all.putAll(changes);
     return new Settings(all);
   }
@@ -44,6 +56,10 @@ public record Settings(Map<String, String> options) {
 
   public boolean isAsync() {
     return "async".equals(options.get("acknowledge"));
+  }
+
+  public boolean hasTransactions() {
+    return isOrdered() && !isLocal() && !isAsync();
   }
 
   /// Returns the conflict policy, or `ordered` if writes cannot conflict.

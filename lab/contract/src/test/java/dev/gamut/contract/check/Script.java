@@ -40,7 +40,7 @@ final class Script {
   private final List<Fault> faults = new ArrayList<>();
 
   Script(String... options) {
-    Map<String, String> all = new TreeMap<>(Map.of("replicas", "3"));
+    Map<String, String> all = new TreeMap<>(Map.of("replicas", "3", "changes", "30d"));
     for (String option : options) {
       all.put(option.split("=", 2)[0], option.split("=", 2)[1]);
     }

@@ -93,7 +93,11 @@ public final class ServerCluster {
 
   /// Runs a node that the cluster has taken as its next member.
   void run(Member joined) {
-    SimulatedMachine machine = world.addNode(joined.id(), 1);
+    run(joined, world.addNode(joined.id(), 1));
+  }
+
+  /// Runs such a node on a machine that the caller has added to the world.
+  public void run(Member joined, SimulatedMachine machine) {
     machines.add(machine);
     machine.start(process -> boot(process, joined));
   }

@@ -2,7 +2,6 @@ package dev.gamut.simulation.contract;
 
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Text;
-import dev.gamut.contract.Contract;
 import dev.gamut.contract.Plan;
 import dev.gamut.contract.check.Guarantee;
 import dev.gamut.contract.check.Report;
@@ -26,12 +25,14 @@ import java.util.TreeMap;
 public final class ContractRun {
   private static final long SECOND = 1_000_000_000L;
   private static final long STARTUP_NANOS = 10 * SECOND;
-  private static final long LIMIT_NANOS = 3_600 * SECOND;
+  private static final long MAINTENANCE_NANOS = 15 * SECOND;
+  private static final long LIMIT_NANOS = 1_800 * SECOND;
 
   private final long seed;
   private final Topology topology;
   private final FaultMode mode;
   private final FaultMix mix;
+  private final Maintenance.Kind maintenance;
   private final Plan plan;
 
   /// Prepares a run whose table has the given options. Without `hasFaults`, it injects no faults.
@@ -42,15 +43,20 @@ public final class ContractRun {
     FaultMode drawn = FaultMode.draw(random);
     mode = hasFaults ? drawn : FaultMode.NONE;
     mix = mode.mix(random);
-    long duration = mode.loadNanos;
+    boolean isMaintained =
+        mode != FaultMode.DAYS && mode != FaultMode.OUTDATED_DISK && random.chance(0.16);
+    Maintenance.Kind work =
+        random.chance(0.5) ? Maintenance.Kind.SCALING : Maintenance.Kind.UPGRADE;
+    maintenance = isMaintained ? work : Maintenance.Kind.NONE;
+    long duration = mode.loadNanos + (isMaintained ? MAINTENANCE_NANOS : 0);
     plan =
         new Plan(
             random.nextLong(),
             "t",
             1,
             6,
-            duration,
-            duration / 30,
+            duration + mode.suspendedNanos(),
+            duration / 25,
             options,
             EnumSet.allOf(Request.Verb.class));
   }
@@ -64,12 +70,12 @@ public final class ContractRun {
     SimulatedWorld world = new SimulatedWorld(seed, mix);
     List<Report> reports = new ArrayList<>();
     try {
-      SimulatedTarget target = new SimulatedTarget(world, topology, mode);
+      SimulatedTarget target = new SimulatedTarget(world, topology, mode, maintenance);
       world.runFor(STARTUP_NANOS);
-      target.start(() -> Contract.run(plan, target), reports::add);
-      return world.runUntil(() -> !reports.isEmpty(), LIMIT_NANOS)
+      target.start(() -> target.run(plan), reports::add);
+      return world.runUntil(() -> !reports.isEmpty(), LIMIT_NANOS + mode.suspendedNanos())
           ? reports.getFirst()
-          : aborted("a call never returned", List.of());
+          : aborted("a call never returned", target.pending());
     } catch (SimulationFailure e) {
       Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
       return aborted(
@@ -91,12 +97,13 @@ public final class ContractRun {
   /// Returns a violation as text, with the seed and topology of this run.
   public String describe(Violation violation) {
     return Text.format(
-        "seed %d violates %s: %s\n  table %s\n  %s; faults: %s\n%s\n",
+        "seed %d violates %s: %s\n  table %s\n  %s; maintenance: %s; faults: %s\n%s\n",
         seed,
         violation.guarantees().stream().map(Guarantee::number).toList(),
         violation.message(),
         violation.table(),
         topology,
+        Text.label(maintenance),
         mix.rates().isEmpty() ? Text.label(mode) : mix.rates().keySet(),
         String.join("\n", violation.history()));
   }

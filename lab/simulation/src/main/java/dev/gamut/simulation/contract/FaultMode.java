@@ -3,23 +3,30 @@ package dev.gamut.simulation.contract;
 import dev.gamut.base.RandomSource;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 
 /// The faults of a run.
 enum FaultMode {
-  NONE(20, 8),
+  NONE(20, 32),
   /// Brief network partitions and outages.
-  SHORT(30, 4),
+  SHORT(30, 16),
   /// Network partitions and outages that last long enough to check availability.
-  LONG(70, 5),
+  LONG(70, 20),
   /// One network partition or outage that outlasts leases and client IDs.
   VERY_LONG(800, 1),
-  /// As `SHORT`, while one node runs on an empty disk, and may then return to its former disk.
-  DISK_LOSS(30, 2),
+  /// One network partition or outage of days, for most of which all machines are suspended.
+  DAYS(90, 4),
+  /// As `SHORT`, while one node starts on an empty disk.
+  DISK_LOSS(30, 4),
+  /// After a power failure, one node starts on a disk that its peers know to be outdated.
+  OUTDATED_DISK(50, 5),
+  /// One disk after another is emptied, each after the cluster has had time to recover.
+  DISKS_IN_TURN(120, 2),
   /// Lost and late messages, pauses, power losses and I/O errors.
-  NEMESIS(30, 4);
+  NEMESIS(30, 16);
 
   private static final List<FaultKind> KINDS =
       List.of(
@@ -63,6 +70,11 @@ enum FaultMode {
             .flatMap(mode -> Collections.nCopies(mode.weight, mode).stream())
             .toList();
     return modes.get(random.below(modes.size()));
+  }
+
+  /// Returns the time that passes without events, in addition to the load.
+  long suspendedNanos() {
+    return this == DAYS ? Duration.ofDays(3).toNanos() : 0;
   }
 
   /// Draws the rates of the faults that the nemesis injects.

@@ -2,6 +2,8 @@ package dev.gamut.simulation.contract;
 
 import dev.gamut.base.RandomSource;
 import dev.gamut.contract.driver.Fault;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.history.Environment;
 import dev.gamut.simulation.nemesis.DamagePolicy;
 import dev.gamut.simulation.nemesis.Nemesis;
 import dev.gamut.simulation.world.NetworkPartition;
@@ -9,8 +11,9 @@ import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.simulation.world.StorageImage;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.Objects;
 
 /// Injects one episode of faults after another, and records them for the checker.
 final class FaultSchedule {
@@ -20,44 +23,83 @@ final class FaultSchedule {
   private static final long DRAIN_NANOS = 10 * SECOND;
 
   private final SimulatedWorld world;
-  private final List<SimulatedMachine> nodes;
-  private final List<SimulatedDriver> drivers;
+  private final List<Place> places;
+  private final long delayNanos;
   private final FaultMode mode;
   private final RandomSource random;
   private final List<Fault> ended = new ArrayList<>();
   private final List<Runnable> active = new ArrayList<>();
   private boolean isOver;
 
-  FaultSchedule(
-      SimulatedWorld world,
-      List<SimulatedMachine> nodes,
-      List<SimulatedDriver> drivers,
-      FaultMode mode) {
+  /// Whether the next write or command starts an episode at its entry node.
+  private boolean isArmed;
+
+  FaultSchedule(SimulatedWorld world, List<Place> places, FaultMode mode, long delayNanos) {
     this.world = world;
-    this.nodes = nodes;
-    this.drivers = drivers;
+    this.places = places;
     this.mode = mode;
+    this.delayNanos = delayNanos;
     random = world.entropy("faults");
   }
 
   void start() {
-    if (mode == FaultMode.NEMESIS) {
-      startNemesis();
-    } else if (mode != FaultMode.NONE) {
-      later(random.between(SECOND, 8 * SECOND), this::episode);
+    switch (mode) {
+      case NONE -> {}
+      case NEMESIS -> later(0, this::startNemesis);
+      case OUTDATED_DISK -> later(seconds(1, 4), this::outdateDisk);
+      case DISKS_IN_TURN -> later(seconds(5, 15), () -> emptyDisks(random.below(places.size())));
+      case SHORT, LONG, VERY_LONG, DAYS, DISK_LOSS -> later(seconds(1, 8), this::nextEpisode);
     }
     if (mode == FaultMode.DISK_LOSS) {
-      later(random.between(SECOND, 12 * SECOND), this::loseDisk);
+      later(
+          seconds(1, 12),
+          () -> replaceDisk(shuffled().getFirst().node(), StorageImage.EMPTY, Environment.NEVER));
+    } else if (mode == FaultMode.DAYS) {
+      later(seconds(20, 30), this::suspend);
     }
   }
 
+  void record(Fault fault) {
+    ended.add(fault);
+  }
+
+  void restart(SimulatedMachine node) {
+    later(0, () -> stop(node, SECOND / 10));
+  }
+
+  /// A fault at a random time would rarely interrupt a fast call.
+  void beforeCall(String node, Request request) {
+    if (isArmed && !(request instanceof Request.Read)) {
+      isArmed = false;
+      List<Place> order = shuffled();
+      order.sort(Comparator.comparing(place -> !place.node().name().equals(node)));
+      later(random.below(4 * delayNanos) >> random.below(12), () -> episode(order));
+    }
+  }
+
+  private long seconds(int min, int max) {
+    return random.between(min * SECOND, max * SECOND);
+  }
+
+  private List<Place> shuffled() {
+    List<Place> order = new ArrayList<>();
+    places.forEach(place -> order.add(random.below(order.size() + 1), place));
+    return order;
+  }
+
+  private void suspend() {
+    world.machines().forEach(machine -> machine.pause(mode.suspendedNanos()));
+    ended.add(Fault.other(world.nowNanos(), world.nowNanos() + mode.suspendedNanos()));
+  }
+
   private void startNemesis() {
+    List<SimulatedMachine> nodes = places.stream().map(Place::node).toList();
     Nemesis nemesis =
         new Nemesis(
             world,
             new Nemesis.Targets(
                 nodes,
-                drivers.stream().map(driver -> driver.machine).toList(),
+                places.stream().map(Place::clients).toList(),
                 nodes::getFirst,
                 DamagePolicy.nobody()));
     nemesis.start();
@@ -69,43 +111,59 @@ final class FaultSchedule {
         });
   }
 
-  /// A node may refuse to start on its former disk, so that disk is emptied in the end.
-  private void loseDisk() {
-    SimulatedMachine node = nodes.get(random.below(nodes.size()));
-    StorageImage former = StorageImage.of(node);
-    if (former == null) {
-      return;
+  private void emptyDisks(int index) {
+    long recoveryNanos = 10 * SECOND + 40 * delayNanos;
+    replaceDisk(places.get(index % places.size()).node(), StorageImage.EMPTY, recoveryNanos);
+    later(recoveryNanos + Environment.CONVERGENCE_NANOS + SECOND, () -> emptyDisks(index + 1));
+  }
+
+  /// Saves a disk, runs on it or on an empty one until all peers know of a later state (trade-off
+  /// 11), and returns to the saved one when the running majority changes.
+  private void outdateDisk() {
+    List<Place> order = shuffled();
+    SimulatedMachine node = order.getLast().node();
+    StorageImage former = Objects.requireNonNull(StorageImage.of(node));
+    if (random.chance(0.5)) {
+      replaceDisk(node, StorageImage.EMPTY, Environment.NEVER);
     }
-    replaceDisk(node, StorageImage.EMPTY);
-    boolean returns = random.chance(0.5);
-    if (returns) {
-      later(random.between(3 * SECOND, 12 * SECOND), () -> replaceDisk(node, former));
+    later(
+        seconds(8, 12) + 20 * delayNanos,
+        () -> {
+          long nanos = seconds(6, 12);
+          changeMajority(order, nanos);
+          later(nanos + SECOND / 2, () -> replaceDisk(node, former, Environment.NEVER));
+        });
+  }
+
+  /// Stops a minority for some time. After a power failure, another minority stays down as long.
+  private void changeMajority(List<Place> order, long nanos) {
+    int minority = (order.size() - 1) / 2;
+    order.subList(0, minority).forEach(place -> stop(place.node(), nanos + SECOND / 4));
+    later(
+        nanos,
+        () -> {
+          for (int i = minority; i < order.size(); i++) {
+            stop(order.get(i).node(), SECOND + (i < 2 * minority ? nanos : 0));
+          }
+        });
+  }
+
+  /// The node counts as unavailable for `recoveryNanos`.
+  private void replaceDisk(SimulatedMachine node, StorageImage image, long recoveryNanos) {
+    boolean wasRunning = node.isRunning();
+    node.kill();
+    node.restore(image);
+    if (wasRunning) {
+      node.restart();
     }
     track(
         new Fault(
             Fault.Kind.DISK_LOSS,
             world.nowNanos(),
-            world.nowNanos() + mode.loadNanos,
+            world.nowNanos() + recoveryNanos,
             List.of(node.name()),
             List.of()),
-        () -> {
-          if (returns) {
-            replaceDisk(node, StorageImage.EMPTY);
-          }
-        });
-  }
-
-  private void replaceDisk(SimulatedMachine node, StorageImage image) {
-    node.kill();
-    node.restore(image);
-    node.restart();
-    ended.add(
-        new Fault(
-            Fault.Kind.DISK_LOSS,
-            world.nowNanos(),
-            world.nowNanos(),
-            List.of(node.name()),
-            List.of()));
+        () -> {});
   }
 
   List<Fault> end() {
@@ -114,40 +172,52 @@ final class FaultSchedule {
     return ended;
   }
 
-  private void episode() {
-    long nanos =
-        switch (mode) {
-          case VERY_LONG -> mode.loadNanos - 30 * SECOND;
-          case LONG -> random.between(30 * SECOND, 70 * SECOND);
-          default -> random.between(SECOND / 5, 8 * SECOND);
-        };
-    List<Integer> order = new ArrayList<>();
-    IntStream.range(0, nodes.size()).forEach(node -> order.add(random.below(node + 1), node));
-    int split = 1 + random.below(nodes.size() / 2);
-    switch (random.below(5)) {
-      case 0 -> stop(order.getFirst(), nanos);
-      case 1 -> cut(order.subList(0, 1), order.subList(1, 2), nanos);
-      default -> cut(order.subList(0, split), order.subList(split, order.size()), nanos);
+  private void nextEpisode() {
+    isArmed = random.chance(0.6);
+    if (!isArmed) {
+      episode(shuffled());
     }
-    int restarted = random.chance(0.7) ? order.getFirst() : order.getLast();
-    if (random.chance(0.4)) {
-      later(random.below(nanos / 2), () -> stop(restarted, random.between(1, SECOND)));
-    }
-    if (random.chance(0.4)) {
-      later(random.below(nanos), drivers.get(restarted)::replaceClient);
-    }
-    later(nanos + random.between(SECOND, 6 * SECOND), this::episode);
   }
 
-  private void cut(List<Integer> left, List<Integer> right, long nanos) {
-    boolean cutsClients = random.chance(0.7);
+  private void episode(List<Place> order) {
+    long nanos =
+        switch (mode) {
+          case VERY_LONG, DAYS -> mode.loadNanos - 10 * SECOND;
+          case LONG -> seconds(30, 70);
+          default -> random.between(SECOND / 5, 8 * SECOND);
+        };
+    long total = nanos + mode.suspendedNanos();
+    int split = 1 + random.below(order.size() / 2);
+    switch (random.below(mode == FaultMode.DAYS ? 6 : 7)) {
+      case 0 -> stop(order.getFirst().node(), total);
+      case 1 -> cut(order.subList(0, 1), order.subList(1, 2), total);
+      case 6 -> changeMajority(order, nanos / 2);
+      default -> cut(order.subList(0, split), order.subList(split, order.size()), total);
+    }
+    Place restarted = random.chance(0.7) ? order.getFirst() : order.getLast();
+    // A machine that restarted during the suspension would run alone for days.
+    long earliest = mode == FaultMode.DAYS ? total - nanos + 30 * SECOND : 0;
+    if (random.chance(0.5)) {
+      later(
+          earliest + random.below(nanos / 3),
+          () -> stop(restarted.node(), random.between(1, SECOND)));
+    }
+    if (random.chance(0.5)) {
+      later(
+          earliest + random.below(nanos / 2),
+          () -> restarted.drivers().forEach(SimulatedDriver::replaceClient));
+    }
+    later(total + seconds(1, 6), this::nextEpisode);
+  }
+
+  private void cut(List<Place> left, List<Place> right, long nanos) {
+    boolean cutsClients = random.chance(0.6);
     NetworkPartition cut =
         world.network().partition(side(left, cutsClients), side(right, cutsClients));
     List<List<String>> links = new ArrayList<>();
-    left.forEach(
-        one ->
-            right.forEach(
-                other -> links.add(List.of(nodes.get(one).name(), nodes.get(other).name()))));
+    for (SimulatedMachine one : side(left, false)) {
+      side(right, false).forEach(other -> links.add(List.of(one.name(), other.name())));
+    }
     if (cutsClients) {
       links.add(List.of("clients", "other side"));
     }
@@ -156,19 +226,18 @@ final class FaultSchedule {
         () -> world.network().mend(cut));
   }
 
-  private List<SimulatedMachine> side(List<Integer> members, boolean withClients) {
+  private static List<SimulatedMachine> side(List<Place> members, boolean withClients) {
     List<SimulatedMachine> machines = new ArrayList<>();
-    for (int member : members) {
-      machines.add(nodes.get(member));
+    for (Place member : members) {
+      machines.addAll(member.nodes());
       if (withClients) {
-        machines.add(drivers.get(member).machine);
+        machines.add(member.clients());
       }
     }
     return machines;
   }
 
-  private void stop(int index, long nanos) {
-    SimulatedMachine node = nodes.get(index);
+  private void stop(SimulatedMachine node, long nanos) {
     if (!node.isRunning()) {
       return;
     }

@@ -1,28 +1,42 @@
 package dev.gamut.simulation.contract;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
+import dev.gamut.model.Catalog;
 import dev.gamut.model.IndexSpec;
-import dev.gamut.model.Member;
+import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Right;
+import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableAlteration;
+import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableOptions;
+import dev.gamut.model.lock.Claim;
+import dev.gamut.model.lock.ClaimId;
+import dev.gamut.model.lock.LockAnswer;
 import dev.gamut.wire.CatalogChange;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
-/// The administrative commands of the Java client.
-record JavaCommands(Gamut gamut, Duration deadline) {
+/// The administrative commands of the Java client. `sleep` suspends the caller for nanoseconds.
+record JavaCommands(Gamut gamut, Duration deadline, LongConsumer sleep) {
+  private static final Duration POLL_TIME = Duration.ofMillis(250);
   private static final Duration COMMAND_TIME = Duration.ofSeconds(15);
-  private static final Duration MIGRATION_TIME = Duration.ofSeconds(60);
+  private static final Duration MIGRATION_TIME = Duration.ofSeconds(20);
 
   Result run(Request.Command command) {
     String table = command.table();
@@ -43,8 +57,18 @@ record JavaCommands(Gamut gamut, Duration deadline) {
                   table,
                   IndexSpec.local(option(command, "name"), Request.INDEXED_FIELD)
                       .with(IndexSpec.Scope.parse(option(command, "scope")))));
-      case RESTORE, GRANT, REVOKE, OVERFLOW_SESSION, LIST_WAITERS, ABANDON_LOCK ->
-          Result.UNSUPPORTED;
+      case RESTORE -> Result.UNSUPPORTED;
+      case GRANT ->
+          change(
+              new CatalogChange.ChangeRights(
+                  Request.USER, new TreeMap<>(Map.of(table, Right.WRITE)), true));
+      case REVOKE ->
+          change(
+              new CatalogChange.ChangeRights(
+                  Request.USER, new TreeMap<>(Map.of(table, Right.READ)), false));
+      case OVERFLOW_SESSION -> overflow(option(command, "session"));
+      case LIST_WAITERS -> waiters(option(command, "lock"));
+      case ABANDON_LOCK -> abandon(command);
       case MOVE, REBUILD, DESCRIBE -> {
         Reply reply = gamut.call(new Call.GetTable(table, deadline.toNanos()));
         yield reply instanceof Reply.TableIs found
@@ -54,16 +78,80 @@ record JavaCommands(Gamut gamut, Duration deadline) {
     };
   }
 
-  private Result migrate(String table, TableAlteration alteration) {
-    Collection<Member> members = gamut.catalog().members();
-    boolean isDone =
-        gamut.table(table).convert(spec -> alteration.ofCopy(spec, members), MIGRATION_TIME);
-    return Result.of(isDone ? Status.OK : Status.UNKNOWN, "");
+  /// Drops the marks of all tables, which is cheaper than using a hundred other partitions.
+  private static Result overflow(String text) {
+    if (text.isEmpty()) {
+      return Result.UNSUPPORTED;
+    }
+    SessionToken token = SessionToken.parse(text);
+    var marks = new LinkedHashMap<>(token.marks());
+    marks.keySet().retainAll(List.of(PartitionId.CATALOG));
+    return Result.of(Status.OK, "")
+        .inSession(new SessionToken(token.stamp(), marks, true, token.hasTransacted()).text());
+  }
+
+  private Result waiters(String lock) {
+    return Result.ok(
+        gamut.lock(lock).view().stream()
+            .flatMap(view -> view.waiters().stream())
+            .map(waiter -> new Result.Item(waiter.owner(), Status.OK, List.of(), "", null))
+            .toList(),
+        "");
+  }
+
+  private Result abandon(Request.Command command) {
+    Claim claim =
+        new Claim(
+            new ClaimId(1, Long.parseLong(option(command, "number"))),
+            option(command, "lock"),
+            "abandoned",
+            1,
+            Long.parseLong(option(command, "leaseMillis")));
+    Reply reply =
+        gamut.call(new LockCall.Acquire(claim, deadline.toNanos(), 2 * deadline.toNanos()));
+    if (!(reply instanceof Reply.LockIs(LockAnswer answer, _))) {
+      return Replies.failure(reply);
+    }
+    return answer.state() == LockAnswer.State.HELD
+        ? Result.ok(List.of(), "" + answer.token())
+        : Result.of(Status.CONDITION_FAILED, "");
+  }
+
+  /// Migrates as with `--siblings latest`. The client's own wait cannot be combined with that step.
+  private Result migrate(String name, TableAlteration alteration) {
+    Catalog catalog = gamut.catalog();
+    var before = catalog.table(name);
+    if (before == null) {
+      return Result.of(Status.NO_TABLE, "");
+    }
+    Result started =
+        change(new CatalogChange.CopyTable(alteration.ofCopy(before.spec(), catalog.members())));
+    if (!started.isOk()) {
+      return started;
+    }
+    for (long polls = MIGRATION_TIME.plus(deadline.multipliedBy(4)).dividedBy(POLL_TIME);
+        polls > 0;
+        polls--) {
+      if (!(gamut.call(new Call.GetTable(name, deadline.toNanos()))
+          instanceof Reply.TableIs found)) {
+        polls -= deadline.dividedBy(POLL_TIME);
+      } else if (!found.table().id().equals(before.id())) {
+        return Result.of(Status.OK, "");
+      } else if (!TableCopy.takesLatest(found.table().spec())) {
+        change(new CatalogChange.ProceedCopy(before.id(), CatalogChange.CopyStep.TAKE_LATEST, 0));
+      }
+      sleep.accept(POLL_TIME.toNanos());
+    }
+    return Result.of(Status.UNKNOWN, "the migration did not finish");
   }
 
   private Result onPartitions(Request.Command command, List<PartitionDescriptor> partitions) {
     if (command.verb() == Request.Verb.DESCRIBE) {
-      return Result.ok(partitions.stream().map(JavaCommands::placement).toList(), "");
+      return Result.ok(
+          partitions.stream()
+              .flatMap(each -> replicaSets(each).stream().map(nodes -> placement(each, nodes)))
+              .toList(),
+          "");
     }
     PartitionDescriptor partition =
         partitions.get(Integer.parseInt(option(command, "partition")) % partitions.size());
@@ -80,23 +168,40 @@ record JavaCommands(Gamut gamut, Duration deadline) {
         new CatalogChange.RebuildReplica(partition.id(), node, partition.originOf(node), false));
   }
 
-  private static Result.Item placement(PartitionDescriptor partition) {
+  private static List<List<NodeId>> replicaSets(PartitionDescriptor partition) {
+    Move move = partition.peers().move();
+    if (move == null) {
+      return List.of(partition.replicas());
+    }
+    List<NodeId> other = new ArrayList<>(partition.replicas());
+    if (!move.resizes()) {
+      other.removeAll(List.of(move.from(), move.to()));
+    }
+    other.add(move.guest());
+    return List.of(partition.replicas(), other);
+  }
+
+  private static Result.Item placement(PartitionDescriptor partition, List<NodeId> nodes) {
     return new Result.Item(
         partition.id().toString(),
         Status.OK,
-        partition.replicas().stream().map(node -> new Result.Value(node.toString(), "")).toList(),
+        nodes.stream()
+            .map(
+                node ->
+                    new Result.Value(
+                        node.toString(), partition.isRebuilding(node) ? "rebuilding" : ""))
+            .toList(),
         "",
         null);
   }
 
-  private Result change(CatalogChange change) {
+  Result change(CatalogChange change) {
     Reply reply =
         gamut.call(
             new AdminCall(change, false, Math.max(deadline.toNanos(), COMMAND_TIME.toNanos())));
     if (reply instanceof Reply.Confirmed(_, var unreachable, boolean isInForce)) {
       return isInForce
-          ? Result.ok(
-              List.of(), unreachable.isEmpty() ? Result.ALL_NODES : "except on " + unreachable)
+          ? Result.confirmed(unreachable.stream().map(NodeId::toString).toList())
           : Result.of(Status.UNKNOWN, "not confirmed by " + unreachable);
     }
     return reply instanceof Reply.Changed ? Result.of(Status.OK, "") : Replies.failure(reply);

@@ -26,7 +26,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the requests of the contract test through a real or simulated Java client. Thread-safe.
@@ -39,8 +41,16 @@ public final class JavaDriver implements Driver {
   private final Duration deadline;
   private final Map<Request.Release, HeldLock> locks = new HashMap<>();
 
+  private final JavaCommands commands;
+
   /// Creates a driver for a client in the site of `node`. The caller closes the client.
   public JavaDriver(String name, String node, Gamut gamut, Duration deadline) {
+    this(name, node, gamut, deadline, LockSupport::parkNanos);
+  }
+
+  /// Creates a driver whose migrations wait with `sleep`, as they must in virtual time.
+  public JavaDriver(String name, String node, Gamut gamut, Duration deadline, LongConsumer sleep) {
+    commands = new JavaCommands(gamut, deadline, sleep);
     this.name = name;
     this.node = node;
     this.gamut = gamut;
@@ -64,7 +74,7 @@ public final class JavaDriver implements Driver {
         case Request.Read read ->
             inSession(read.session(), marks -> new JavaReads(gamut, deadline).read(read, marks));
         case Request.Write write -> inSession(write.session(), marks -> write(write, marks));
-        case Request.Command command -> new JavaCommands(gamut, deadline).run(command);
+        case Request.Command command -> commands.run(command);
         case Request.NewClient _ -> newClient();
         case Request.Acquire acquire -> acquire(acquire);
         case Request.Release release -> release(release);
@@ -184,6 +194,7 @@ public final class JavaDriver implements Driver {
     HeldLock lock =
         gamut
             .lock(request.lock())
+            .withOwner(name)
             .withLease(Duration.ofMillis(request.leaseMillis()))
             .acquire(Duration.ofMillis(request.waitMillis()));
     String token = Long.toString(lock.fencingToken());

@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.client.ChangeEvent;
 import dev.gamut.client.Changes;
 import dev.gamut.client.Gamut;
+import dev.gamut.client.Row;
 import dev.gamut.client.Snapshot;
 import dev.gamut.client.SnapshotSplit;
 import dev.gamut.client.core.Call;
@@ -102,13 +103,21 @@ record JavaReads(Gamut gamut, Duration deadline) {
   }
 
   private Result snapshot(String table) {
-    List<Result.Item> items = new ArrayList<>();
+    return Result.ok(items(snapshotRows(table)), "");
+  }
+
+  List<Row> snapshotRows(String table) {
+    List<Row> rows = new ArrayList<>();
     try (Snapshot snapshot = gamut.snapshot(table)) {
       for (SnapshotSplit split : snapshot.splits(table)) {
-        gamut.read(split).forEach(row -> items.add(Replies.row(row.key(), row.siblings())));
+        gamut.read(split).forEach(rows::add);
       }
     }
-    return Result.ok(items, "");
+    return rows;
+  }
+
+  static List<Result.Item> items(List<Row> rows) {
+    return rows.stream().map(row -> Replies.row(row.key(), row.siblings())).toList();
   }
 
   private Result feed(String table, String position) {

@@ -23,7 +23,7 @@ final class Replies {
   static Result failure(Reply reply) {
     return switch (reply) {
       case Reply.Failed(Failure failure) -> Result.of(status(failure), failure.message());
-      case Reply.ChangesGone(Failure failure, _) -> Result.of(Status.REJECTED, failure.message());
+      case Reply.ChangesGone(Failure failure, _) -> Result.of(Status.GONE, failure.message());
       case Reply.Written(Outcome outcome, _) ->
           Result.of(status(outcome), outcome instanceof Outcome.Rejected ? "" : outcome.toString());
       default -> throw new IllegalStateException("unexpected reply: " + reply);
@@ -37,7 +37,11 @@ final class Replies {
           case GamutException.UnknownOutcomeException _,
               GamutException.InterruptedCallException _ ->
               Status.UNKNOWN;
-          case GamutException.UnavailableException _ -> Status.UNAVAILABLE;
+          case GamutException.ChangesGoneException _ -> Status.GONE;
+          case GamutException.ForbiddenException _ -> Status.FORBIDDEN;
+          case GamutException.OverloadedException _ -> Status.OVERLOADED;
+          case GamutException.UnavailableException _, GamutException.ReadOnlyException _ ->
+              Status.UNAVAILABLE;
           case GamutException.NoSuchTableException _ -> Status.NO_TABLE;
           case GamutException.LockBusyException _ -> Status.CONDITION_FAILED;
           default -> Status.REJECTED;
@@ -47,7 +51,11 @@ final class Replies {
 
   private static Status status(Failure failure) {
     return switch (failure.reason()) {
-      case UNAVAILABLE, CLUSTER_REPLACED -> Status.UNAVAILABLE;
+      case OVERLOADED -> Status.OVERLOADED;
+      case FORBIDDEN -> Status.FORBIDDEN;
+      case CHANGES_GONE -> Status.GONE;
+      case TRANSACTION_ABORTED -> Status.CONFLICT;
+      case UNAVAILABLE, CLUSTER_REPLACED, READ_ONLY -> Status.UNAVAILABLE;
       case CLOSED -> Status.UNKNOWN;
       case NO_SUCH_TABLE -> Status.NO_TABLE;
       case FENCED -> Status.FENCED;
@@ -60,8 +68,9 @@ final class Replies {
       case Outcome.Applied _, Outcome.Changed _ -> Status.OK;
       case Outcome.Rejected _ -> Status.CONDITION_FAILED;
       case Outcome.Impossible _ -> Status.REJECTED;
+      case Outcome.Aborted aborted when aborted.isCollision() -> Status.CONFLICT;
       case Outcome.Aborted aborted ->
-          aborted.isUnavailable() ? Status.UNAVAILABLE : Status.REJECTED;
+          aborted.isUnavailable() ? Status.UNAVAILABLE : Status.CONDITION_FAILED;
       case Outcome.Unknown _ -> Status.UNKNOWN;
     };
   }

@@ -1,38 +1,73 @@
 package dev.gamut.simulation.contract;
 
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Text;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;
+import dev.gamut.client.GamutException;
+import dev.gamut.client.Row;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import dev.gamut.model.User;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.world.Caller;
 import dev.gamut.world.ClientWorld;
+import dev.gamut.world.Connection;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A Java client on a machine next to one node. It runs the calls of tasks on another machine.
 final class SimulatedDriver implements Driver {
-  final SimulatedMachine machine;
+  static final Bytes USER_DIGEST = User.digest("token");
+
+  /// How the client connects.
+  enum Kind {
+    /// To all nodes, as the administrator.
+    JAVA,
+    /// Only to its own node, which coordinates or forwards requests for single keys.
+    PINNED,
+    /// To all nodes, as [Request#USER].
+    USER
+  }
+
+  /// The requests that have not returned.
+  final List<Request> pending = new ArrayList<>();
+
+  private final Kind kind;
   private final String node;
   private final ClientOptions options;
-  private final SimulatedProcess tasks;
+  private final SimulatedProcess process;
+  private final SimulatedTarget target;
   private final Map<Request.Release, JavaDriver> holders = new HashMap<>();
-  private @Nullable JavaDriver client;
+  private final Map<String, MemoryBackup> backups = new HashMap<>();
+  private @Nullable Client client;
 
-  SimulatedDriver(SimulatedProcess tasks, String node, ClientOptions options) {
-    this.tasks = tasks;
+  private record Client(JavaDriver driver, JavaCommands commands) {}
+
+  SimulatedDriver(
+      SimulatedTarget target,
+      Kind kind,
+      SimulatedMachine machine,
+      String node,
+      ClientOptions options) {
+    this.target = target;
+    this.kind = kind;
     this.node = node;
     this.options = options;
-    machine = tasks.machine().world().addClient("c-" + node, 1);
-    machine.start(_ -> {});
+    process = Objects.requireNonNull(machine.process());
   }
 
   @Override
   public String name() {
-    return "java@" + node;
+    return Text.label(kind) + "@" + node;
   }
 
   @Override
@@ -47,47 +82,92 @@ final class SimulatedDriver implements Driver {
 
   @Override
   public Result call(Request request) {
-    SimulatedProcess process = Objects.requireNonNull(machine.process());
-    return tasks
-        .steps()
-        .await(
-            resume ->
-                process
-                    .loops()
-                    .getFirst()
-                    .post(
-                        () ->
-                            process
-                                .steps()
-                                .start(
-                                    () -> send(process, request),
-                                    result ->
-                                        tasks
-                                            .loops()
-                                            .getFirst()
-                                            .post(() -> resume.accept(result)))));
+    if (!supports(request) || !target.admits(node, request)) {
+      return Result.UNSUPPORTED;
+    }
+    pending.add(request);
+    Result result = target.runOn(process, () -> send(request));
+    pending.remove(request);
+    // The load is too light for overload to be an excuse.
+    return result.status() == Status.OVERLOADED
+        ? Result.of(Status.UNAVAILABLE, result.message()).inSession(result.session())
+        : result;
   }
 
-  private Result send(SimulatedProcess process, Request request) {
+  /// Changes the catalog without a record in the history.
+  Result change(CatalogChange change) {
+    return target.runOn(process, () -> client().commands().change(change));
+  }
+
+  private boolean supports(Request request) {
+    return kind == Kind.JAVA
+        || switch (request) {
+          case Request.Read read -> kind == Kind.USER || !read.keys().isEmpty();
+          case Request.Write _, Request.NewClient _ -> true;
+          default -> false;
+        };
+  }
+
+  private Result send(Request request) {
+    try {
+      if (request instanceof Request.Read read
+          && read.path() == Request.Path.SNAPSHOT
+          && !read.argument().isEmpty()) {
+        List<Row> rows =
+            new JavaReads(client().commands().gamut(), options.deadline())
+                .snapshotRows(read.table());
+        String id = node + "-" + backups.size();
+        backups.put(id, new MemoryBackup(read.table(), rows));
+        return Result.ok(JavaReads.items(rows), id);
+      }
+      if (request instanceof Request.Command command && command.verb() == Request.Verb.RESTORE) {
+        String id = Objects.requireNonNull(command.options().get("backup"));
+        return Objects.requireNonNull(backups.get(id)).restore(client().commands(), id);
+      }
+    } catch (GamutException e) {
+      return Replies.failure(e);
+    }
+    JavaDriver sender =
+        request instanceof Request.Release release
+            ? Objects.requireNonNull(holders.get(release))
+            : client().driver();
+    Result result = sender.call(request);
+    if (request instanceof Request.Acquire acquire) {
+      holders.put(new Request.Release(acquire.lock(), result.token()), sender);
+    }
+    return result;
+  }
+
+  private Client client() {
     if (client == null) {
       ClientWorld world =
           new ClientWorld(
               process.loops().getFirst(),
               process.clock(),
               process.entropy(),
-              process.dialer(),
+              dialer(),
               _ -> {},
               () -> {});
+      Gamut gamut = Gamut.simulated(options, world, process.steps());
       client =
-          new JavaDriver(
-              name(), node, Gamut.simulated(options, world, process.steps()), options.deadline());
+          new Client(
+              new JavaDriver(name(), node, gamut, options.deadline(), this::sleep),
+              new JavaCommands(gamut, options.deadline(), this::sleep));
     }
-    JavaDriver sender =
-        request instanceof Request.Release release ? holders.getOrDefault(release, client) : client;
-    Result result = sender.call(request);
-    if (request instanceof Request.Acquire acquire) {
-      holders.put(new Request.Release(acquire.lock(), result.token()), sender);
-    }
-    return result;
+    return client;
+  }
+
+  private void sleep(long nanos) {
+    SimulatedTarget.sleep(process, nanos);
+  }
+
+  private Connection.Dialer dialer() {
+    return switch (kind) {
+      case JAVA -> process.dialer();
+      case USER -> process.dialer(new Caller.User(USER_DIGEST));
+      case PINNED ->
+          (address, handler) ->
+              process.dialer().dial(address.startsWith(node + ":") ? address : "closed:1", handler);
+    };
   }
 }

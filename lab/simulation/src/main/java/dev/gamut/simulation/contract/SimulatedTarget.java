@@ -1,15 +1,22 @@
 package dev.gamut.simulation.contract;
 
+import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.call.ClientCore;
+import dev.gamut.contract.Contract;
+import dev.gamut.contract.Plan;
+import dev.gamut.contract.check.Report;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Fault;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Target;
 import dev.gamut.jobs.TableWorkers;
 import dev.gamut.jobs.turn.Surroundings;
+import dev.gamut.model.User;
 import dev.gamut.node.Node;
 import dev.gamut.node.environment.Bootstrap;
 import dev.gamut.node.environment.NodeSettings;
@@ -17,16 +24,19 @@ import dev.gamut.simulation.cluster.ServerCluster;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.world.Loop;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /// A simulated cluster with production settings, and a client next to each node.
 final class SimulatedTarget implements Target {
@@ -39,36 +49,66 @@ final class SimulatedTarget implements Target {
   private final ServerCluster cluster;
   private final SimulatedProcess tasks;
   private final List<SimulatedDriver> drivers = new ArrayList<>();
+  private final List<Driver> userDrivers = new ArrayList<>();
+  private final List<Place> places = new ArrayList<>();
+  private final Maintenance maintenance;
+  private final RandomSource random;
   private final SortedMap<String, String> sites = new TreeMap<>();
   private final FaultSchedule faults;
   private final long skewMillis;
 
-  SimulatedTarget(SimulatedWorld world, Topology topology, FaultMode mode) {
+  SimulatedTarget(SimulatedWorld world, Topology topology, FaultMode mode, Maintenance.Kind work) {
     this.world = world;
     this.topology = topology;
     cluster = new ServerCluster(world, topology.nodes(), new NodeSetup());
     SimulatedMachine generator = world.addClient("generator", 1);
     generator.start(_ -> {});
     tasks = Objects.requireNonNull(generator.process());
-    RandomSource clocks = world.entropy("clocks");
-    skewMillis = clocks.chance(0.3) ? clocks.between(1, 400) : 0;
+    random = world.entropy("target");
+    maintenance = new Maintenance(work, this, cluster, random);
+    skewMillis = random.chance(0.3) ? random.between(1, 400) : 0;
+    boolean isPinned = work != Maintenance.Kind.SCALING && random.chance(0.4);
     for (int i = 0; i < topology.nodes(); i++) {
-      SimulatedMachine node = cluster.machines().get(i);
-      node.setClock(clocks.between(0, skewMillis));
-      sites.put(node.name(), topology.site(i));
-      drivers.add(
-          new SimulatedDriver(
-              tasks,
-              node.name(),
-              ClientOptions.of(config(i), ClientApi.JAVA).withDeadline(topology.deadline())));
+      addPlace(i, isPinned);
     }
-    faults = new FaultSchedule(world, cluster.machines(), drivers, mode);
+    if (work == Maintenance.Kind.SCALING) {
+      places
+          .get(random.below(places.size()))
+          .nodes()
+          .add(world.addNode(new NodeId(places.size() + 1), 1));
+    }
+    faults = new FaultSchedule(world, places, mode, topology.delayNanos());
     connect();
     if (mode == FaultMode.NEMESIS) {
       cluster.decodeMessages();
     }
     world.takeChances(false);
     cluster.start();
+  }
+
+  private void addPlace(int index, boolean isPinned) {
+    SimulatedMachine node = cluster.machines().get(index);
+    node.setClock(random.between(0, skewMillis));
+    sites.put(node.name(), topology.site(index));
+    Place place =
+        new Place(
+            new ArrayList<>(List.of(node)),
+            world.addClient("c-" + node.name(), 1),
+            new ArrayList<>());
+    place.clients().start(_ -> {});
+    ClientOptions options =
+        ClientOptions.of(config(index), ClientApi.JAVA).withDeadline(topology.deadline());
+    for (SimulatedDriver.Kind kind : SimulatedDriver.Kind.values()) {
+      SimulatedDriver driver =
+          new SimulatedDriver(this, kind, place.clients(), node.name(), options);
+      place.drivers().add(driver);
+      if (kind == SimulatedDriver.Kind.USER) {
+        userDrivers.add(driver);
+      } else if (kind == SimulatedDriver.Kind.JAVA || isPinned) {
+        drivers.add(driver);
+      }
+    }
+    places.add(place);
   }
 
   private ClientConfig config(int node) {
@@ -78,15 +118,76 @@ final class SimulatedTarget implements Target {
   }
 
   private void connect() {
-    List<SimulatedMachine> nodes = cluster.machines();
-    for (int from = 0; from < nodes.size(); from++) {
-      for (int to = 0; to < nodes.size(); to++) {
-        world.network().profile(nodes.get(from), nodes.get(to), topology.link(from, to, false));
-        world
-            .network()
-            .between(drivers.get(from).machine, nodes.get(to), topology.link(from, to, true));
+    for (int from = 0; from < places.size(); from++) {
+      for (int to = 0; to < places.size(); to++) {
+        for (SimulatedMachine receiver : places.get(to).nodes()) {
+          for (SimulatedMachine sender : places.get(from).nodes()) {
+            world.network().profile(sender, receiver, topology.link(from, to, false));
+          }
+          world
+              .network()
+              .between(places.get(from).clients(), receiver, topology.link(from, to, true));
+        }
       }
     }
+  }
+
+  /// Creates the user, and runs the contract test.
+  Report run(Plan plan) {
+    Result created =
+        change(
+            new CatalogChange.SetUser(
+                new User(Request.USER, SimulatedDriver.USER_DIGEST, Map.of()),
+                CatalogChange.SetUser.Part.NEW));
+    Invariant.check(created.isOk(), "cannot create the user: %s", created);
+    return Contract.run(plan, this);
+  }
+
+  /// Describes the calls that have not returned.
+  List<String> pending() {
+    return places.stream()
+        .flatMap(place -> place.drivers().stream())
+        .flatMap(
+            driver -> driver.pending.stream().map(request -> "  " + driver.name() + " " + request))
+        .toList();
+  }
+
+  /// Changes the catalog through any node.
+  Result change(CatalogChange change) {
+    return places.get(random.below(places.size())).drivers().getFirst().change(change);
+  }
+
+  /// Announces a request, and returns whether it may be sent.
+  boolean admits(String node, Request request) {
+    faults.beforeCall(node, request);
+    return !maintenance.defers(request);
+  }
+
+  /// Runs blocking work in another process, and suspends the calling task until it returns.
+  <T> T runOn(SimulatedProcess process, Supplier<T> work) {
+    return tasks
+        .steps()
+        .await(
+            resume ->
+                process
+                    .loops()
+                    .getFirst()
+                    .post(
+                        () ->
+                            process
+                                .steps()
+                                .start(
+                                    work,
+                                    result ->
+                                        tasks
+                                            .loops()
+                                            .getFirst()
+                                            .post(() -> resume.accept(result)))));
+  }
+
+  @Override
+  public List<Driver> userDrivers() {
+    return userDrivers;
   }
 
   /// Starts a task that can call the methods of this target.
@@ -117,7 +218,21 @@ final class SimulatedTarget implements Target {
 
   @Override
   public void sleep(long nanos) {
-    Boolean _ = tasks.steps().await(resume -> world.after(nanos, () -> wake(resume)));
+    sleep(tasks, nanos);
+  }
+
+  static void sleep(SimulatedProcess process, long nanos) {
+    Boolean _ =
+        process
+            .steps()
+            .await(
+                resume ->
+                    process
+                        .machine()
+                        .world()
+                        .after(
+                            nanos,
+                            () -> process.loops().getFirst().post(() -> resume.accept(true))));
   }
 
   private void wake(Consumer<Boolean> resume) {
@@ -142,7 +257,18 @@ final class SimulatedTarget implements Target {
 
   @Override
   public void startFaults() {
-    faults.start();
+    start(
+        () -> {
+          if (maintenance.kind == Maintenance.Kind.UPGRADE) {
+            maintenance.upgrade(faults);
+          }
+          faults.start();
+          places.stream()
+              .filter(place -> place.nodes().size() > 1)
+              .forEach(place -> maintenance.replace(place.node(), place.nodes().getLast(), faults));
+          return true;
+        },
+        _ -> {});
   }
 
   @Override
@@ -154,9 +280,11 @@ final class SimulatedTarget implements Target {
                 world.after(
                     0,
                     () -> {
+                      maintenance.end();
                       List<Fault> injected = faults.end();
                       long endNanos =
                           injected.stream()
+                              .filter(fault -> fault.kind() != Fault.Kind.MAINTENANCE)
                               .mapToLong(Fault::toNanos)
                               .reduce(world.nowNanos(), Math::max);
                       world.at(endNanos, () -> wake(_ -> resume.accept(injected)));
@@ -167,14 +295,13 @@ final class SimulatedTarget implements Target {
   private final class NodeSetup implements ServerCluster.Setup {
     @Override
     public NodeSettings settings(NodeSettings usual) {
-      if (Objects.requireNonNull(world.node(usual.self())).diskReplacements() == 0) {
-        return usual;
-      }
+      boolean hasFirstDisk =
+          Objects.requireNonNull(world.node(usual.self())).diskReplacements() == 0;
       return new NodeSettings(
           usual.self(),
           usual.cluster(),
           usual.members(),
-          usual.firstMembers(),
+          usual.firstMembers().subList(0, topology.nodes()),
           usual.raft(),
           usual.requestBudgetBytes(),
           usual.housekeepingNanos(),
@@ -190,8 +317,8 @@ final class SimulatedTarget implements Target {
           usual.collecting(),
           usual.admission(),
           usual.isOpen(),
-          Bootstrap.NEW_DISK,
-          usual.supported());
+          hasFirstDisk ? usual.bootstrap() : Bootstrap.NEW_DISK,
+          maintenance.supportedBy(usual.self()));
     }
 
     @Override
@@ -209,7 +336,11 @@ final class SimulatedTarget implements Target {
               process.entropy(),
               process.dialer(),
               process.steps(),
-              config(cluster.machines().indexOf(process.machine())));
+              config(
+                  IntStream.range(0, places.size())
+                      .filter(index -> places.get(index).nodes().contains(process.machine()))
+                      .findFirst()
+                      .orElseThrow()));
       new TableWorkers(
               new Surroundings(
                   client::submit,

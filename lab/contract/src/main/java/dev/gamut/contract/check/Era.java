@@ -1,0 +1,43 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.history.Exchange;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The time between two restores of a table. A restored value is not unique in the whole history,
+/// but is within an era.
+///
+/// @param opening the restore that starts the era, or null for the first one
+/// @param closing the restore that may have ended the era, or null for the last one
+record Era(Timeline timeline, @Nullable Exchange opening, @Nullable Exchange closing) {
+  static List<Era> of(Timeline timeline) {
+    List<Era> eras = new ArrayList<>();
+    Exchange opening = null;
+    for (Exchange command : timeline.commands) {
+      if (command.mayHaveRun(Request.Verb.RESTORE)) {
+        eras.add(new Era(timeline, opening, command));
+        opening = command;
+      }
+    }
+    eras.add(new Era(timeline, opening, null));
+    return eras;
+  }
+
+  /// Returns whether an access was certainly served by this era's table.
+  boolean contains(Access access) {
+    return contains(access.attempts.getFirst()) && contains(access.call);
+  }
+
+  boolean contains(Exchange call) {
+    return (opening == null || timeline.governsName(opening, call))
+        && (closing == null || call.end() < closing.start());
+  }
+
+  /// Returns whether a write can have been applied to this era's table.
+  boolean mayContain(Access write) {
+    return (opening == null || opening.start() < write.end)
+        && (closing == null || write.start < closing.start());
+  }
+}

@@ -1,0 +1,209 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.contract.driver.Fault;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.history.Environment;
+import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.Settings;
+import dev.gamut.contract.history.TableHistory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Decides whether the replicas that one call needs were connected despite some faults.
+final class Quorums {
+  private static final int ANY_NODE = Integer.MAX_VALUE;
+
+  /// The descriptions of the table from before the faults until after the call.
+  final List<Exchange> placements = new ArrayList<>();
+
+  private final Timeline timeline;
+  private final Environment environment;
+  private final Exchange call;
+  private final Links links;
+
+  Quorums(Timeline timeline, Exchange call, List<Fault> faults) {
+    this.timeline = timeline;
+    this.call = call;
+    environment = timeline.environment;
+    links = new Links(faults);
+    for (Exchange command : timeline.commands) {
+      if (command.requests(Request.Verb.DESCRIBE) && command.result().isOk()) {
+        if (command.end() < faults.getFirst().fromNanos() - Environment.RECOVERY_NANOS
+            && environment.affecting(command).isEmpty()) {
+          placements.clear();
+        }
+        placements.add(command);
+        if (command.start() > call.end() && reachesCatalog(command.node())) {
+          break;
+        }
+      }
+    }
+  }
+
+  boolean areConnected() {
+    if (placements.isEmpty()
+        || links.faults().stream().anyMatch(fault -> fault.kind() == Fault.Kind.OTHER)) {
+      return false;
+    }
+    boolean needsCatalog =
+        timeline.mayBe(call, each -> each.isOrdered() && !each.isLocal()) || mayBeLocked();
+    if (needsCatalog && !reachesCatalog(call.node())) {
+      return false;
+    }
+    List<Result.Item> replicaSets =
+        placements.stream()
+            .flatMap(each -> each.result().items().stream())
+            .distinct()
+            .filter(this::isUsed)
+            .toList();
+    // Reads rely on a higher W only once all replicas have synchronized.
+    return timeline
+        .settings(placements.getFirst().start() - Environment.CONVERGENCE_NANOS, call.end())
+        .stream()
+        .allMatch(
+            table ->
+                replicaSets.stream().allMatch(replicas -> hasQuorum(replicas.values(), table)));
+  }
+
+  /// After scaling, the voters are not known, but tolerate the loss of any one node.
+  private boolean reachesCatalog(String node) {
+    Set<String> nodes = environment.sites().keySet();
+    boolean isScaled =
+        environment.faults(Fault.Kind.MAINTENANCE).stream()
+            .anyMatch(each -> !each.nodes().isEmpty());
+    return links.reaches(node, nodes, isScaled ? nodes.size() - 1 : nodes.size() / 2 + 1);
+  }
+
+  /// Trade-off 12: a replica that is isolated during a cutover waits for its result.
+  private boolean mayBeLocked() {
+    return timeline.commands.stream()
+        .filter(
+            command ->
+                command.requests(
+                    Request.Verb.MIGRATE,
+                    Request.Verb.RENAME,
+                    Request.Verb.DROP,
+                    Request.Verb.RESTORE))
+        .anyMatch(
+            command ->
+                links.faults().stream()
+                    .anyMatch(
+                        fault ->
+                            command.start() < fault.fromNanos()
+                                && (command.result().status() == Status.UNKNOWN
+                                    || fault.fromNanos()
+                                        < command.end() + Environment.RECOVERY_NANOS)));
+  }
+
+  /// In a local table, receipts show which nodes store the keys of the call.
+  private boolean isUsed(Result.Item replicas) {
+    if (call.keys().isEmpty()
+        || !timeline.initial.isLocal()
+        || timeline.ranBefore(
+            Environment.NEVER,
+            Request.Verb.MIGRATE,
+            Request.Verb.DROP,
+            Request.Verb.RESTORE,
+            Request.Verb.MOVE)) {
+      return true;
+    }
+    String node = replicas.values().getFirst().text();
+    return call.keys().stream()
+        .anyMatch(
+            key ->
+                timeline.table.calls().stream()
+                    .noneMatch(
+                        other ->
+                            other.item(key).receipt() instanceof Result.Receipt(_, String server, _)
+                                && !server.equals(node)));
+  }
+
+  private boolean hasQuorum(List<Result.Value> replicas, Settings table) {
+    List<String> usable =
+        replicas.stream()
+            .filter(replica -> replica.version().isEmpty())
+            .map(Result.Value::text)
+            .filter(node -> !mayBeRebuilding(node))
+            .filter(
+                node ->
+                    !table.isMultiLeader()
+                        || environment.siteOf(node).equals(environment.siteOf(call.node())))
+            .toList();
+    return links.reaches(
+        call.node(),
+        usable,
+        needed(table.isOrdered() ? table.with(Map.of("replicas", "" + replicas.size())) : table));
+  }
+
+  private boolean mayBeRebuilding(String node) {
+    return timeline.commands.stream()
+        .anyMatch(
+            command ->
+                command.mayHaveRun(Request.Verb.REBUILD)
+                    && command.option("node").equals(node)
+                    && placements.getFirst().start() < command.end()
+                    && command.start() < call.end());
+  }
+
+  private int needed(Settings table) {
+    boolean lacksPast = !table.isOrdered() && !reachesPast();
+    if (call.request() instanceof Request.Write write) {
+      boolean needsPast =
+          write.mutations().getFirst().action() == Request.Action.DELETE
+              && (table.policy().equals("counter") || timeline.hasOverflowed(call));
+      return lacksPast && needsPast
+          ? ANY_NODE
+          : Math.max(
+              write.quorum() > 0 && !table.isOrdered() ? write.quorum() : table.writeQuorum(),
+              AvailabilityRules.isConditional(write) ? table.majority() : 1);
+    }
+    if (!(call.request() instanceof Request.Read read)) {
+      return table.writeQuorum();
+    }
+    boolean needsAllSites =
+        (read.path() == Request.Path.EXPORT || read.path() == Request.Path.SNAPSHOT)
+            && (table.isSloppy() || table.isMultiLeader());
+    if ((lacksPast && !read.level().equals("eventual"))
+        || needsAllSites
+        || read.path() == Request.Path.LOST_VALUES
+        || read.argument().equals(TableHistory.GLOBAL_INDEX)) {
+      return ANY_NODE;
+    }
+    boolean usesReadQuorum = read.level().isEmpty() && !read.keys().isEmpty();
+    return Timeline.levels(read, table).stream()
+        .mapToInt(level -> needed(level, table))
+        .reduce(usesReadQuorum ? Math.max(read.quorum(), table.readQuorum()) : 1, Math::max);
+  }
+
+  private static int needed(String level, Settings table) {
+    int overlapping = Math.max(table.readQuorum(), table.replicas() - table.writeQuorum() + 1);
+    return switch (level) {
+      case "eventual" -> 1;
+      case "session" -> table.policy().equals("ordered") ? table.majority() : 1;
+      case "atomic" -> Math.max(overlapping, table.writeQuorum());
+      case "linearizable" ->
+          Math.max(
+              overlapping, table.isOrdered() ? 1 : Math.max(table.majority(), table.writeQuorum()));
+      default -> overlapping;
+    };
+  }
+
+  /// Trade-off 3 does not apply if the session has used only reachable nodes, and only since the
+  /// faults began.
+  private boolean reachesPast() {
+    return call.session() == 0
+        || timeline.table.calls().stream()
+            .filter(
+                earlier -> earlier.session() == call.session() && earlier.start() < call.start())
+            .allMatch(
+                earlier ->
+                    Timeline.isServedByEntryNode(earlier)
+                        && links.connects(earlier.node(), call.node())
+                        && links.faults().stream()
+                            .allMatch(fault -> fault.fromNanos() < earlier.start()));
+  }
+}

@@ -1,0 +1,153 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.base.Text;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.Settings;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Checks that every rejection has a cause (guarantee 30), and that requests are rejected if the
+/// table does not support them (3) or their user lacks the privilege (23).
+final class RejectionRules {
+  private final Timeline timeline;
+  private final Findings findings;
+
+  RejectionRules(Timeline timeline, Findings findings) {
+    this.timeline = timeline;
+    this.findings = findings;
+  }
+
+  void check(Exchange call) {
+    if (call.request() instanceof Request.Command command) {
+      findings.count(
+          "commands." + Text.label(command.verb()) + "." + Text.label(call.result().status()));
+      return;
+    }
+    // Guarantee 2 permits the original response or any error for a retry.
+    if (call.table().isEmpty() || timeline.isRetry(call)) {
+      return;
+    }
+    Result.Item item = call.firstFailure();
+    boolean isServed =
+        Stream.concat(Stream.of(item), call.keys().stream().map(call::item))
+            .allMatch(
+                each -> each.status() == Status.OK || each.status() == Status.CONDITION_FAILED);
+    String key =
+        item.key().isEmpty() && !call.keys().isEmpty() ? call.keys().getFirst() : item.key();
+    if (is(call, Support.UNSUPPORTED)) {
+      findings.require(
+          !isServed,
+          Guarantee.HONEST_SUCCESS,
+          "an unsupported request was not rejected",
+          key,
+          call);
+    }
+    if (isOfUser(call) && isLatest(call, Request.Verb.REVOKE, Request.Verb.GRANT)) {
+      findings.require(
+          !isServed, Guarantee.SETTINGS, "a user without the privilege was served", key, call);
+    }
+    if (!hasCause(call, item.status())) {
+      findings.violated(
+          List.of(Guarantee.AVAILABILITY),
+          "a valid request ended as " + Text.label(item.status()),
+          key,
+          call,
+          List.of(call));
+    }
+  }
+
+  private boolean is(Exchange call, Support support) {
+    return timeline.mustBe(call, each -> Support.of(call.request(), each) == support);
+  }
+
+  private boolean hasCause(Exchange call, Status status) {
+    return switch (status) {
+      case OK, UNAVAILABLE, UNKNOWN, UNSUPPORTED, OVERLOADED -> true;
+      case NO_TABLE -> !timeline.exists(call) || mayBeForbidden(call);
+      case FORBIDDEN -> mayBeForbidden(call);
+      case REJECTED ->
+          !isValid(call)
+              || (timeline.hasOverflowed(call) && !timeline.mustBe(call, Settings::isOrdered));
+      case CONFLICT ->
+          call.request() instanceof Request.Write write && write.form() == Request.Form.TRANSACTION;
+      case CONDITION_FAILED ->
+          mutations(call)
+              .anyMatch(
+                  each ->
+                      each.guard() != Request.Guard.NONE
+                          || each.action() == Request.Action.RESTORE);
+      case FENCED ->
+          timeline.table.calls().stream()
+                  .anyMatch(
+                      other ->
+                          other.start() < call.end() && fencingToken(other) > fencingToken(call))
+              && fencingToken(call) > 0;
+      case GONE ->
+          timeline.environment.lostDisks() > 0
+              || timeline.ranBefore(
+                  call.end(), Request.Verb.DROP, Request.Verb.RESTORE, Request.Verb.RENAME);
+    };
+  }
+
+  /// Returns whether a request is supported, and its table and index exist throughout the call.
+  boolean isValid(Exchange call) {
+    if (!is(call, Support.SUPPORTED) || !timeline.exists(call) || mayBeForbidden(call)) {
+      return false;
+    }
+    if (call.basis() != null
+        && timeline.ranDuring(
+            call.basis().start(), call.end(), Request.Verb.DROP, Request.Verb.RESTORE)) {
+      // The context or position is that of another table.
+      return false;
+    }
+    if (!(call.request() instanceof Request.Read read) || !read.keys().isEmpty()) {
+      return true;
+    }
+    // A page token does not apply to the table that replaces its own.
+    return !timeline.ranDuring(call.start(), call.end(), Request.Verb.RESTORE)
+        && (read.path() != Request.Path.QUERY
+            || timeline.holds(
+                call,
+                false,
+                command -> command.option("name").equals(read.argument()),
+                command -> command.mayHaveRun(Request.Verb.DROP)));
+  }
+
+  private static boolean isOfUser(Exchange call) {
+    return call.driver().startsWith(Request.USER + "@");
+  }
+
+  private boolean mayBeForbidden(Exchange call) {
+    return isOfUser(call) && !isLatest(call, Request.Verb.GRANT, Request.Verb.REVOKE);
+  }
+
+  /// Privileges belong to a name, and are initially revoked.
+  private boolean isLatest(Exchange call, Request.Verb verb, Request.Verb opposite) {
+    return timeline.holds(
+        call,
+        verb == Request.Verb.REVOKE,
+        command -> command.requests(verb) && command.table().equals(call.table()),
+        command -> command.mayHaveRun(opposite) && command.table().equals(call.table()));
+  }
+
+  private static Stream<Request.Mutation> mutations(Exchange call) {
+    return call.request() instanceof Request.Write write
+        ? write.mutations().stream()
+        : Stream.empty();
+  }
+
+  private static long fencingToken(Exchange call) {
+    return mutations(call).mapToLong(RejectionRules::fencingToken).max().orElse(0);
+  }
+
+  /// Returns 0 for a mutation that is not fenced.
+  static long fencingToken(Request.Mutation mutation) {
+    String fence = mutation.token();
+    return mutation.guard() == Request.Guard.FENCE
+        ? Long.parseLong(fence.substring(fence.lastIndexOf(':') + 1))
+        : 0;
+  }
+}

@@ -1,0 +1,96 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.history.Settings;
+
+/// Whether a table supports a request, according to the manual's feature matrix and its table of
+/// consistency levels.
+enum Support {
+  SUPPORTED,
+  UNSPECIFIED,
+  UNSUPPORTED;
+
+  static Support of(Request request, Settings table) {
+    return switch (request) {
+      case Request.Read read -> ofRead(read, table).and(ofQuorum(read.quorum(), table));
+      case Request.Write write -> ofWrite(write, table).and(ofQuorum(write.quorum(), table));
+      default -> UNSPECIFIED;
+    };
+  }
+
+  private static Support ofWrite(Request.Write write, Settings table) {
+    boolean omitsAge = write.attempt() != null && write.attempt().ageMillis() < 0;
+    if ((write.form() == Request.Form.TRANSACTION && !table.hasTransactions())
+        || (omitsAge && table.policy().equals("counter"))) {
+      return UNSUPPORTED;
+    }
+    // A conditional write always uses a majority.
+    Support quorum =
+        write.quorum() > 0 && AvailabilityRules.isConditional(write) ? UNSPECIFIED : SUPPORTED;
+    return write.mutations().stream()
+        .map(each -> ofMutation(each, table))
+        .reduce(quorum, Support::and);
+  }
+
+  private static Support when(boolean isSupported) {
+    return isSupported ? SUPPORTED : UNSUPPORTED;
+  }
+
+  private Support and(Support other) {
+    return compareTo(other) > 0 ? this : other;
+  }
+
+  private static Support ofQuorum(int quorum, Settings table) {
+    return quorum > 0 && table.policy().equals("ordered")
+        ? UNSPECIFIED
+        : when(quorum <= table.replicas());
+  }
+
+  private static Support ofRead(Request.Read read, Settings table) {
+    return switch (read.path()) {
+      case EXPORT, SNAPSHOT -> SUPPORTED;
+      case FEED -> when(table.options().containsKey("changes"));
+      case LOST_VALUES ->
+          table.isAsync() || table.policy().endsWith("-wins") ? SUPPORTED : UNSPECIFIED;
+      case GET, BATCH, SCAN, COUNT, QUERY ->
+          Timeline.levels(read, table).stream()
+              .map(level -> when(offers(table, read.path(), level)))
+              .reduce((one, other) -> one == other ? one : UNSPECIFIED)
+              .orElseThrow();
+    };
+  }
+
+  static boolean offers(Settings table, Request.Path path, String level) {
+    boolean isQuorumLevel = level.equals("atomic") || level.equals("regular");
+    boolean isByKey = path == Request.Path.GET || path == Request.Path.BATCH;
+    if (table.isOrdered() || level.equals("eventual") || level.equals("session")) {
+      return !isQuorumLevel;
+    }
+    if (path == Request.Path.QUERY
+        || (!isByKey && (level.equals("causal") || level.equals("linearizable")))) {
+      return false;
+    }
+    if (table.isMultiLeader()) {
+      return level.equals("regular");
+    }
+    return table.isSloppy()
+        ? level.equals("linearizable")
+        : !(table.isConditionalOnly() && isQuorumLevel);
+  }
+
+  private static Support ofMutation(Request.Mutation mutation, Settings table) {
+    if (mutation.action() == Request.Action.RESTORE) {
+      return UNSPECIFIED;
+    }
+    if (table.policy().equals("counter")) {
+      return when(
+          mutation.action() != Request.Action.PUT && mutation.guard() == Request.Guard.NONE);
+    }
+    return switch (mutation.guard()) {
+      case NONE -> when(!table.isConditionalOnly());
+      case CONTEXT -> table.policy().equals("ordered") ? UNSPECIFIED : SUPPORTED;
+      case ABSENT, PRESENT, VERSION -> when(!table.isMultiLeader());
+      case FENCE -> when(table.isOrdered());
+    };
+  }
+}

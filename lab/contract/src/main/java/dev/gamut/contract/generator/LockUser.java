@@ -1,0 +1,45 @@
+package dev.gamut.contract.generator;
+
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.history.Exchange;
+import java.util.Map;
+
+/// Acquires, holds and releases or abandons a lock. The calls are recorded with those of a table.
+record LockUser(ScratchTable table, String lock, Draws draws) {
+  private static final long LEASE_MILLIS = 5_000;
+  private static final long WAIT_MILLIS = 20_000;
+  private static final long HOLD_NANOS_MAX = 2_000_000_000L;
+
+  void run() {
+    if (draws.chance(0.1)) {
+      command(Request.Verb.ABANDON_LOCK);
+    } else {
+      hold();
+    }
+  }
+
+  void hold() {
+    Exchange grant =
+        table.call(
+            draws.pick(table.target.drivers()),
+            new Request.Acquire(lock, LEASE_MILLIS, WAIT_MILLIS),
+            0,
+            null);
+    if (grant.result().isOk()) {
+      table.target.sleep(draws.between(1, HOLD_NANOS_MAX));
+      command(Request.Verb.LIST_WAITERS);
+      table.call(
+          table.driverOf(grant), new Request.Release(lock, grant.result().token()), 0, grant);
+    }
+  }
+
+  private void command(Request.Verb verb) {
+    table.callAny(
+        new Request.Command(
+            "",
+            verb,
+            Map.of(
+                "lock", lock, "leaseMillis", "" + LEASE_MILLIS, "number", "" + draws.nextLong())),
+        draws);
+  }
+}

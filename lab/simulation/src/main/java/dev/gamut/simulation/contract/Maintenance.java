@@ -1,0 +1,136 @@
+package dev.gamut.simulation.contract;
+
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.RandomSource;
+import dev.gamut.contract.driver.Fault;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.history.Environment;
+import dev.gamut.contract.history.TableHistory;
+import dev.gamut.model.Member;
+import dev.gamut.simulation.cluster.ServerCluster;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.wire.CatalogChange;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Scales or upgrades the cluster during the load, as an operator does.
+final class Maintenance {
+  private static final long SECOND = 1_000_000_000L;
+
+  enum Kind {
+    NONE,
+    /// Adds a node next to another one, and then decommissions that one.
+    SCALING,
+    /// Restarts one node after another with support for the latest cluster version.
+    UPGRADE
+  }
+
+  final Kind kind;
+  private final SimulatedTarget target;
+  private final ServerCluster cluster;
+  private final RandomSource random;
+  private final Set<NodeId> outdated = new TreeSet<>();
+  private boolean isUpgrading;
+  private boolean isOver;
+
+  Maintenance(Kind kind, SimulatedTarget target, ServerCluster cluster, RandomSource random) {
+    this.kind = kind;
+    this.target = target;
+    this.cluster = cluster;
+    this.random = random;
+    isUpgrading = kind == Kind.UPGRADE;
+    if (isUpgrading) {
+      cluster.machines().forEach(node -> outdated.add(Objects.requireNonNull(node.id())));
+    }
+  }
+
+  ClusterVersion supportedBy(NodeId node) {
+    return outdated.contains(node) ? ClusterVersion.V0_5 : ClusterVersion.LATEST;
+  }
+
+  /// Returns whether a request must wait for the upgrade, because 0.5.0 violates its guarantees.
+  boolean defers(Request request) {
+    boolean needsUpgrade =
+        switch (request) {
+          case Request.Command command ->
+              !List.of(Request.Verb.CREATE, Request.Verb.CREATE_INDEX, Request.Verb.DESCRIBE)
+                  .contains(command.verb());
+          case Request.Read read -> read.path() == Request.Path.SNAPSHOT;
+          case Request.Write write ->
+              write.attempt() != null
+                  || write.mutations().stream()
+                      .anyMatch(
+                          each ->
+                              each.key().startsWith(TableHistory.COUNTER_PREFIX)
+                                  ? each.action() == Request.Action.DELETE
+                                  : write.session() != null);
+          default -> false;
+        };
+    return needsUpgrade && isUpgrading;
+  }
+
+  void end() {
+    isOver = true;
+  }
+
+  /// Returns when every node has learned of the new cluster version.
+  void upgrade(FaultSchedule faults) {
+    long fromNanos = target.nanoTime();
+    for (SimulatedMachine node : cluster.machines()) {
+      target.sleep(random.between(SECOND, 3 * SECOND));
+      outdated.remove(Objects.requireNonNull(node.id()));
+      faults.restart(node);
+    }
+    while (!isOver && !cluster.machines().stream().allMatch(this::isUpgraded)) {
+      target.sleep(SECOND / 10);
+    }
+    isUpgrading = false;
+    faults.record(
+        new Fault(Fault.Kind.MAINTENANCE, fromNanos, target.nanoTime(), List.of(), List.of()));
+  }
+
+  private boolean isUpgraded(SimulatedMachine machine) {
+    var node = cluster.node(Objects.requireNonNull(machine.id()));
+    return node != null && node.catalog().clusterVersion() == ClusterVersion.LATEST;
+  }
+
+  void replace(SimulatedMachine leaving, SimulatedMachine joining, FaultSchedule faults) {
+    target.sleep(random.between(SECOND, 8 * SECOND));
+    faults.record(
+        new Fault(
+            Fault.Kind.MAINTENANCE,
+            target.nanoTime(),
+            Environment.NEVER,
+            List.of(joining.name(), leaving.name()),
+            List.of()));
+    String site = Objects.requireNonNull(target.sites().get(leaving.name()));
+    Member member =
+        new Member(Objects.requireNonNull(joining.id()), joining.name() + ":1", "", site);
+    // An addition with an unknown outcome is completed even after the load.
+    while (!target
+        .change(new CatalogChange.AddMember(member.id(), member.address(), "", site))
+        .isOk()) {
+      target.sleep(SECOND);
+    }
+    target.sites().put(joining.name(), site);
+    joining.world().after(0, () -> cluster.run(member, joining));
+    NodeId id = Objects.requireNonNull(leaving.id());
+    if (repeat(new CatalogChange.SetMemberState(id, Member.State.DRAINING))
+        && repeat(new CatalogChange.RemoveMember(id))) {
+      leaving.world().after(0, leaving::retire);
+    }
+  }
+
+  private boolean repeat(CatalogChange change) {
+    while (!isOver) {
+      target.sleep(random.between(SECOND, 3 * SECOND));
+      if (target.change(change).isOk()) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,131 @@
+package dev.gamut.simulation.contract;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Frontier;
+import dev.gamut.client.Gamut;
+import dev.gamut.client.Row;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import dev.gamut.jobs.copy.StagedTable;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.CounterTotal;
+import dev.gamut.model.IndexSpec;
+import dev.gamut.model.Item;
+import dev.gamut.model.ItemConversion;
+import dev.gamut.model.Key;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableRestore;
+import dev.gamut.model.Value;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.RestoreStep;
+import dev.gamut.wire.Result.CopyState;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/// A snapshot in memory, which is restored with the same requests as `gamut restore --replace`
+/// sends. That command itself needs real threads and clocks.
+record MemoryBackup(String name, List<Row> rows) {
+  private static final int ENTRY_BYTES = 64 << 10;
+
+  /// Replaces the table. `id` must differ between restores.
+  Result restore(JavaCommands commands, String id) {
+    Gamut gamut = commands.gamut();
+    Catalog catalog = gamut.catalog();
+    Table current = catalog.table(name);
+    if (current == null
+        || !catalog.indexTables(current).isEmpty()
+        || TableRestore.stagedFor(catalog, name) != null) {
+      return Result.UNSUPPORTED;
+    }
+    Result result =
+        take(
+            commands,
+            new RestoreStep.Stage(TableCopy.forNew(current.spec()), null, id + "/" + name));
+    Table staged = TableRestore.stagedFor(gamut.catalog(), name);
+    if (!result.isOk() || staged == null) {
+      return unpublished(result);
+    }
+    for (IndexSpec index : current.indexes()) {
+      result =
+          result.isOk()
+              ? take(
+                  commands,
+                  new RestoreStep.AddIndex(
+                      staged.id(), new IndexSpec(index.name(), index.fields())))
+              : result;
+    }
+    result =
+        result.isOk()
+            ? load(gamut, new StagedTable(staged, ENTRY_BYTES, commands.deadline().toNanos()))
+            : result;
+    result =
+        result.isOk()
+            ? take(commands, new RestoreStep.Swap(List.of(staged.id())))
+            : unpublished(result);
+    take(commands, new RestoreStep.End(List.of(staged.id())));
+    return result;
+  }
+
+  private static Result unpublished(Result cause) {
+    return Result.of(
+        cause.status() == Status.REJECTED ? Status.REJECTED : Status.UNAVAILABLE, cause.message());
+  }
+
+  private static Result take(JavaCommands commands, RestoreStep step) {
+    return commands.change(new CatalogChange.OfRestore(step));
+  }
+
+  private Result load(Gamut gamut, StagedTable staged) {
+    for (Call call : staged.load(items(staged))) {
+      Reply reply = gamut.call(call);
+      if (reply instanceof Reply.Failed || reply instanceof Reply.Written(Outcome.Unknown _, _)) {
+        return Replies.failure(reply);
+      }
+    }
+    for (PartitionDescriptor partition : staged.table().partitions()) {
+      Set<Bytes> hashes = new HashSet<>();
+      for (Call call : staged.open(partition)) {
+        Reply reply = gamut.call(call);
+        if (!(reply instanceof Reply.Part(CopyState state))) {
+          return Replies.failure(reply);
+        }
+        hashes.add(state.state());
+      }
+      if (hashes.size() > 1) {
+        return Result.of(Status.UNAVAILABLE, "the restored replicas differ");
+      }
+    }
+    return Result.of(Status.OK, "");
+  }
+
+  private Map<Key, Item> items(StagedTable staged) {
+    Map<Key, Item> items = new LinkedHashMap<>();
+    long number = 0;
+    for (Row row : rows) {
+      List<Item.Sibling> siblings = new ArrayList<>();
+      for (Item.Sibling saved : row.siblings()) {
+        if (saved.deadlineMillis() > staged.millis()) {
+          Value value =
+              ItemConversion.counts(staged.table().spec())
+                  ? Objects.requireNonNull(CounterTotal.ofSum(saved.value()))
+                  : saved.value();
+          siblings.add(staged.sibling(value, saved.deadlineMillis(), ++number));
+        }
+      }
+      if (!siblings.isEmpty()) {
+        items.put(row.key(), new Item(siblings, Frontier.EMPTY));
+      }
+    }
+    return items;
+  }
+}
