@@ -41,8 +41,9 @@ final class Administrator {
   static Set<Verb> drawVerbs(Settings settings, Set<Verb> permitted, Target target, Draws draws) {
     Set<Verb> verbs = EnumSet.range(Verb.ALTER, Verb.OVERFLOW_SESSION);
     verbs.remove(Verb.REVOKE);
+    Map<Verb, Double> chances = Map.of(Verb.ALTER, 0.5, Verb.MIGRATE, 0.25, Verb.RESTORE, 0.2);
     verbs.removeIf(
-        verb -> !draws.chance(verb == Verb.ALTER ? 0.5 : 0.15) || !permitted.contains(verb));
+        verb -> !draws.chance(chances.getOrDefault(verb, 0.15)) || !permitted.contains(verb));
     if (target.userDrivers().isEmpty()) {
       verbs.remove(Verb.GRANT);
     }

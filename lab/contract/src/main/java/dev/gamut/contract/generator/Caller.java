@@ -50,6 +50,7 @@ final class Caller {
   private static final long CLIENT_ID_NANOS = 20_000_000_000L;
   private static final int INCREMENTS_MAX = 26;
   private static final int SNAPSHOT_WRITES_MAX = 24;
+  private static final long SNAPSHOT_PAUSE_NANOS_MAX = 500_000_000;
 
   private record Sent(Driver driver, Exchange call, Slot slot) {}
 
@@ -133,7 +134,8 @@ final class Caller {
                 Request.Mutation next = mutation(slots.get(i % slots.size()), Guard.NONE, "");
                 callInSession(
                     new Request.Write(name(), Form.SINGLE, List.of(next), 0, token, null), null);
-                table.target.sleep(1 + (table.now() - start) / 32);
+                table.target.sleep(
+                    Math.clamp((table.now() - start) / 32, 1, SNAPSHOT_PAUSE_NANOS_MAX));
               }
             }));
   }

@@ -163,8 +163,8 @@ final class SimulatedDriver implements Driver {
 
   private Connection.Dialer dialer() {
     return switch (kind) {
-      case JAVA -> process.dialer();
-      case USER -> process.dialer(new Caller.User(USER_DIGEST));
+      case JAVA -> process.relayingDialer();
+      case USER -> process.relayingDialer(new Caller.User(USER_DIGEST));
       case PINNED ->
           (address, handler) ->
               process.dialer().dial(address.startsWith(node + ":") ? address : "closed:1", handler);

@@ -3,10 +3,11 @@ package dev.gamut.simulation.world;
 import dev.gamut.world.Connection;
 
 /// Connects a client through the relay that it has chosen, if the direct link is cut.
-record RelayingDialer(SimulatedProcess process, SimulatedWorld world) implements Connection.Dialer {
+record RelayingDialer(SimulatedProcess process, SimulatedWorld world, Connection.Dialer direct)
+    implements Connection.Dialer {
   @Override
   public void dial(String address, Connection.Handler handler) {
-    process.dialer().dial(address, handler);
+    direct.dial(address, handler);
   }
 
   @Override

@@ -144,7 +144,12 @@ public final class SimulatedProcess implements Network {
 
   /// Returns a [#dialer] that bypasses a cut link through a member, as that of a real client does.
   public Connection.Dialer relayingDialer() {
-    return new RelayingDialer(this, world);
+    return new RelayingDialer(this, world, dialer());
+  }
+
+  /// Returns a [#relayingDialer] that authenticates as a caller.
+  public Connection.Dialer relayingDialer(Caller proven) {
+    return new RelayingDialer(this, world, dialer(proven));
   }
 
   @Override
