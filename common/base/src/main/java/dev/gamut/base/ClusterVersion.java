@@ -25,6 +25,22 @@ public enum ClusterVersion {
     return release;
   }
 
+  /// Returns the cause and remedy for a node that does not support this version.
+  public String rejectionOf(NodeId node) {
+    return Text.format(
+        "%s runs a release before %s and is rejected: %s",
+        node,
+        release,
+        this == V0_5
+            ? "install 0.5.0 on every node first, or stop all nodes and upgrade them together"
+            : "upgrade it");
+  }
+
+  /// Returns the name of the status figure by which the peers of such a node report it.
+  public String rejectionFigure(NodeId node) {
+    return "rejected_" + node + "_before_" + release.replace('.', '_');
+  }
+
   /// Returns whether the formats of the given version may be used.
   public boolean isAtLeast(ClusterVersion other) {
     return compareTo(other) >= 0;

@@ -19,6 +19,10 @@ public interface Network {
   /// should be relayed by `via`; null when that is no longer needed. On the first loop.
   default void relayConnections(NodeId peer, @Nullable NodeId via) {}
 
+  /// Disconnects a peer's current process for the rest of its life, and gives it a reason to log.
+  /// On the first loop.
+  default void reject(NodeId peer, String reason) {}
+
   /// Whoever listens to the peers' frames; called on the node's first loop.
   interface Receiver {
     void receive(NodeId from, Bytes frame);

@@ -59,8 +59,9 @@ final class ClusterUpgrade {
     return others().stream()
         .allMatch(
             other ->
-                peers.supports(other, target)
-                    || (isUnused() && !isOlder(other) && !liveness.isAlive(other)));
+                liveness.isAlive(other)
+                    ? peers.supports(other, target)
+                    : isUnused() && !isOlder(other));
   }
 
   private boolean isOlder(NodeId other) {

@@ -227,8 +227,7 @@ public final class Node {
   private void runMaintenance() {
     mode.enterWhatIsDue();
     clocks.runMaintenance();
-    registry.copies().runMaintenance();
-    registry.memberCheck().runMaintenance();
+    registry.runMaintenance(mode.current() == Mode.NORMAL);
     if (mode.current() == Mode.LOST) {
       // Its replicas vote until they are replaced, but as leaders they would reject requests.
       shards.forEach(shard -> resignLeadership(shard.index()));
@@ -380,6 +379,7 @@ public final class Node {
     long uptimeMillis = (world.clock().monotonicNanos() - startedNanos) / 1_000_000;
     Map<String, Long> named = new TreeMap<>(hostFigures.get(clockAheadMillis()));
     relay.silentPeers().forEach(peer -> named.put(NodeStatus.linkDownFigure(peer), 1L));
+    named.putAll(liveness.admission().figures());
     return new NodeMetrics(
         self,
         uptimeMillis,

@@ -232,6 +232,12 @@ final class ReplicaRegistry {
     return catalog.member(self) == null && self.compareTo(catalog.nextNode()) < 0;
   }
 
+  void runMaintenance(boolean isCaughtUp) {
+    copies.runMaintenance(isCaughtUp);
+    found.forcedRebuilds(node.catalog().get(), self).forEach(proposals::make);
+    memberCheck.runMaintenance();
+  }
+
   /// Whoever leads the catalog moves replicas to nodes that join, and from those that leave.
   void rebalance() {
     if (memory.isThere() && proposals.isLeader()) {

@@ -2,6 +2,7 @@ package dev.gamut.server;
 
 import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
+import dev.gamut.node.recovery.OlderCopyException;
 import dev.gamut.protocol.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.protocol.raft.message.RaftConfig;
 import dev.gamut.real.loop.FatalHandler;
@@ -34,6 +35,8 @@ import org.slf4j.LoggerFactory;
 ///               again in the same process, as after a crash; the store is salvaged when it opens
 ///     stop      fail the readiness check, transfer leadership, keep serving for the shutdown
 ///               delay, finish the requests in flight, and close the jobs, gateways and node
+///
+/// A node also restarts in this way if it learns that its disk is outdated.
 ///
 /// Any other failure halts the process, and so does a store that keeps failing. The HTTP port opens
 /// after the Redis port because it reports whether the node is serving. Starts and stops never
@@ -149,7 +152,7 @@ final class NodeProcess {
   }
 
   private void broke(String where, Throwable cause) {
-    if (!(cause instanceof StoreFailedException)) {
+    if (!(cause instanceof StoreFailedException || cause instanceof OlderCopyException)) {
       halt.fatal(where, cause);
     } else if (restarting.compareAndSet(false, true)) {
       LOG.error(LogLine.of("restart", "where", where, "reason", cause.getMessage()));

@@ -52,6 +52,8 @@ final class PeerLink {
   private volatile @Nullable FrameSocket sender;
   private volatile @Nullable String observedAddress;
   private long incarnation;
+  private long rejectedIncarnation;
+  private @Nullable String rejection;
   private boolean closed;
 
   PeerLink(PeerContext context, NodeId peer) {
@@ -225,6 +227,9 @@ final class PeerLink {
     private void welcomed(FrameSocket socket, Welcome welcome) {
       String objection = context.self().objection(peer, welcome);
       if (objection == null) {
+        objection = rejection(welcome.incarnation());
+      }
+      if (objection == null) {
         objection = rival(welcome.incarnation());
       }
       if (objection != null) {
@@ -282,6 +287,22 @@ final class PeerLink {
     return null;
   }
 
+  /// Disconnects the peer's current process, and rejects its later handshakes.
+  void reject(String reason) {
+    rejectedIncarnation = incarnation;
+    rejection = reason;
+    for (FrameSocket socket : new @Nullable FrameSocket[] {dialled, accepted}) {
+      if (socket != null) {
+        socket.goodbye(reason);
+      }
+    }
+  }
+
+  /// Returns why a process of this peer must not connect again, or null.
+  @Nullable String rejection(long process) {
+    return process == rejectedIncarnation ? rejection : null;
+  }
+
   private long lastReceived(@Nullable FrameSocket socket) {
     return socket == null ? Long.MIN_VALUE : socket.lastReceivedNanos();
   }
@@ -310,6 +331,15 @@ final class PeerLink {
   }
 
   private void opened(FrameSocket socket, long incarnation, int sendPayloadSizeMax) {
+    if (this.incarnation != 0 && this.incarnation != incarnation) {
+      // If the previous process still runs, it lacks the votes and writes of this one.
+      rejectedIncarnation = this.incarnation;
+      rejection =
+          Text.format(
+              "another process has since run as %s, from a copy of its data directory: stop the"
+                  + " copy, and restart the original",
+              peer);
+    }
     this.incarnation = incarnation;
     socket.open(context.self().payloadSizeMax(), sendPayloadSizeMax, Long.MAX_VALUE);
     socket.owner(line);

@@ -132,6 +132,14 @@ public final class PeerNetwork implements Network {
   }
 
   @Override
+  public void reject(NodeId peer, String reason) {
+    PeerLink link = links.get(peer);
+    if (link != null) {
+      link.reject(reason);
+    }
+  }
+
+  @Override
   public void relayConnections(NodeId peer, @Nullable NodeId via) {
     relays.compute(peer, (id, old) -> via);
   }
@@ -216,6 +224,10 @@ public final class PeerNetwork implements Network {
       return links.size() < LINKS_MAX
           ? null
           : context.self().refuse(Refused.Reason.TOO_MANY_CONNECTIONS, "too many unknown peers");
+    }
+    String rejection = link.rejection(hello.incarnation());
+    if (rejection != null) {
+      return context.self().refuse(Refused.Reason.OTHER, rejection);
     }
     String rival = link.rival(hello.incarnation());
     return rival == null ? null : context.self().refuse(Refused.Reason.IDENTITY_IN_USE, rival);

@@ -196,6 +196,43 @@ final class PeerNetworkTest {
   }
 
   @Test
+  void aRejectedProcessIsToldWhyAndItsSuccessorIsAccepted() throws Exception {
+    TestNode one = node(1, setup());
+    try (RawEnd old = connect(one, 1)) {
+      one.world.loops().getFirst().post(() -> one.network.reject(new NodeId(2), "upgrade it"));
+      old.expect(FrameKind.GOODBYE);
+    }
+    one.expectReachable("-n2");
+    assertEquals("upgrade it", refusal(one, 1));
+    connect(one, 2).close();
+  }
+
+  @Test
+  void aProcessCannotReturnAfterItsCopyHasRun() throws Exception {
+    TestNode one = node(1, setup());
+    for (long incarnation = 1; incarnation <= 2; incarnation++) {
+      connect(one, incarnation).close();
+      one.expectReachable("-n2");
+    }
+    assertTrue(refusal(one, 1).contains("restart the original"));
+  }
+
+  private static RawEnd connect(TestNode to, long incarnation) throws Exception {
+    RawEnd peer = RawEnd.dial(to.port);
+    peer.send(FrameKind.HELLO, to.helloFrom(2, incarnation).encode());
+    peer.expect(FrameKind.WELCOME);
+    to.expectReachable("+n2");
+    return peer;
+  }
+
+  private static String refusal(TestNode to, long incarnation) throws Exception {
+    try (RawEnd peer = RawEnd.dial(to.port)) {
+      peer.send(FrameKind.HELLO, to.helloFrom(2, incarnation).encode());
+      return Refused.decode(peer.expect(FrameKind.REFUSED)).text();
+    }
+  }
+
+  @Test
   void itsOwnNumberFromOutsideIsAnAlarm() throws Exception {
     TestNode one = node(1, setup());
     try (RawEnd copy = RawEnd.dial(one.port)) {

@@ -87,6 +87,11 @@ public final class PeerRelay implements Network {
   }
 
   @Override
+  public void reject(NodeId peer, String reason) {
+    direct.reject(peer, reason);
+  }
+
+  @Override
   public boolean isWritable(NodeId to) {
     return direct.isWritable(detours.getOrDefault(to, to));
   }

@@ -274,7 +274,9 @@ public final class CatalogRecovery {
   /// applied an entry of the present leader's term.
   private void awaitTerm(AppliedPosition applied, Runnable recovered) {
     Replica replica = first.replicas().get(PartitionId.CATALOG);
-    if (replica != null && applied.term() == replica.status().term()) {
+    if (replica != null
+        && applied.term() == replica.status().term()
+        && (replica.status().leader() != null || replica instanceof SilentReplica)) {
       isCurrentNow(recovered);
     } else {
       awaitLater(recovered);

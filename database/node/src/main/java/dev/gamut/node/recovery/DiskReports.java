@@ -45,26 +45,29 @@ final class DiskReports {
     this.isDamaged = stored != null && stored.damaged();
     if (stored != null && !stored.state().isEmpty()) {
       try {
-        read(new ByteReader(stored.state()));
+        generation = decode(stored.state(), reports);
       } catch (MalformedException e) {
         throw new IllegalStateException("the disk reports in the journal cannot be read", e);
       }
     }
   }
 
-  private void read(ByteReader in) throws MalformedException {
+  /// Adds the stored reports to a map, and returns the generation.
+  static long decode(Bytes state, Map<NodeId, JournalPosition> reports) throws MalformedException {
+    ByteReader in = new ByteReader(state);
     int format = in.u8();
     if (format != FORMAT) {
       throw new MalformedException("unsupported format " + format);
     }
-    generation = in.varint();
+    long generation = in.varint();
     for (int left = in.count(18); left > 0; left--) {
       reports.put(new NodeId(in.natural()), JournalPosition.read(in));
     }
     in.finish();
+    return generation;
   }
 
-  Bytes encode() {
+  static Bytes encode(long generation, Map<NodeId, JournalPosition> reports) {
     ByteWriter out = new ByteWriter().u8(FORMAT).varint(generation);
     out.list(reports.entrySet(), each -> each.getValue().write(out.varint(each.getKey().value())));
     return out.take();
@@ -128,7 +131,7 @@ final class DiskReports {
     }
     isChanged = false;
     records++;
-    first.appender().state(GROUP, encode());
+    first.appender().state(GROUP, encode(generation, reports));
     first.journal().appended();
     first.journal().onceDurable(durable);
   }

@@ -32,14 +32,16 @@ import org.jspecify.annotations.Nullable;
 ///               peer responds once it has durably recorded the disk
 ///     confirm   replicas communicate with a peer only after it has reported no later state
 ///     recover   otherwise, the node records that it is outdated and starts a new generation; if
-///               its replicas already run, it exits, and the next process recovers
+///               its replicas already run, it restarts first
 ///
 /// An empty replica recovers from enough peers to intersect every quorum. Each of them has recorded
 /// the new disk, so the superseded one cannot complete a quorum of that partition.
 ///
 /// The snapshots of a cluster are not simultaneous, so after a rollback of all nodes most appear
-/// outdated, and no quorum would remain. A node therefore continues from its disk if only reports
-/// read from journals contradict it, and another node is in the same situation.
+/// outdated. That cannot be distinguished from reverted disks next to a restarted node. If only
+/// reports read from journals contradict it, a node therefore runs a [RollbackSurvey] first, and
+/// [RecoveredReplicas] lets just enough outdated replicas vote for a majority that includes all
+/// intact ones.
 public final class OlderCopyMonitor {
   /// Frames for this one are for no replica.
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 2);
@@ -47,15 +49,13 @@ public final class OlderCopyMonitor {
   /// How long replicas wait for responses before they start. It only avoids a restart.
   private static final long PATIENCE_NANOS = 300_000_000L;
 
-  /// How long a contradicted node looks for a second one.
-  private static final long DOUBT_NANOS = 3_000_000_000L;
-
   private static final int TELL = 0;
   private static final int ASK = 1;
   private static final int ANSWER = 2;
 
   private static final int STORED_REPORT = 1;
-  private static final int CONTRADICTED = 2;
+  private static final int RECOVERING = 2;
+  private static final int SURVEYING = 4;
 
   private final NodeId self;
   private final Supplier<Catalog> catalog;
@@ -79,10 +79,15 @@ public final class OlderCopyMonitor {
   /// False until the generation is loaded, and while a new one is being saved.
   private boolean isIdentified;
 
-  /// A stored report of a later state, while it is open whether the whole cluster was rolled back.
-  private @Nullable JournalPosition doubt;
+  private @Nullable RollbackSurvey survey;
 
-  private boolean wasContradicted;
+  /// The highest generation of this node that a peer has reported.
+  private long reportedGeneration;
+
+  /// Whether this node's disk was outdated, and its replicas have not all recovered.
+  private boolean isRecovering;
+
+  private boolean isRestarting;
   private long reportedRecords = -1;
   private long reportedPosition;
 
@@ -117,12 +122,13 @@ public final class OlderCopyMonitor {
     long generation = Math.max(note.generation(), reports.generation());
     began = new JournalPosition(began.journal(), generation, began.durable());
     found.olderBelow(note.olderBelow());
+    found.setRollback(note.rollback());
     if (note.isRecovering()) {
-      wasContradicted = true;
+      isRecovering = true;
       found.isOlderCopy();
     }
     if (startedEmpty) {
-      supersede(began);
+      supersede();
     } else {
       identified();
     }
@@ -154,6 +160,9 @@ public final class OlderCopyMonitor {
 
   /// Repeats the question to the members whose response is needed. Called with every heartbeat.
   public void askPeers() {
+    if (survey != null && survey.isComplete(others(), first.monotonicNanos())) {
+      isOlder(survey.result());
+    }
     prompted.clear();
     others().stream().filter(this::needsAnswer).forEach(this::ask);
   }
@@ -166,7 +175,7 @@ public final class OlderCopyMonitor {
   }
 
   private boolean needsAnswer(NodeId peer) {
-    return isIdentified && (doubt != null || !confirmed.contains(peer));
+    return isIdentified && (survey != null || !confirmed.contains(peer));
   }
 
   private void ask(NodeId peer) {
@@ -175,7 +184,12 @@ public final class OlderCopyMonitor {
   }
 
   /// Reports the journal's position, but not to a peer whose response could then reflect it.
-  public void runMaintenance() {
+  ///
+  /// @param isCaughtUp whether all replicas have started and recovered
+  public void runMaintenance(boolean isCaughtUp) {
+    if (isCaughtUp && found.isOlder()) {
+      isRecovering = false;
+    }
     reports.runMaintenance();
     JournalMetrics journal = world.recovered().journal().stats();
     // Saved reports are no progress, or idle nodes would keep each other writing.
@@ -202,7 +216,9 @@ public final class OlderCopyMonitor {
         case ASK -> asked(from, number, in.remaining() > 0 ? JournalPosition.read(in) : null);
         case ANSWER -> {
           JournalPosition last = in.bool() ? JournalPosition.read(in) : null;
-          if (number == nonce && needsAnswer(from)) {
+          if (last != null && confirmed.contains(from) && last.generation() > began.generation()) {
+            superseded(from, last);
+          } else if (number == nonce && needsAnswer(from)) {
             boolean storesReports = in.remaining() > 0;
             answered(from, last, storesReports, storesReports ? in.u8() : 0);
           }
@@ -219,6 +235,8 @@ public final class OlderCopyMonitor {
     JournalPosition last = reports.of(from);
     if (last == null || !now.isBefore(last) || (!ordersDisks && last.journal() != now.journal())) {
       reports.put(from, now, () -> {});
+    } else if (ordersDisks && now.generation() < last.generation()) {
+      answer(from, 0);
     }
   }
 
@@ -234,7 +252,10 @@ public final class OlderCopyMonitor {
 
   private void answer(NodeId to, long question) {
     JournalPosition last = reports.of(to);
-    int flags = (reports.isLive(to) ? 0 : STORED_REPORT) | (wasContradicted ? CONTRADICTED : 0);
+    int flags =
+        (reports.isLive(to) ? 0 : STORED_REPORT)
+            | (isRecovering ? RECOVERING : 0)
+            | (survey != null ? SURVEYING : 0);
     admission.announceTo(to);
     first.send(
         to,
@@ -248,7 +269,7 @@ public final class OlderCopyMonitor {
     boolean isTrusted = confirmed.contains(from) || Defect.TRUST_OLDER_COPY.isPlanted();
     if (last != null && !isTrusted && began.isBefore(last)) {
       contradicted(from, last, (flags & STORED_REPORT) != 0);
-    } else if (doubt == null
+    } else if (survey == null
         && (isTrusted || !storesReports || (last != null && began.isOfSameDisk(last)))) {
       confirmed.add(from);
       admission.confirm(from);
@@ -256,56 +277,58 @@ public final class OlderCopyMonitor {
         begin();
       }
     }
-    if (doubt != null && (flags & CONTRADICTED) != 0) {
-      first.event(
-          LogLine.of(
-              "cluster-rolled-back",
-              "reason",
-              "the disks of this node and "
-                  + from
-                  + " are both older copies; the node continues from its copy"));
-      supersede(doubt);
-      begin();
+    if (survey != null) {
+      survey.record(
+          from, (flags & SURVEYING) != 0, (flags & RECOVERING) != 0, first.monotonicNanos());
+    }
+  }
+
+  /// A copy of this disk has taken the node's place while this process was running.
+  private void superseded(NodeId from, JournalPosition later) {
+    if (!Defect.TRUST_OLDER_COPY.isPlanted()) {
+      reportedGeneration = Math.max(reportedGeneration, later.generation());
+      isOlder(new Rollback(List.of(), List.of(from)));
     }
   }
 
   private void contradicted(NodeId from, JournalPosition later, boolean isStored) {
+    reportedGeneration = Math.max(reportedGeneration, later.generation());
     if (startedEmpty || found.isOlder()) {
-      supersede(later);
+      supersede();
     } else if (!isStored) {
-      isOlder(from, later);
-    } else if (doubt == null) {
-      doubt = later;
-      wasContradicted = true;
-      admission.suspend();
-      close();
-      waiting =
-          first.loop().schedule(first.monotonicNanos() + DOUBT_NANOS, () -> isOlder(from, later));
+      isOlder(new Rollback(List.of(), List.of(from)));
+    } else {
+      if (survey == null) {
+        survey = new RollbackSurvey(self, first.monotonicNanos());
+        admission.suspend();
+        close();
+      }
+      survey.addWitness(from);
     }
   }
 
-  private void supersede(JournalPosition last) {
-    startGenerationAfter(last);
+  private void supersede() {
+    startGeneration();
     reports.saveGeneration(began.generation(), this::identified);
   }
 
   /// The time of day orders this generation after those that only unreachable peers know.
-  private void startGenerationAfter(JournalPosition last) {
-    long next = Math.max(began.generation(), last.generation()) + 1;
+  private void startGeneration() {
+    long next = Math.max(began.generation(), reportedGeneration) + 1;
     began =
         new JournalPosition(
             began.journal(), Math.max(next, world.clock().wall().latestMillis()), began.durable());
     isIdentified = false;
-    doubt = null;
+    survey = null;
     confirmed.clear();
     admission.suspend();
     close();
   }
 
-  private void isOlder(NodeId from, JournalPosition last) {
+  private void isOlder(Rollback rollback) {
     String reason =
         "this node's disk was reverted to an older copy or has lost its latest writes: "
-            + from
+            + (rollback.witnesses().isEmpty() ? "another node" : rollback.witnesses().getFirst())
             + " has seen a later state";
     first.event(
         LogLine.of(
@@ -315,27 +338,37 @@ public final class OlderCopyMonitor {
             "help",
             "the missing writes are recovered from the other nodes; partitions without"
                 + " another replica are served from the older copy"));
-    startGenerationAfter(last);
+    if (!rollback.recovering().isEmpty()) {
+      first.event(
+          LogLine.of(
+              "cluster-rolled-back",
+              "reason",
+              "the disks of "
+                  + rollback.recovering()
+                  + " are older copies too; the cluster continues from the latest remaining state"));
+    }
+    isRecovering = true;
+    startGeneration();
+    isRestarting = begin == null;
     // Nothing may begin before the note is durable.
     write(
-        new CopyNote(began.generation(), CopyNote.RECOVERING),
+        new CopyNote(began.generation(), CopyNote.RECOVERING, rollback),
         () -> {
           if (begin != null) {
             found.isOlderCopy();
+            found.setRollback(rollback);
             identified();
             begin();
           } else {
-            world
-                .fatal()
-                .accept(new IllegalStateException(reason + "; it recovers when it starts again"));
+            world.fatal().accept(new OlderCopyException(reason));
           }
         });
   }
 
   /// All replicas have begun, and each knows by itself what it must recover.
   public void replicasBegan() {
-    if (found.isOlder()) {
-      write(new CopyNote(began.generation(), found.olderBelow()), () -> {});
+    if (found.isOlder() && !isRestarting) {
+      write(new CopyNote(began.generation(), found.olderBelow(), found.rollback()), () -> {});
     }
   }
 
@@ -355,14 +388,14 @@ public final class OlderCopyMonitor {
   }
 
   /// The note in the store that the node's disk was an older copy: `generation varint · olderBelow
-  /// varint`.
+  /// varint · rollback`. Release 0.5.0 omits and ignores the last field.
   ///
   /// @param generation see [JournalPosition#generation]
   /// @param olderBelow replicas of leaderless tables with an origin below this are of an older copy
   ///   until they are rebuilt; 0 while it is not known which replicas the node had
-  private record CopyNote(long generation, long olderBelow) {
+  private record CopyNote(long generation, long olderBelow, Rollback rollback) {
     static final long RECOVERING = 0;
-    private static final CopyNote NONE = new CopyNote(0, 1);
+    private static final CopyNote NONE = new CopyNote(0, 1, Rollback.NONE);
 
     static CopyNote decode(@Nullable Bytes encoded) {
       if (encoded == null) {
@@ -370,14 +403,17 @@ public final class OlderCopyMonitor {
       }
       try {
         ByteReader in = new ByteReader(encoded);
-        return new CopyNote(in.varint(), in.varint());
+        return new CopyNote(
+            in.varint(), in.varint(), in.remaining() > 0 ? Rollback.read(in) : Rollback.NONE);
       } catch (MalformedException e) {
         throw new IllegalStateException("the note of an older copy cannot be read", e);
       }
     }
 
     Bytes encode() {
-      return new ByteWriter(18).varint(generation).varint(olderBelow).take();
+      ByteWriter out = new ByteWriter().varint(generation).varint(olderBelow);
+      rollback.write(out);
+      return out.take();
     }
 
     boolean isRecovering() {

@@ -64,22 +64,12 @@ public final class PeerAdmission {
     ClusterVersion required = first.clusterVersion();
     if (supports(peer, required)) {
       rejected.remove(peer);
-    } else if (rejected.add(peer)) {
-      first.event(
-          LogLine.of(
-              "release-rejected",
-              "peer",
-              peer,
-              "reason",
-              peer
-                  + " runs a release before "
-                  + required.release()
-                  + " and is excluded from replication",
-              "help",
-              required == ClusterVersion.V0_5
-                  ? "upgrade all remaining nodes now; a rolling upgrade must go through"
-                      + " release 0.5.0"
-                  : "upgrade that node"));
+    } else {
+      String reason = required.rejectionOf(peer);
+      node.world().network().reject(peer, reason);
+      if (rejected.add(peer)) {
+        first.event(LogLine.of("release-rejected", "peer", peer, "reason", reason));
+      }
     }
     update(peer);
   }
@@ -96,7 +86,17 @@ public final class PeerAdmission {
   /// Forgets the release of a process that has ended, because the next one may differ.
   public void ended(NodeId peer) {
     versions.remove(peer);
+    rejected.remove(peer);
     update(peer);
+  }
+
+  /// Returns the status figures of the peers whose release is too old.
+  public Map<String, Long> figures() {
+    Map<String, Long> figures = new TreeMap<>();
+    rejected.stream()
+        .filter(peer -> node.catalog().get().member(peer) != null)
+        .forEach(peer -> figures.put(first.clusterVersion().rejectionFigure(peer), 1L));
+    return figures;
   }
 
   public boolean hasAnnounced(NodeId peer) {

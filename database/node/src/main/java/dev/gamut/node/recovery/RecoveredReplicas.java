@@ -10,6 +10,7 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.node.strategy.consensus.ConsensusStarter;
 import dev.gamut.node.strategy.leaderless.state.ReplicaIdentity.ReplicaMarker;
 import dev.gamut.storage.journal.RecoveredGroup;
+import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -36,6 +37,11 @@ public final class RecoveredReplicas {
 
   /// Replicas of leaderless tables with an origin below this are of an older copy.
   private long olderBelow;
+
+  private Rollback rollback = Rollback.NONE;
+
+  /// The leaderless replicas that this process has found to be outdated.
+  private final Set<Long> outdatedOrigins = new HashSet<>();
 
   /// @param unexplained whether records were lost of nobody knows which replicas
   public RecoveredReplicas(Map<PartitionId, RecoveredGroup> groups, boolean unexplained) {
@@ -68,6 +74,14 @@ public final class RecoveredReplicas {
     olderBelow = Long.MAX_VALUE;
   }
 
+  void setRollback(Rollback rollback) {
+    this.rollback = rollback;
+  }
+
+  Rollback rollback() {
+    return rollback;
+  }
+
   boolean isOlder() {
     return older;
   }
@@ -94,12 +108,18 @@ public final class RecoveredReplicas {
     PartitionId id = partition.id();
     RecoveredGroup group = groups.get(id);
     long origin = originOf(partition, kind, self);
-    if (origin < olderBelow && partition.replicas().size() > 1 && kind.isReplicated()) {
-      if (!kind.ordersWrites()) {
+    if (origin < olderBelow && kind.isReplicated()) {
+      List<NodeId> replicas = partition.replicas();
+      if (kind.ordersWrites()) {
+        if (older && (group != null || replicas.size() > 1) && !mustVote(partition, group, self)) {
+          return ofOlderCopy(id, group, replicas.size());
+        }
+      } else if (replicas.size() > 1
+          && (!rollback.needsThisNode(replicas) || rollback.hasWitnessIn(replicas))) {
+        if (older) {
+          outdatedOrigins.add(origin);
+        }
         return RecoveredGroup.damaged(id, group == null ? Bytes.EMPTY : group.state());
-      }
-      if (older) {
-        return ofOlderCopy(id, group, partition.replicas().size());
       }
     }
     if (group != null || ended.contains(id)) {
@@ -110,6 +130,43 @@ public final class RecoveredReplicas {
       return RecoveredGroup.lost(id);
     }
     return isDoubted ? RecoveredGroup.damaged(id, Bytes.EMPTY) : null;
+  }
+
+  /// Returns whether an outdated replica votes nevertheless. The voters that are not recovering
+  /// then form exactly one majority, so every leader has the log of each intact replica.
+  private boolean mustVote(
+      PartitionDescriptor partition, @Nullable RecoveredGroup group, NodeId self) {
+    if (rollback.recovering().isEmpty()) {
+      return false;
+    }
+    List<NodeId> voters = ConsensusStarter.voters(partition, group);
+    return voters.contains(self) && rollback.needsThisNode(voters);
+  }
+
+  /// Returns the rebuilds of the outdated leaderless replicas that block another rebuild, and whose
+  /// later state a remaining replica has seen. They cannot serve, because they would reuse dots.
+  public List<CatalogChange.RebuildReplica> forcedRebuilds(Catalog catalog, NodeId self) {
+    if (outdatedOrigins.isEmpty()) {
+      return List.of();
+    }
+    List<PartitionDescriptor> waiting =
+        catalog.partitions().values().stream()
+            .filter(each -> each.isLeaderless() && each.replicas().contains(self))
+            .filter(each -> outdatedOrigins.contains(each.originOf(self)))
+            .toList();
+    if (waiting.isEmpty()) {
+      outdatedOrigins.clear();
+    }
+    return waiting.stream()
+        .filter(this::blocksRebuild)
+        .map(each -> new CatalogChange.RebuildReplica(each.id(), self, each.originOf(self), true))
+        .toList();
+  }
+
+  private boolean blocksRebuild(PartitionDescriptor partition) {
+    List<NodeId> remaining =
+        partition.replicas().stream().filter(node -> !partition.isRebuilding(node)).toList();
+    return remaining.size() < partition.replicas().size() && rollback.hasWitnessIn(remaining);
   }
 
   /// Returns the origin that determines the age of a node's replica.

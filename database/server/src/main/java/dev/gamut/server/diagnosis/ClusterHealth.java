@@ -1,5 +1,6 @@
 package dev.gamut.server.diagnosis;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,6 +57,7 @@ public record ClusterHealth(
   public static ClusterHealth of(ObservedCluster facts, String dataOption) {
     ClusterHealth health = withoutLocks(facts, dataOption);
     List<String> all = new ArrayList<>(locks(facts));
+    all.addAll(rejectedReleases(facts));
     List<Remedy> remedies = new ArrayList<>(health.remedies);
     for (ConsumerLag failing : facts.consumers().failing()) {
       all.add(failing.trouble());
@@ -223,6 +226,20 @@ public record ClusterHealth(
       }
     }
     return troubles;
+  }
+
+  private static List<String> rejectedReleases(ObservedCluster facts) {
+    List<String> rejections = new ArrayList<>();
+    Collection<NodeStatus> statuses = facts.known().nodes().values();
+    for (NodeReach node : facts.nodes()) {
+      for (ClusterVersion required : ClusterVersion.values()) {
+        String figure = required.rejectionFigure(node.id());
+        if (statuses.stream().anyMatch(status -> status.figures().containsKey(figure))) {
+          rejections.add(required.rejectionOf(node.id()));
+        }
+      }
+    }
+    return rejections;
   }
 
   /// Keys that stay locked, by their table and the one whose partition decides.

@@ -1,5 +1,6 @@
 package dev.gamut.server.http;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
@@ -20,6 +21,7 @@ final class IsolatedReadiness {
 
   static boolean isReady(NodeMetrics node) {
     return node.uptimeMillis() >= WAIT_MILLIS
+        && !hasUnsupportedPeer(node)
         && node.allReplicas().stream()
             .noneMatch(
                 replica ->
@@ -27,6 +29,13 @@ final class IsolatedReadiness {
         && hasAvailableTable(
             node.catalog(),
             peer -> !node.hostFigures().containsKey(NodeStatus.linkDownFigure(peer)));
+  }
+
+  /// A rolling upgrade that skips release 0.5.0 must stop at its first node.
+  private static boolean hasUnsupportedPeer(NodeMetrics node) {
+    return node.catalog().members().stream()
+        .map(member -> ClusterVersion.V0_5.rejectionFigure(member.id()))
+        .anyMatch(node.hostFigures()::containsKey);
   }
 
   /// Returns whether a local, leaderless or multi-leader partition has a read or write quorum.

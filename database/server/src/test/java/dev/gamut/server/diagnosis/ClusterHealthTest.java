@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Reply;
@@ -74,6 +75,15 @@ final class ClusterHealthTest {
     ObservedCluster facts = new ObservedCluster(null, List.of(up(1), up(2), up(3)), List.of());
     String health = ClusterHealth.of(facts, "").toText(NOW);
     assertTrue(health.startsWith("degraded: no node has returned the list of tables"), health);
+  }
+
+  @Test
+  void aRejectedReleaseIsReportedWithItsRemedy() {
+    String figure = ClusterVersion.V0_5.rejectionFigure(new NodeId(2));
+    assertEquals(
+        "degraded: n2 runs a release before 0.5.0 and is rejected: install 0.5.0 on every node"
+            + " first, or stop all nodes and upgrade them together",
+        health("serving", Map.of(figure, 1L), up(1), up(2)));
   }
 
   @Test

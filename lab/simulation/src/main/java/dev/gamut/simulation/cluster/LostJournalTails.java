@@ -21,6 +21,11 @@ final class LostJournalTails {
   /// The last journal of each node.
   private final Map<NodeId, Journal> journals = new TreeMap<>();
 
+  /// The node must notice a replaced disk without help.
+  void forget(NodeId node) {
+    journals.remove(node);
+  }
+
   /// What was recovered, with what is left of some groups called damaged when the end is lost.
   ///
   /// @param tables that the node may have had replicas of

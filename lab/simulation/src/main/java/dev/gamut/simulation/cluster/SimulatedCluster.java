@@ -247,6 +247,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
   /// Gives a machine that does not run another disk.
   void replaceDisk(SimulatedMachine machine, StorageImage image) {
     replaced.add(machine);
+    lostTails.forget(Objects.requireNonNull(machine.id()));
     machine.restore(image);
   }
 

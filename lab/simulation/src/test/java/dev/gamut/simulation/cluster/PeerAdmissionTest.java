@@ -2,6 +2,7 @@ package dev.gamut.simulation.cluster;
 
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.ClusterVersion;
@@ -44,7 +45,6 @@ final class PeerAdmissionTest {
               3, 1, 1, 1, 1, 1, 1, 3, StrategyKind.LEADERLESS, PartitionBy.HASH, TWO, false, false),
           (_, _, _) -> {});
   private final NodeClient client = new NodeClient(world, node(2), cluster.addresses());
-  private TableSpec table = TableSpec.consensus("t").withReplicas(3);
 
   @Test
   void aSupersededDirectoryDoesNotVote() {
@@ -81,9 +81,48 @@ final class PeerAdmissionTest {
     assertTrue(exists("paid"), "the outdated node has recovered");
   }
 
-  @Test
-  void aClusterContinuesFromSnapshotsOfDifferentTimes() {
-    startWithTable();
+  @ParameterizedTest
+  @EnumSource(names = {"CONSENSUS", "SINGLE_LEADER", "LEADERLESS"})
+  void twoRevertedNodesDoNotOutvoteTheIntactOne(StrategyKind strategy) {
+    startWithTable(strategy);
+    StorageImage first = snapshot(1);
+    StorageImage second = snapshot(2);
+    for (int i = 0; i < 6; i++) {
+      put("paid" + i);
+    }
+    world.runFor(SECOND);
+    node(3).crash();
+    restore(1, first);
+    restore(2, second);
+    node(3).restart();
+    world.runFor(SECOND);
+    node(1).restart();
+    node(2).restart();
+    world.runFor(SECOND / 25);
+    node(3).crash();
+    world.runFor(25 * SECOND);
+    node(3).restart();
+    assertKeepsOldAndNewWrites("paid5");
+  }
+
+  private void assertKeepsOldAndNewWrites(String old) {
+    assertTrue(exists(old));
+    for (int i = 0; i < 6; i++) {
+      put("new" + i);
+    }
+    world.runFor(10 * SECOND);
+    assertNull(cluster.divergence());
+    node(3).crash();
+    assertTrue(exists(old), "the reverted nodes have recovered");
+    for (int i = 0; i < 6; i++) {
+      assertTrue(exists("new" + i));
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CONSENSUS", "SINGLE_LEADER", "LEADERLESS"})
+  void aClusterContinuesFromSnapshotsOfDifferentTimes(StrategyKind strategy) {
+    startWithTable(strategy);
     List<StorageImage> snapshots = new ArrayList<>();
     for (int i = 1; i <= 3; i++) {
       put("k" + i);
@@ -97,20 +136,13 @@ final class PeerAdmissionTest {
     node(1).restart();
     world.runFor(5 * SECOND);
     node(2).restart();
-    assertTrue(exists("k3"));
+    assertKeepsOldAndNewWrites("k3");
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CONSENSUS", "SINGLE_LEADER", "LEADERLESS"})
   void everyDiskCanBeLostInTurn(StrategyKind strategy) {
-    table =
-        switch (strategy) {
-          case SINGLE_LEADER ->
-              TableSpec.singleLeader("t").withReplicas(3).with(Acknowledgement.semiSync(1));
-          case LEADERLESS -> TableSpec.leaderless("t").withReplicas(3).with(TWO);
-          default -> table;
-        };
-    startWithTable();
+    startWithTable(strategy);
     for (int turn = 0; turn < 6; turn++) {
       int victim = 1 + turn % 3;
       StorageImage next = turn < 3 ? StorageImage.EMPTY : snapshot(victim);
@@ -182,6 +214,17 @@ final class PeerAdmissionTest {
   }
 
   private void startWithTable() {
+    startWithTable(StrategyKind.CONSENSUS);
+  }
+
+  private void startWithTable(StrategyKind strategy) {
+    TableSpec table =
+        switch (strategy) {
+          case SINGLE_LEADER ->
+              TableSpec.singleLeader("t").withReplicas(3).with(Acknowledgement.semiSync(1));
+          case LEADERLESS -> TableSpec.leaderless("t").withReplicas(3).with(TWO);
+          default -> TableSpec.consensus("t").withReplicas(3);
+        };
     cluster.start();
 
     client.await(

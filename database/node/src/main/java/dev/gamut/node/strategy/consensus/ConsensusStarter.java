@@ -9,6 +9,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.StateMachine;
 import dev.gamut.node.statemachine.StoreKeys;
@@ -272,6 +273,11 @@ public final class ConsensusStarter {
   }
 
   private LogCompaction.Kept kept() {
+    return kept(descriptor, group);
+  }
+
+  private static LogCompaction.Kept kept(
+      PartitionDescriptor descriptor, @Nullable RecoveredGroup group) {
     Bytes state = group == null ? Bytes.EMPTY : group.state();
     if (state.isEmpty()) {
       return new LogCompaction.Kept(HardState.INITIAL, SnapshotPoint.ZERO);
@@ -323,10 +329,24 @@ public final class ConsensusStarter {
         host.seed());
   }
 
+  /// Returns the voters with which a replica would start.
+  public static List<NodeId> voters(
+      PartitionDescriptor descriptor, @Nullable RecoveredGroup group) {
+    boolean isCatalog = descriptor.id().equals(PartitionId.CATALOG);
+    return membership(
+            descriptor, group, isCatalog ? NodeSettings.CATALOG_VOTERS_MAX : Integer.MAX_VALUE)
+        .voters();
+  }
+
+  private Membership membership() {
+    return membership(descriptor, group, tuning.votersMax());
+  }
+
   /// The log says who the members are once they have changed. Until then they are the replicas of
   /// the catalog, and the one that the group is to remove.
-  private Membership membership() {
-    MemberLists known = kept().state().members();
+  private static Membership membership(
+      PartitionDescriptor descriptor, @Nullable RecoveredGroup group, int votersMax) {
+    MemberLists known = kept(descriptor, group).state().members();
     if (known != null) {
       return known.latest().members();
     }
@@ -335,7 +355,7 @@ public final class ConsensusStarter {
     if (move != null && move.stage() == Move.Stage.REMOVING) {
       first.add(move.from());
     }
-    return GroupMembers.of(first, tuning.votersMax());
+    return GroupMembers.of(first, votersMax);
   }
 
   private void finish(

@@ -1,0 +1,38 @@
+package dev.gamut.node.recovery;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import java.util.List;
+
+/// What a node with an outdated disk found out about its peers before it started to recover.
+///
+/// @param recovering the nodes that were already recovering from outdated disks
+/// @param witnesses the other nodes that knew of a later state of this node
+record Rollback(List<NodeId> recovering, List<NodeId> witnesses) {
+  static final Rollback NONE = new Rollback(List.of(), List.of());
+
+  /// Returns whether the recovering nodes leave a group no majority without this node.
+  boolean needsThisNode(List<NodeId> group) {
+    long absent = group.stream().filter(recovering::contains).count();
+    return absent > 0 && group.size() - absent - 1 <= group.size() / 2;
+  }
+
+  boolean hasWitnessIn(List<NodeId> group) {
+    return group.stream().anyMatch(witnesses::contains);
+  }
+
+  void write(ByteWriter out) {
+    out.list(recovering, node -> out.varint(node.value()));
+    out.list(witnesses, node -> out.varint(node.value()));
+  }
+
+  static Rollback read(ByteReader in) throws MalformedException {
+    return new Rollback(readNodes(in), readNodes(in));
+  }
+
+  private static List<NodeId> readNodes(ByteReader in) throws MalformedException {
+    return in.list(1, each -> new NodeId(each.natural()));
+  }
+}

@@ -1,0 +1,60 @@
+package dev.gamut.node.recovery;
+
+import dev.gamut.base.NodeId;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Collects the responses from which a node with an outdated disk determines its [Rollback].
+/// Concurrent surveys end in the order of their nodes, so that each sees the earlier results.
+final class RollbackSurvey {
+  /// Long enough for two surveys that start together to notice each other.
+  private static final long DURATION_NANOS = 3_000_000_000L;
+
+  /// How long to wait for a silent member, which may be restarting in order to recover.
+  private static final long SILENCE_NANOS = 15_000_000_000L;
+
+  private final NodeId self;
+  private final Set<NodeId> settled = new TreeSet<>();
+  private final Set<NodeId> preceding = new TreeSet<>();
+  private final Set<NodeId> recovering = new TreeSet<>();
+  private final Set<NodeId> witnesses = new TreeSet<>();
+  private final long endNanos;
+  private long deadlineNanos;
+
+  RollbackSurvey(NodeId self, long nowNanos) {
+    this.self = self;
+    this.endNanos = nowNanos + DURATION_NANOS;
+    this.deadlineNanos = nowNanos + SILENCE_NANOS;
+  }
+
+  void addWitness(NodeId peer) {
+    witnesses.add(peer);
+  }
+
+  void record(NodeId peer, boolean isSurveying, boolean isRecovering, long nowNanos) {
+    if (isSurveying && peer.compareTo(self) < 0) {
+      preceding.add(peer);
+      deadlineNanos = nowNanos + SILENCE_NANOS;
+    } else {
+      preceding.remove(peer);
+      settled.add(peer);
+    }
+    if (isRecovering || preceding.contains(peer)) {
+      recovering.add(peer);
+    } else {
+      recovering.remove(peer);
+    }
+  }
+
+  boolean isComplete(List<NodeId> members, long nowNanos) {
+    boolean hasAllResponses = preceding.isEmpty() && settled.containsAll(members);
+    return nowNanos >= (hasAllResponses ? endNanos : deadlineNanos);
+  }
+
+  Rollback result() {
+    return new Rollback(
+        List.copyOf(recovering),
+        witnesses.stream().filter(peer -> !recovering.contains(peer)).toList());
+  }
+}
