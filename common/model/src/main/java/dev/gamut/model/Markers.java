@@ -37,6 +37,18 @@ public final class Markers {
     return areIn(item) ? item.with(each -> !Marker.isMarker(each)) : item;
   }
 
+  /// Returns an item without markers whose context supersedes what its sessions had seen, for a
+  /// client that merges replicas but cannot read markers.
+  public static Item foldIntoContext(Item item) {
+    Item folded = removeAll(item);
+    for (Marker marker : of(item)) {
+      if (marker instanceof Marker.SessionPast past && past.spared().isNone()) {
+        folded = folded.fill(past.dots());
+      }
+    }
+    return folded;
+  }
+
   /// Returns an item without the collected markers, except those that its sum depends on.
   public static Item collect(Item item, Predicate<Item.Sibling> isCollected) {
     return areIn(item)

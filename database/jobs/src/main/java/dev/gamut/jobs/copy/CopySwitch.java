@@ -52,8 +52,7 @@ final class CopySwitch {
   /// As the catalog has it during the attempt.
   private Table original;
 
-  /// Null for a conversion that release 0.4.0 began: its nodes may still run, and know no
-  /// [CopyRequest.ReadOutcomes] or [CopyRequest.ReadLosses].
+  /// Null for a conversion that release 0.4.0 began.
   private @Nullable Cutover cutover;
 
   private long attempt;

@@ -27,7 +27,6 @@ import dev.gamut.model.LossReports;
 import dev.gamut.model.Member;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
-import dev.gamut.model.TableIdentity;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.CopyStep;
 import dev.gamut.wire.CopyRequest;
@@ -171,12 +170,8 @@ final class CopyTurn implements Backfill.Target {
     }
   }
 
-  /// A worker of release 0.4.0 may resume a migration that this release did not start. It cannot
-  /// read the progress of a parallel backfill, and would restart the migration.
   Backfill.Pages pages() {
-    return TableIdentity.recorded(worker.copy.spec()) == null
-        ? TablePages.sequential(worker.original, this::page)
-        : TablePages.parallel(worker.original, this::page);
+    return TablePages.parallel(worker.original, this::page);
   }
 
   private void page(@Nullable Bytes resume, Consumer<Reply.Page> done) {

@@ -25,17 +25,11 @@ public final class TablePages {
 
   /// Reads one page at a time, as clients see the items.
   public static Backfill.Pages sequential(TableReader reader, int countMax, int sizeMax) {
-    return sequential(
-        reader.table(), (resume, done) -> reader.page(countMax, sizeMax, resume, done));
-  }
-
-  /// Reads one page at a time, so that the progress has format 1.
-  ///
-  /// @param source reads the page at a resume key, which is null for the first page
-  public static Backfill.Pages sequential(
-      Table table, BiConsumer<@Nullable Bytes, Consumer<Reply.Page>> source) {
+    Table table = reader.table();
     return (from, done) ->
-        source.accept(
+        reader.page(
+            countMax,
+            sizeMax,
             from.resume(),
             page -> {
               List<Reply.Row> rows = page.rows();

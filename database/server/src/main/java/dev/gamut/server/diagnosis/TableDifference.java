@@ -67,14 +67,6 @@ public record TableDifference(
     return all;
   }
 
-  /// Returns a warning for each node whose callers cannot be checked.
-  public static List<String> unchecked(List<NodeStatus> nodes) {
-    return nodes.stream()
-        .filter(node -> !node.figures().containsKey(TableUse.RECORDED_FIGURE))
-        .map(node -> node.node() + " runs an earlier release, so its callers cannot be checked")
-        .toList();
-  }
-
   private record Effect(String text, boolean isRefused) {}
 
   private static TableDifference of(Effect effect, List<TableUse.Recorded> uses) {

@@ -98,14 +98,8 @@ final class TableDifferenceTest {
     NodeStatus served = node(HOUR_MILLIS, figures);
     TableSpec wanted = TableSpec.consensus("t");
     assertTrue(objections(wanted, served).getFirst().startsWith("clients of release 0.4.0"));
-    assertEquals(List.of(), TableDifference.unchecked(List.of(served)));
 
     // It may have been the gateway of this node, before its upgrade.
     assertEquals(List.of(), objections(wanted, served, node(30_000, Map.of())));
-  }
-
-  @Test
-  void aNodeOfAnEarlierReleaseIsNamed() {
-    assertEquals(1, TableDifference.unchecked(List.of(node(1, Map.of()))).size());
   }
 }

@@ -291,7 +291,7 @@ final class AlterCommand extends DataCommand.OfTable {
         throw CommandException.refused(
             "the migration of "
                 + tableName
-                + "was started by release 0.4.0, which does not support --max-pause",
+                + " was started by release 0.4.0, which does not support --max-pause",
             "Cancel it with --cancel, and start it again.");
       }
       adjust(run, table);

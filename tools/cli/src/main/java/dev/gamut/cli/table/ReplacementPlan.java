@@ -26,14 +26,12 @@ import org.jspecify.annotations.Nullable;
 
 /// What a table is to become, and what people have to know before its copy begins.
 ///
-/// @param unchecked warnings about nodes that do not report their callers
 /// @param unreported former leaders that may hold acknowledged writes
 /// @param leftOver keys with values that the copy has no place for
 /// @param firstLeftOver one of them; null for none
 record ReplacementPlan(
     TableSpec wanted,
     List<TableDifference> differences,
-    List<String> unchecked,
     TableDifference.DiskNeed disk,
     List<NodeId> unreported,
     long leftOver,
@@ -69,7 +67,6 @@ record ReplacementPlan(
     return new ReplacementPlan(
         wanted,
         TableDifference.of(table, wanted, nodes),
-        TableDifference.unchecked(nodes),
         TableDifference.DiskNeed.of(table, wanted, catalog, nodes),
         PartitionView.unreportedLeaders(table, members),
         survey == null ? 0 : survey.leftOver(),
@@ -90,7 +87,6 @@ record ReplacementPlan(
     differences.forEach(each -> lines.add("after the migration, " + each.toText()));
     lines.add(
         "the migration needs about " + Text.size(disk.bytes()) + " of disk space across all nodes");
-    lines.addAll(unchecked);
     lines.addAll(disk.shortage());
     if (!unreported.isEmpty()) {
       lines.add(CopyView.unreportedText(unreported));
@@ -144,7 +140,6 @@ record ReplacementPlan(
               unreported.getFirst(), wanted.name()));
     }
     List<String> inTheWay = new ArrayList<>(disk.shortage());
-    inTheWay.addAll(unchecked);
     differences.stream()
         .filter(TableDifference::isInTheWay)
         .forEach(each -> inTheWay.add(each.toText()));

@@ -22,7 +22,7 @@ final class ReplicaPages {
       return call;
     }
     UnaryOperator<Item> convert =
-        ItemConversion.counts(table) ? CounterTotal::withResetsApplied : Markers::removeAll;
+        ItemConversion.counts(table) ? CounterTotal::withResetsApplied : Markers::foldIntoContext;
     return OwnCall.of(call, (result, receipt) -> call.answer(converted(result, convert), receipt));
   }
 
