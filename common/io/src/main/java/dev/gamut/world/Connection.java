@@ -51,7 +51,8 @@ public interface Connection {
   ///
   /// @param relay returns the address of any node of the cluster, through which to connect if the
   ///   direct attempt fails or is slow, or null for none. It is queried before each such attempt
-  record Destination(UUID cluster, NodeId node, Supplier<@Nullable String> relay) {}
+  /// @param instance the instance id of the cluster; 0 if unknown
+  record Destination(UUID cluster, long instance, NodeId node, Supplier<@Nullable String> relay) {}
 
   /// Whoever owns an end; called on its loop.
   interface Handler {

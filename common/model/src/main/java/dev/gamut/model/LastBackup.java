@@ -14,7 +14,7 @@ public record LastBackup(long millis, String location) {
   /// The flag's name.
   public static final String FLAG = "gamut.backup";
 
-  /// The prefix of the flag whose name identifies a cluster instance in its backups.
+  /// The prefix of the flag in whose name release 0.5.0 stores the instance id.
   public static final String INSTANCE_PREFIX = "gamut.instance.";
 
   /// Null if there was none.

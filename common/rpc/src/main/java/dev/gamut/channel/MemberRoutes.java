@@ -20,9 +20,11 @@ final class MemberRoutes {
   private final SequencedSet<String> relays = new LinkedHashSet<>();
 
   private @Nullable UUID cluster;
+  private long instance;
 
   void update(Catalog catalog, List<String> seeds) {
     cluster = catalog.cluster();
+    instance = catalog.instance();
     members.clear();
     catalog.members().forEach(member -> members.put(member.address(), member.id()));
     relays.removeIf(address -> !members.containsKey(address) && !seeds.contains(address));
@@ -43,7 +45,7 @@ final class MemberRoutes {
     NodeId node = members.get(address);
     return node == null || cluster == null
         ? null
-        : new Connection.Destination(cluster, node, () -> relay);
+        : new Connection.Destination(cluster, instance, node, () -> relay);
   }
 
   /// Returns the relay for an attempt to reach a member, or null if there is none.

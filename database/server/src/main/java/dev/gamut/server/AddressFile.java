@@ -71,6 +71,12 @@ record AddressFile(String self, List<Member> first) {
     }
   }
 
+  /// Returns the address of a directory's previous start, or null if none is recorded.
+  static @Nullable String previous(Path directory) throws IOException {
+    AddressFile stored = read(directory);
+    return stored == null ? null : stored.self();
+  }
+
   private void requireSameOrMoved(NodeConfig config, NodeOptions options) throws ConfigException {
     String address = config.self().frameAddress();
     if (!self.equalsIgnoreCase(address) && !options.hasMovedFrom(self, config.self().framePort())) {

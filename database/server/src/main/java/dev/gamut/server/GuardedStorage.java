@@ -10,12 +10,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /// The storage of a server process, which opens only if the options fit the directory's previous
-/// start. The checks run once the directory is locked, and before the node uses the network.
+/// start. The checks run once the directory is locked, and before the node connects to its peers.
 record GuardedStorage(DirectoryStorage storage, NodeOptions options) implements NodeStorage {
   @Override
   public RealWorld open(RealConfiguration configuration, FatalHandler fatal) throws IOException {
     RealWorld world = storage.open(configuration, fatal);
     try {
+      OriginalNodeCheck.run(storage.config(), world);
       AddressFile.claim(options, storage.config());
       TlsMarker.claim(options, storage.config());
     } catch (IOException | RuntimeException e) {

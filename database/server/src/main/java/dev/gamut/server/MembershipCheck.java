@@ -42,6 +42,7 @@ final class MembershipCheck implements PeerEvents {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipCheck.class);
   private static final long LOOK_NANOS = 100_000_000L;
 
+  private final NodeConfig config;
   private final Loop loop;
   private final Clock clock;
   private final FatalHandler fatal;
@@ -53,13 +54,17 @@ final class MembershipCheck implements PeerEvents {
   private volatile MembershipFile.Content known;
 
   private volatile boolean hasReachedPeer;
+  private volatile long instance;
+  private long storedInstance;
 
   MembershipCheck(NodeSetup setup, RealWorld world) throws IOException {
-    NodeConfig config = setup.config();
+    config = setup.config();
     directory = setup.storage().directory();
     loop = world.loops().getFirst();
     clock = world.clock();
     fatal = setup.fatal();
+    storedInstance = directory == null ? 0 : NodeIdentityFile.instance(directory);
+    instance = storedInstance;
     file = directory == null ? null : new MembershipFile(directory);
     MembershipFile.Content kept = file == null ? null : file.read();
     known =
@@ -106,6 +111,10 @@ final class MembershipCheck implements PeerEvents {
 
   /// Nodes have joined or left, or moved.
   void follow(Catalog catalog) {
+    if (catalog.instance() != 0 && catalog.instance() != storedInstance) {
+      instance = catalog.instance();
+      storeInstance();
+    }
     if (catalog.hasOtherMembers()) {
       ClusterMembership now = MembershipFile.of(ids(catalog)).changed(catalog.nextNode());
       if (!now.equals(known.now())) {
@@ -113,6 +122,23 @@ final class MembershipCheck implements PeerEvents {
         keepSoon();
       }
     }
+  }
+
+  /// Blocks the loop once, so that the data format is raised before replicas use the new version.
+  private void storeInstance() {
+    try {
+      if (directory != null) {
+        NodeIdentityFile.write(config, config.loops(), instance);
+      }
+      storedInstance = instance;
+    } catch (IOException e) {
+      LOG.error(LogLine.of("members-not-written", "reason", e.getMessage()));
+    }
+  }
+
+  /// Returns the instance id of the cluster, or 0 if it is not known yet; from any thread.
+  long instance() {
+    return instance;
   }
 
   private void keepSoon() {

@@ -9,16 +9,21 @@ import java.nio.charset.MalformedInputException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// The identity of a data directory, in the file `identity`. A directory of another
 /// cluster or node is refused before anything of it is read: its votes and entries are not ours.
-/// Only [#upgrade] and [LoopIncrease] rewrite the file.
+/// Format 3 adds the instance id. A directory has it from cluster version 1 on, so that release
+/// 0.5.0 can open the directory until then.
 ///
 ///     gamut data 3
 ///     cluster 0123456789abcdef
 ///     node n1
 ///     loops 1
+///     instance fedcba9876543210
 final class NodeIdentityFile {
   private static final String NAME = StoredLoops.FILE;
   private static final String FORMAT_NAME = "gamut data ";
@@ -26,7 +31,9 @@ final class NodeIdentityFile {
   /// The format of releases up to 0.4.0. Later formats only add records, so nothing is converted.
   private static final int FORMAT_OLDEST = 1;
 
+  private static final int FORMAT_OF_0_5 = 2;
   private static final int FORMAT = 3;
+  private static final Pattern INSTANCE = Pattern.compile("instance ([0-9a-f]{16})");
   private static final String RESTORE =
       "restore the entire directory, or empty it and rebuild the node under a new id";
 
@@ -53,12 +60,12 @@ final class NodeIdentityFile {
     Path file = directory.resolve(NAME);
     if (!DurableFile.exists(file)) {
       requireUnused(directory);
-      write(config, config.loops());
+      write(config, config.loops(), 0);
       return;
     }
     List<String> found = read(file);
     int loops = StoredLoops.read(directory).orElse(config.loops());
-    List<String> expected = lines(format(directory, found), config, loops);
+    List<String> expected = lines(format(directory, found), config, loops, instance(directory));
     if (found.equals(expected)) {
       return;
     }
@@ -74,7 +81,7 @@ final class NodeIdentityFile {
                 + " node.json");
       }
     }
-    throw new IOException(file + " has " + found.size() + " lines, expected 4");
+    throw new IOException(file + " has " + found.size() + " lines, expected " + expected.size());
   }
 
   /// Returns the number of loops of a claimed directory.
@@ -94,21 +101,41 @@ final class NodeIdentityFile {
     return stored;
   }
 
-  /// Raises a claimed directory to the current format, so that an older release rejects it instead
+  /// Raises a claimed directory to the format of 0.5.0, so that an older release rejects it instead
   /// of misreading newer records. Call it with the directory locked, before any data is written.
   ///
   /// @throws IOException if the node cannot start with its loops; the format is then unchanged
   static void upgrade(NodeConfig config) throws IOException {
     Path directory = config.dataDirectory();
-    if (format(directory, read(directory.resolve(NAME))) < FORMAT) {
+    if (format(directory, read(directory.resolve(NAME))) < FORMAT_OF_0_5) {
       write(config, storedLoops(config));
     }
   }
 
   /// Atomically replaces the file with the configured identity and a number of loops.
   static void write(NodeConfig config, int loops) throws IOException {
-    String content = String.join("\n", lines(FORMAT, config, loops)) + "\n";
+    write(config, loops, instance(config.dataDirectory()));
+  }
+
+  /// Atomically replaces the file. An instance id other than 0 raises it to format 3.
+  static void write(NodeConfig config, int loops, long instance) throws IOException {
+    int format = instance == 0 ? FORMAT_OF_0_5 : FORMAT;
+    String content = String.join("\n", lines(format, config, loops, instance)) + "\n";
     DurableFile.write(config.dataDirectory().resolve(NAME), content);
+  }
+
+  /// Returns the instance id of a claimed directory's cluster, or 0 before format 3.
+  static long instance(Path directory) throws IOException {
+    Path file = directory.resolve(NAME);
+    List<String> found = read(file);
+    if (format(directory, found) < FORMAT) {
+      return 0;
+    }
+    Matcher line = INSTANCE.matcher(found.getLast());
+    if (!line.matches()) {
+      throw new IOException(file + " is damaged: " + RESTORE);
+    }
+    return HexFormat.fromHexDigitsToLong(line.group(1));
   }
 
   private static List<String> read(Path file) throws IOException {
@@ -153,11 +180,14 @@ final class NodeIdentityFile {
     }
   }
 
-  private static List<String> lines(int format, NodeConfig config, int loops) {
-    return List.of(
-        FORMAT_NAME + format,
-        "cluster " + config.clusterName(),
-        "node " + config.nodeId(),
-        "loops " + loops);
+  private static List<String> lines(int format, NodeConfig config, int loops, long instance) {
+    List<String> lines =
+        List.of(
+            FORMAT_NAME + format,
+            "cluster " + config.clusterName(),
+            "node " + config.nodeId(),
+            "loops " + loops,
+            "instance " + HexFormat.of().toHexDigits(instance));
+    return format < FORMAT ? lines.subList(0, lines.size() - 1) : lines;
   }
 }

@@ -105,10 +105,7 @@ final class NodeRunner {
           "this node was removed from a cluster: replace --single-node with --host and --seeds to"
               + " join it again, or add --new-cluster to create another one");
     }
-    Identity identity =
-        options.isSingleNode()
-            ? Discovery.ofSingleNode(settings)
-            : new Discovery(settings, options, isNewCluster, wasRemoved).run(halt);
+    Identity identity = new Discovery(settings, options, isNewCluster, wasRemoved).run(halt);
     if (options.isSingleNode()) {
       BootstrapFile.allow(data);
     } else if (identity.kind() != Identity.Kind.CREATED) {

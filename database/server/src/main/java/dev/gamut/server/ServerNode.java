@@ -252,7 +252,8 @@ public final class ServerNode implements AutoCloseable {
             Versions.OURS,
             NodeIdentity.DEFAULT_PAYLOAD_SIZE_MAX,
             SOFTWARE,
-            members::ours);
+            members::ours,
+            members::instance);
     return world.network(identity, members);
   }
 

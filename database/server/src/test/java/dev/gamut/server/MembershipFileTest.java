@@ -114,7 +114,8 @@ final class MembershipFileTest {
         Versions.OURS,
         NodeIdentity.DEFAULT_PAYLOAD_SIZE_MAX,
         "",
-        () -> known);
+        () -> known,
+        () -> 0);
   }
 
   @Test

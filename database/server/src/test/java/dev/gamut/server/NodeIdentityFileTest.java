@@ -24,8 +24,8 @@ final class NodeIdentityFileTest {
   private static final String FORMAT_1 =
       "gamut data 1\ncluster 000000000000000a\nnode n1\nloops 1\n";
 
-  private static final String FORMAT_3 =
-      "gamut data 3\ncluster 000000000000000a\nnode n1\nloops 1\n";
+  private static final String FORMAT_2 =
+      "gamut data 2\ncluster 000000000000000a\nnode n1\nloops 1\n";
 
   @TempDir private Path data = Path.of("replaced");
 
@@ -53,7 +53,18 @@ final class NodeIdentityFileTest {
   void aDirectoryIsClaimedOnceAndKnownAgain() throws IOException {
     NodeIdentityFile.claim(config(10, 1));
     NodeIdentityFile.claim(config(10, 1));
-    assertEquals(FORMAT_3, Files.readString(data.resolve("identity")));
+    assertEquals(FORMAT_2, Files.readString(data.resolve("identity")));
+  }
+
+  @Test
+  void theInstanceRaisesTheFormatAndSurvivesAChangeOfLoops() throws IOException {
+    NodeIdentityFile.write(config(10, 1), 1, -2);
+    NodeIdentityFile.write(config(10, 1), 2);
+    NodeIdentityFile.claim(config(10, 1));
+    assertEquals(
+        "gamut data 3\ncluster 000000000000000a\nnode n1\nloops 2\ninstance fffffffffffffffe\n",
+        Files.readString(data.resolve("identity")));
+    assertEquals(-2, NodeIdentityFile.instance(data));
   }
 
   /// A claim precedes the lock, so an older release may still be running in the directory.
@@ -63,7 +74,7 @@ final class NodeIdentityFileTest {
     NodeIdentityFile.claim(config(10, 1));
     assertEquals(FORMAT_1, Files.readString(file));
     NodeIdentityFile.upgrade(config(10, 1));
-    assertEquals(FORMAT_3, Files.readString(file));
+    assertEquals(FORMAT_2, Files.readString(file));
   }
 
   @Test

@@ -316,6 +316,23 @@ final class SeedsTest {
   }
 
   @Test
+  void neitherACopyNorAnEmptySingleNodeStartsNextToItsCluster() throws IOException {
+    try (SeededNodes nodes = new SeededNodes(folder)) {
+      nodes.startAll(1, SINGLE);
+      nodes.start(1, Map.of(Setting.SEEDS, nodes.address(0)));
+      nodes.awaitMode(1, "serving");
+      Files.createDirectories(nodes.data(2));
+      for (String file : List.of("identity", "addresses", "node.json")) {
+        Files.copy(nodes.data(1).resolve(file), nodes.data(2).resolve(file));
+      }
+      assertContains("still running", nodes.startRejected(2, moved(nodes, 2, nodes.address(1))));
+
+      nodes.wipe(0);
+      assertContains("a running cluster has a member", nodes.startRejected(0, SINGLE));
+    }
+  }
+
+  @Test
   void aSingleNodeKeepsItsClusterUntilItHasGrown() throws IOException {
     try (SeededNodes nodes = new SeededNodes(folder)) {
       nodes.startAll(1, SINGLE);

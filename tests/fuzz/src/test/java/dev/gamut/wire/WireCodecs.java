@@ -66,7 +66,7 @@ public final class WireCodecs {
         new ClusterMembership(
             ModelSamples.nodes(random, 1), List.of(), ClusterMembership.Standing.FOUNDED);
     return new Hello(
-        VERSIONS, Hello.ConnectionRole.PEER, CLUSTER, 1, 7, 2, 1 << 20, "node", members, "");
+        VERSIONS, Hello.ConnectionRole.PEER, CLUSTER, 1, 7, 2, 1 << 20, "node", members, "", 0);
   }
 
   private static HandshakeResponse.Welcome welcome(RandomSource random) {

@@ -23,9 +23,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Clients whose addresses come to lead to another cluster, as after disaster recovery.
 @Tag("slow")
@@ -37,12 +38,12 @@ final class ReplacedClusterTest {
   @TempDir Path lost;
   @TempDir Path rebuilt;
 
-  /// Starts an empty cluster with another ID on the ports of the lost one.
-  private EmbeddedCluster rebuild() throws IOException {
+  /// Starts an empty cluster on the ports of the lost one.
+  private EmbeddedCluster rebuild(boolean hasSameId) throws IOException {
     String identity = Files.readString(lost.resolve("embedded"));
     Files.writeString(
         rebuilt.resolve("embedded"),
-        identity.replaceFirst("cluster .*", "cluster 0000000000000001"));
+        hasSameId ? identity : identity.replaceFirst("cluster .*", "cluster 0000000000000001"));
     return Gamut.embedded(EmbeddedConfig.onDisk(rebuilt));
   }
 
@@ -50,8 +51,9 @@ final class ReplacedClusterTest {
     return CompletableFuture.runAsync(task, Thread.ofVirtual()::start);
   }
 
-  @Test
-  void readersConsumersAndCallsFailInsteadOfWaiting() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void readersConsumersAndCallsFailInsteadOfWaiting(boolean hasSameId) throws Exception {
     try (EmbeddedCluster cluster = Gamut.embedded(EmbeddedConfig.onDisk(lost));
         // Unlike a member's address, this one is dialed without naming a cluster.
         Gamut gamut =
@@ -70,7 +72,7 @@ final class ReplacedClusterTest {
           assertThrows(GamutException.class, () -> orders.get("o1")).getClass());
       assertFalse(tasks.stream().anyMatch(CompletableFuture::isDone));
 
-      try (EmbeddedCluster other = rebuild()) {
+      try (EmbeddedCluster other = rebuild(hasSameId)) {
         other.client().createTable(TableSpec.consensus("new").withPartitions(1));
         tasks.add(start(() -> gamut.table("new").spec()));
         for (CompletableFuture<Void> task : tasks) {

@@ -51,14 +51,15 @@ public record ClientIdentity(
   /// Returns the handshake for a specific node, which any other node of the cluster relays.
   Hello hello(Connection.Destination to) {
     return new Hello(
-        versions,
-        ConnectionRole.CLIENT,
-        to.cluster(),
-        0,
-        0,
-        to.node().value(),
-        payloadSizeMax,
-        software);
+            versions,
+            ConnectionRole.CLIENT,
+            to.cluster(),
+            0,
+            0,
+            to.node().value(),
+            payloadSizeMax,
+            software)
+        .withInstance(to.instance());
   }
 
   /// What is wrong with a node's welcome, or null.

@@ -93,11 +93,9 @@ public final class ClientListener {
   /// Takes over a connection for which [#enter] gave a place.
   void accept(FrameSocket socket, Hello hello, String address) {
     int index = next++ % loops.size();
-    accept(
-        socket,
-        hello.payloadSizeMax(),
-        new Line(address, handlers.apply(index), List.of(socket)),
-        index);
+    Line line = new Line(address, handlers.apply(index), List.of(socket));
+    line.unchecked = hello;
+    accept(socket, hello.payloadSizeMax(), line, index);
   }
 
   /// Takes the two places of a relayed connection, or says why it cannot.
@@ -186,6 +184,9 @@ public final class ClientListener {
 
     private boolean slow;
 
+    /// The handshake, until this node knows the instance of its cluster.
+    private @Nullable Hello unchecked;
+
     Line(String address, Connection.Handler handler, List<FrameSocket> sources) {
       this.sources = sources;
       this.address = address;
@@ -213,6 +214,14 @@ public final class ClientListener {
         throws MalformedException {
       if (kind != FrameKind.DATA) {
         throw new MalformedException("unexpected " + kind + " frame after the handshake");
+      }
+      if (unchecked != null && self.instance().getAsLong() != 0) {
+        Refused refused = self.checkInstance(unchecked);
+        if (refused != null) {
+          socket.goodbye(refused.text());
+          return;
+        }
+        unchecked = null;
       }
       handler.receive(socket, payload);
     }

@@ -24,7 +24,8 @@ public record InternalDialer(
   public void dial(String address, Connection.Destination to, Connection.Handler handler) {
     dialer.dial(
         aliases.getOrDefault(address, address),
-        new Connection.Destination(to.cluster(), to.node(), () -> peers.secondRoute(to.node())),
+        new Connection.Destination(
+            to.cluster(), to.instance(), to.node(), () -> peers.secondRoute(to.node())),
         handler);
   }
 }

@@ -72,6 +72,7 @@ final class Relay implements ClientHandshake.Listener {
             hello.target(),
             Math.min(hello.payloadSizeMax(), NodeIdentity.DEFAULT_PAYLOAD_SIZE_MAX),
             hello.software())
+        .withInstance(hello.instance())
         .withToken(caller instanceof Caller.User ? hello.token() : "");
   }
 
@@ -102,9 +103,7 @@ final class Relay implements ClientHandshake.Listener {
 
   @Override
   public void failed(FrameSocket target, ClientHandshake.Failure failure) {
-    Refused refusal = failure.refusal();
-    boolean isEarlierRelease = refusal != null && refusal.reason() == Refused.Reason.MALFORMED;
-    refuse(isEarlierRelease ? "that node runs an earlier release" : failure.reason());
+    refuse(failure.reason());
   }
 
   private void refuse(String reason) {

@@ -12,12 +12,15 @@ import dev.gamut.wire.SendTime;
 ///                            (welcome)
 ///     1   membership   served u8 · voters · others (hello of a peer), both
 ///                      `count LEB128 · number LEB128 …`
+///     3   instance     i64   the instance id of the cluster that the dialer expects (hello)
 ///
 /// Codes that are not known are skipped.
-record HandshakeOptions(long clockNanos, ClusterMembership membership, String token) {
+record HandshakeOptions(
+    long clockNanos, ClusterMembership membership, String token, long instance) {
   private static final int CLOCK = 0;
   private static final int MEMBERSHIP = 1;
   private static final int TOKEN = 2;
+  private static final int INSTANCE = 3;
 
   /// What leaves room for the rest of a handshake frame. Clusters of hundreds of nodes say nothing.
   private static final int MEMBERSHIP_SIZE_MAX = Hello.HANDSHAKE_SIZE_MAX - 256;
@@ -37,6 +40,9 @@ record HandshakeOptions(long clockNanos, ClusterMembership membership, String to
     if (!token.isEmpty()) {
       out.u8(TOKEN).bytes(Bytes.utf8(token));
     }
+    if (instance != 0) {
+      out.u8(INSTANCE).bytes(new ByteWriter(8).i64(instance).take());
+    }
     return out.take();
   }
 
@@ -45,21 +51,24 @@ record HandshakeOptions(long clockNanos, ClusterMembership membership, String to
     long clockNanos = SendTime.UNKNOWN;
     ClusterMembership membership = ClusterMembership.UNKNOWN;
     String token = "";
+    long instance = 0;
     while (in.remaining() > 0) {
       int code = in.u8();
       Bytes bytes = in.bytes();
       ByteReader option = new ByteReader(bytes);
-      if (code == CLOCK) {
-        clockNanos = option.i64();
-      } else if (code == MEMBERSHIP) {
-        if (bytes.length() > MEMBERSHIP_SIZE_MAX) {
-          throw new MalformedException("membership too long: " + bytes.length());
+      switch (code) {
+        case CLOCK -> clockNanos = option.i64();
+        case MEMBERSHIP -> {
+          if (bytes.length() > MEMBERSHIP_SIZE_MAX) {
+            throw new MalformedException("membership too long: " + bytes.length());
+          }
+          membership = ClusterMembership.read(option);
         }
-        membership = ClusterMembership.read(option);
-      } else if (code == TOKEN) {
-        token = bytes.toUtf8();
+        case TOKEN -> token = bytes.toUtf8();
+        case INSTANCE -> instance = option.i64();
+        default -> {}
       }
     }
-    return new HandshakeOptions(clockNanos, membership, token);
+    return new HandshakeOptions(clockNanos, membership, token, instance);
   }
 }

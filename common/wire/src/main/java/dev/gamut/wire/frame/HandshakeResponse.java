@@ -105,7 +105,7 @@ public sealed interface HandshakeResponse {
     }
 
     public Bytes encode() {
-      HandshakeOptions options = new HandshakeOptions(clockNanos, ClusterMembership.UNKNOWN, "");
+      HandshakeOptions options = new HandshakeOptions(clockNanos, ClusterMembership.UNKNOWN, "", 0);
       ByteWriter out = new ByteWriter(128).u16(version);
       Hello.writeCluster(cluster, out);
       out.i32(node).i64(incarnation).i32(payloadSizeMax);

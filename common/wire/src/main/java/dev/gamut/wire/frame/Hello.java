@@ -31,6 +31,7 @@ import java.util.UUID;
 /// @param payloadSizeMax larger frames must not be sent back
 /// @param membership which nodes a node takes for those of its cluster
 /// @param token of the user that a client is; empty for none. Only over encrypted connections
+/// @param instance the instance id of the cluster that is meant; 0 if the dialer does not know it
 public record Hello(
     Versions versions,
     ConnectionRole role,
@@ -41,7 +42,8 @@ public record Hello(
     int payloadSizeMax,
     String software,
     ClusterMembership membership,
-    String token) {
+    String token,
+    long instance) {
   public static final UUID ANY_CLUSTER = new UUID(0, 0);
 
   /// The largest handshake frame: nobody unknown gets to send more.
@@ -78,11 +80,21 @@ public record Hello(
         payloadSizeMax,
         software,
         ClusterMembership.UNKNOWN,
-        "");
+        "",
+        0);
   }
 
   /// The same from a user.
   public Hello withToken(String token) {
+    return with(token, instance);
+  }
+
+  /// Returns a copy that only the given instance of the cluster accepts.
+  public Hello withInstance(long instance) {
+    return with(token, instance);
+  }
+
+  private Hello with(String token, long instance) {
     return new Hello(
         versions,
         role,
@@ -93,11 +105,12 @@ public record Hello(
         payloadSizeMax,
         software,
         membership,
-        token);
+        token,
+        instance);
   }
 
   public Bytes encode() {
-    HandshakeOptions options = new HandshakeOptions(SendTime.UNKNOWN, membership, token);
+    HandshakeOptions options = new HandshakeOptions(SendTime.UNKNOWN, membership, token, instance);
     ByteWriter out = new ByteWriter(128).i64(MAGIC);
     versions.write(out);
     out.u8(role.code());
@@ -132,7 +145,8 @@ public record Hello(
           payloadSizeMax,
           software,
           options.membership(),
-          options.token());
+          options.token(),
+          options.instance());
     } catch (IllegalArgumentException e) {
       throw new MalformedException("inconsistent handshake: " + e.getMessage(), e);
     }

@@ -7,6 +7,7 @@ import dev.gamut.wire.frame.HandshakeResponse.Refused;
 import dev.gamut.wire.frame.HandshakeResponse.Welcome;
 import dev.gamut.wire.frame.Hello.ConnectionRole;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param incarnation drawn at random by each start of the process, and never 0
 /// @param payloadSizeMax what this node accepts in a frame
 /// @param membership which nodes it takes for those of its cluster, at the time
+/// @param instance the instance id of its cluster; 0 until the node knows it
 public record NodeIdentity(
     UUID cluster,
     NodeId node,
@@ -24,7 +26,8 @@ public record NodeIdentity(
     Versions versions,
     int payloadSizeMax,
     String software,
-    Supplier<ClusterMembership> membership) {
+    Supplier<ClusterMembership> membership,
+    LongSupplier instance) {
   /// Bytes of payload in a frame, unless configured otherwise.
   public static final int DEFAULT_PAYLOAD_SIZE_MAX = 4 << 20;
 
@@ -50,7 +53,8 @@ public record NodeIdentity(
         versions,
         payloadSizeMax,
         software,
-        () -> ClusterMembership.UNKNOWN);
+        () -> ClusterMembership.UNKNOWN,
+        () -> 0);
   }
 
   /// What to say when dialling a peer.
@@ -65,7 +69,8 @@ public record NodeIdentity(
         payloadSizeMax,
         software,
         membership.get(),
-        "");
+        "",
+        instance.getAsLong());
   }
 
   /// What to say to whoever dialled. Whether there is room, and whether the peer's number is in use
@@ -92,6 +97,10 @@ public record NodeIdentity(
                   ? ", or restart the client if the cluster was recreated"
                   : ""));
     }
+    Refused otherInstance = checkInstance(hello);
+    if (otherInstance != null) {
+      return otherInstance;
+    }
     if (hello.target() != 0 && hello.target() != node.value() && !asksForRemovedNode(hello)) {
       return refuse(
           Refused.Reason.WRONG_NODE,
@@ -102,6 +111,32 @@ public record NodeIdentity(
           Refused.Reason.IDENTITY_IN_USE,
           Text.format("%s is this node's own id: its data directory was copied", node));
     }
+    Refused otherMembers = checkMembers(hello);
+    return otherMembers != null
+        ? otherMembers
+        : new Welcome(version, cluster, node.value(), incarnation, payloadSizeMax, software);
+  }
+
+  /// Returns a rejection if the dialer expects another cluster with the same id, or else null.
+  public @Nullable Refused checkInstance(Hello hello) {
+    long own = instance.getAsLong();
+    if (own == 0 || hello.instance() == 0 || hello.instance() == own) {
+      return null;
+    }
+    return refuse(
+        Refused.Reason.WRONG_CLUSTER,
+        Text.format(
+            "%s belongs to instance %016x of cluster %s, not to instance %016x: %s",
+            node,
+            own,
+            cluster,
+            hello.instance(),
+            hello.role() == ConnectionRole.PEER
+                ? "one of the data directories is from another cluster with the same id; replace it"
+                : "restart the client if the cluster was recreated"));
+  }
+
+  private @Nullable Refused checkMembers(Hello hello) {
     ClusterMembership ours = membership.get();
     ClusterMembership theirs = hello.membership();
     if (theirs.isKnown() && ours.hasRemoved(new NodeId(hello.node()))) {
@@ -127,7 +162,7 @@ public record NodeIdentity(
               hello.node(),
               theirs));
     }
-    return new Welcome(version, cluster, node.value(), incarnation, payloadSizeMax, software);
+    return null;
   }
 
   /// Such a client has a stale catalog, and needs any node to refresh it.

@@ -38,7 +38,8 @@ final class HandshakeTest {
           "gamut 0.2.0",
           new ClusterMembership(
               nodes(3, 2, 1, 5, 4), nodes(300), ClusterMembership.Standing.FOUNDED),
-          "");
+          "",
+          0);
   private static final Hello CLIENT =
       new Hello(Versions.OURS, ConnectionRole.CLIENT, Hello.ANY_CLUSTER, 0, 0, 0, 1 << 20, "");
   private static final Hello USER = CLIENT.withToken("gamut_secret");

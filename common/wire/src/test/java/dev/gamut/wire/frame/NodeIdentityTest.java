@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.wire.frame.HandshakeResponse.Refused;
 import dev.gamut.wire.frame.HandshakeResponse.Welcome;
@@ -83,7 +84,8 @@ final class NodeIdentityTest {
         new ClusterMembership(
             List.of(new NodeId(1)), List.of(), ClusterMembership.Standing.CHANGED, 4);
     NodeIdentity self =
-        new NodeIdentity(CLUSTER, new NodeId(1), 7, SELF.versions(), 4 << 20, "test", () -> now);
+        new NodeIdentity(
+            CLUSTER, new NodeId(1), 7, SELF.versions(), 4 << 20, "test", () -> now, () -> 0);
     Refused refused =
         assertInstanceOf(Refused.class, answer(self, naming(3, List.of(1, 3), List.of())));
     assertEquals(Refused.Reason.REMOVED, refused.reason());
@@ -104,7 +106,7 @@ final class NodeIdentityTest {
         new ClusterMembership(
             all, List.of(), ClusterMembership.Standing.CHANGED, all.getLast().value() + 1);
     return new NodeIdentity(
-        CLUSTER, new NodeId(node), 7, SELF.versions(), 4 << 20, "test", () -> membership);
+        CLUSTER, new NodeId(node), 7, SELF.versions(), 4 << 20, "test", () -> membership, () -> 0);
   }
 
   private static HandshakeResponse answer(NodeIdentity self, NodeIdentity peer) {
@@ -118,7 +120,29 @@ final class NodeIdentityTest {
             others.stream().map(NodeId::new).toList(),
             node == 1 ? ClusterMembership.Standing.FOUNDED : ClusterMembership.Standing.CONFIGURED);
     return new NodeIdentity(
-        CLUSTER, new NodeId(node), 7, SELF.versions(), 4 << 20, "test", () -> membership);
+        CLUSTER, new NodeId(node), 7, SELF.versions(), 4 << 20, "test", () -> membership, () -> 0);
+  }
+
+  @Test
+  void anotherInstanceOfTheClusterIsRejectedOnceBothAreKnown() throws MalformedException {
+    Hello hello = Hello.decode(ofInstance(2, 5).hello(new NodeId(1)).encode());
+    Refused refused = assertInstanceOf(Refused.class, ofInstance(1, 6).answer(hello));
+    assertEquals(Refused.Reason.WRONG_CLUSTER, refused.reason());
+    assertInstanceOf(Welcome.class, ofInstance(1, 5).answer(hello));
+    assertInstanceOf(Welcome.class, ofInstance(1, 0).answer(hello));
+    assertInstanceOf(Welcome.class, answer(ofInstance(1, 6), ofInstance(2, 0)));
+  }
+
+  private static NodeIdentity ofInstance(int node, long instance) {
+    return new NodeIdentity(
+        CLUSTER,
+        new NodeId(node),
+        7,
+        SELF.versions(),
+        4 << 20,
+        "test",
+        SELF.membership(),
+        () -> instance);
   }
 
   @Test

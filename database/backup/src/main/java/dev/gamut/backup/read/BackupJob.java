@@ -138,7 +138,9 @@ public final class BackupJob {
     List<Manifest> history = BackupWriter.history(backups, lineage, options.isNewLineageAllowed());
     // Backups of 0.4.0 have no instance, but a complete one leaves a flag in its cluster.
     boolean hasNoPast =
-        lineage.instance().isEmpty()
+        history.stream().allMatch(each -> each.lineage().instance().isEmpty())
+            && catalog.flags().keySet().stream()
+                .noneMatch(name -> name.startsWith(LastBackup.INSTANCE_PREFIX))
             && lineage.ancestors().isEmpty()
             && LastBackup.of(catalog) == null;
     for (Manifest each : history) {
@@ -149,7 +151,7 @@ public final class BackupJob {
     return history;
   }
 
-  /// Gives the cluster an instance id. A user who may not do that gets a backup without one.
+  /// Gives the cluster an instance id before cluster version 1, if the user may do that.
   private void identify(Catalog catalog) throws InterruptedException {
     if (Lineage.of(catalog).instance().isEmpty()) {
       Reply _ = setFlag(Lineage.newInstanceFlag());

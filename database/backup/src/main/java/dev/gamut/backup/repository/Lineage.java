@@ -7,13 +7,13 @@ import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Flag;
+import dev.gamut.model.InstanceFlag;
 import dev.gamut.model.LastBackup;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -31,13 +31,11 @@ import tools.jackson.databind.json.JsonMapper;
 /// can have that of the lost one. Its *instance*, a random id in its catalog, tells them apart.
 ///
 /// @param cluster the UUID of the cluster
-/// @param instance empty until an administrator has backed it up with release 0.5.0 or later
+/// @param instance empty before cluster version 1, unless a backup has set an [InstanceFlag]
 /// @param ancestors the oldest first; empty for a cluster that was never restored
 public record Lineage(String cluster, String instance, List<Ancestor> ancestors) {
   static final String FLAG = "gamut.lineage";
 
-  /// The instance is the rest of the name of the oldest flag with this prefix. Flags cannot be set
-  /// conditionally, so concurrent first backups would overwrite each other's value in a single one.
   static final String INSTANCE_PREFIX = LastBackup.INSTANCE_PREFIX;
 
   /// The number that fits into the value of a flag.
@@ -73,12 +71,7 @@ public record Lineage(String cluster, String instance, List<Ancestor> ancestors)
 
   /// Returns the lineage of a running cluster.
   public static Lineage of(Catalog catalog) {
-    String instance =
-        catalog.flags().values().stream()
-            .filter(each -> each.name().startsWith(INSTANCE_PREFIX))
-            .min(Comparator.comparingLong(Flag::changedMillis))
-            .map(each -> each.name().substring(INSTANCE_PREFIX.length()))
-            .orElse("");
+    String instance = InstanceFlag.instanceOf(catalog);
     Flag flag = catalog.flags().get(FLAG);
     return parse(catalog.cluster().toString(), instance, flag == null ? "[]" : flag.value());
   }

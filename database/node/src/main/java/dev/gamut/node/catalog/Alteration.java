@@ -12,6 +12,7 @@ import dev.gamut.model.Cutover;
 import dev.gamut.model.Flag;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.IndexSpec;
+import dev.gamut.model.InstanceFlag;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Member;
 import dev.gamut.model.PlacementRules;
@@ -112,7 +113,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     if (catalog.clusterVersion().isAtLeast(to.version())) {
       return catalog;
     }
-    long instance = catalog.instance() == 0 ? to.instance() : catalog.instance();
+    long instance = InstanceFlag.adopt(catalog, to.instance());
     return catalog.withClusterVersion(version, to.version()).withInstance(instance);
   }
 
@@ -280,7 +281,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
             Text.format(
                 "the limit of %d flags has been reached: remove a flag first",
                 Limits.FLAG_COUNT_MAX))
-        : made(catalog.with(version, flag));
+        : made(catalog.with(version, InstanceFlag.aligned(catalog, flag)));
   }
 
   private static Alteration set(Catalog catalog, long version, User user, SetUser.Part part) {

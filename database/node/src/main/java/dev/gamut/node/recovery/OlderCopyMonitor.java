@@ -345,7 +345,7 @@ public final class OlderCopyMonitor {
               "reason",
               "the disks of "
                   + rollback.recovering()
-                  + " are older copies too; the cluster continues from the latest remaining state"));
+                  + " are older copies too; the latest state is used"));
     }
     isRecovering = true;
     startGeneration();

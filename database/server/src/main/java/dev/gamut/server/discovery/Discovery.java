@@ -39,6 +39,10 @@ public final class Discovery {
   private static final Duration LOG_PAUSE_MIN = Duration.ofSeconds(5);
   private static final Duration LOG_PAUSE_MAX = Duration.ofMinutes(1);
 
+  /// Members on the same host redial at least once per second.
+  private static final Duration LOCAL_QUIET = Duration.ofSeconds(2);
+
+  private final boolean isNewCluster;
   private final NodeConfig settings;
   private final NodeOptions options;
   private final String self;
@@ -57,6 +61,7 @@ public final class Discovery {
       throws IOException {
     this.settings = settings;
     this.options = options;
+    this.isNewCluster = isNewCluster;
     seeds = List.copyOf(options.seeds());
     self = settings.self().frameAddress();
     TlsConfig files = settings.tls();
@@ -66,27 +71,63 @@ public final class Discovery {
   }
 
   /// Returns the identity of the only node of a new cluster.
-  public static Identity ofSingleNode(NodeConfig settings) {
-    MemberAddress self = settings.self();
+  ///
+  /// @throws ConfigException if a member of an existing cluster dials this address first
+  private Identity ofSingleNode(FatalHandler fatal) throws IOException, InterruptedException {
+    if (!isNewCluster) {
+      listenForMembers(fatal);
+    }
+    MemberAddress only = settings.self();
     return new Identity(
-        Identity.Kind.CREATED, Identity.randomClusterId(), self.id(), List.of(self));
+        Identity.Kind.CREATED, Identity.randomClusterId(), only.id(), List.of(only));
+  }
+
+  private void listenForMembers(FatalHandler fatal) throws IOException, InterruptedException {
+    boolean isLocal = List.of("localhost", "127.0.0.1").contains(settings.self().host());
+    Duration wait = isLocal ? LOCAL_QUIET : Duration.ofNanos(Founding.QUIET_NANOS);
+    LOG.info(
+        LogLine.of(
+            "listens-for-cluster",
+            "seconds",
+            wait.toSeconds(),
+            "help",
+            "to create a new cluster without waiting, run gamut serve --new-cluster"));
+    try (var _ = openPort(fatal)) {
+      Thread.sleep(wait);
+    }
+    if (!claims.isEmpty()) {
+      throw new ConfigException(
+          "the data directory is empty, but a running cluster has a member at "
+              + self
+              + ": replace --single-node with --host and --seeds to recover that member, or add"
+              + " --new-cluster to create another cluster");
+    }
+  }
+
+  private UninitializedPort openPort(FatalHandler fatal) throws IOException {
+    return new UninitializedPort(
+        settings.listenAddress(settings.self().framePort()), tls, this::called, fatal);
   }
 
   /// Blocks until the identity is known. The node's ports are open until then.
   public Identity run(FatalHandler fatal) throws IOException {
+    try {
+      return options.isSingleNode() ? ofSingleNode(fatal) : fromSeeds(fatal);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while looking for the cluster");
+    }
+  }
+
+  private Identity fromSeeds(FatalHandler fatal) throws IOException, InterruptedException {
     try (var _ = ProbeServer.open(settings, "discovering");
-        var port =
-            new UninitializedPort(
-                settings.listenAddress(settings.self().framePort()), tls, this::called, fatal)) {
+        var port = openPort(fatal)) {
       Identity found = poll(port);
       while (found == null) {
         Thread.sleep(POLL);
         found = poll(port);
       }
       return found;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while looking for the cluster");
     }
   }
 

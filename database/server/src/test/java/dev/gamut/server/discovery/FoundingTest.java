@@ -65,7 +65,7 @@ final class FoundingTest {
     List<NodeId> ids = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
     ClusterMembership members = new ClusterMembership(ids, List.of(), standing);
     return new Hello(
-        Versions.OURS, Hello.ConnectionRole.PEER, CLUSTER, from, 7, to, 1024, "", members, "");
+        Versions.OURS, Hello.ConnectionRole.PEER, CLUSTER, from, 7, to, 1024, "", members, "", 0);
   }
 
   @Test

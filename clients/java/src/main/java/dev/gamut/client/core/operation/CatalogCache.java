@@ -333,7 +333,7 @@ public final class CatalogCache extends TimedTask {
       lastError = "a node sent a catalog without members";
       return false;
     }
-    if (view != null && !catalog.cluster().equals(view.catalog().cluster())) {
+    if (view != null && isOtherCluster(catalog, view.catalog())) {
       lastError = "a node belongs to another cluster; if the cluster was recreated, reconnect";
       return false;
     }
@@ -341,6 +341,11 @@ public final class CatalogCache extends TimedTask {
       install(catalog);
     }
     return isAsNewAsWanted();
+  }
+
+  private static boolean isOtherCluster(Catalog one, Catalog other) {
+    return !one.cluster().equals(other.cluster())
+        || (one.instance() != 0 && other.instance() != 0 && one.instance() != other.instance());
   }
 
   /// Nothing is routed by the first one before it is known which site is near.
