@@ -10,6 +10,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.SiteTolerance;
 import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableSpec;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import java.util.UUID;
@@ -52,6 +53,31 @@ final class SiteToleranceTest extends RebalancingScenario {
       settle();
     }
     assertTolerant();
+  }
+
+  @Test
+  void everyJoinOrderOfUpToSixNodesIsTolerantWherePossible() {
+    checkExtensions("a", 1);
+  }
+
+  private void checkExtensions(String sites, int siteCount) {
+    if (siteCount >= 3) {
+      found(sites);
+      upgrade();
+      assertTrue(SiteTolerance.isAchievable(catalog, 3), sites);
+      for (int count = 3; count <= 5; count++) {
+        if (SiteTolerance.isAchievable(catalog, count)) {
+          assertNull(
+              make(
+                  new CatalogChange.CreateTable(
+                      TableSpec.consensus("t" + count).withPartitions(8).withReplicas(count))));
+        }
+      }
+      assertTolerant();
+    }
+    for (int site = 0; site <= siteCount && sites.length() < 6; site++) {
+      checkExtensions(sites + (char) ('a' + site), Math.max(siteCount, site + 1));
+    }
   }
 
   @Test

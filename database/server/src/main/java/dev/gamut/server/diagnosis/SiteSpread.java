@@ -6,6 +6,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.SiteTolerance;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,30 @@ public final class SiteSpread {
                     site, String.join(" and ", affected)));
           }
         });
+    catalog.userTables().forEach(table -> warnings.addAll(warnings(catalog, table.spec())));
     return warnings;
+  }
+
+  /// Returns a warning if no placement lets a table survive the failure of every site.
+  public static List<String> warnings(Catalog catalog, TableSpec table) {
+    Map<String, List<NodeId>> sites = Member.sites(catalog.replicaNodes());
+    int count = table.replicaCount();
+    int perSite = SiteTolerance.perSiteMax(count);
+    int capacity = sites.values().stream().mapToInt(nodes -> Math.min(perSite, nodes.size())).sum();
+    if (sites.size() < COUNT_MIN
+        || sites.containsKey("")
+        || count < COUNT_MIN
+        || table.strategy().isOfSites()
+        || capacity >= count) {
+      return List.of();
+    }
+    return List.of(
+        Text.format(
+            "table %s can lose its majority with one site: that is avoided only with at most %d of its %d replicas in each site. Use 3 replicas, or add %s",
+            table.name(),
+            perSite,
+            count,
+            perSite * sites.size() < count ? "a site" : "nodes to the smaller sites"));
   }
 
   private static boolean dependsOn(Table table, List<NodeId> site) {

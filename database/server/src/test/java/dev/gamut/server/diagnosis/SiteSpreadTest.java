@@ -1,6 +1,7 @@
 package dev.gamut.server.diagnosis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
@@ -42,6 +43,21 @@ final class SiteSpreadTest {
     for (String sites : List.of("abc", "aabbc", "aabbcc", "abcabca", "aab")) {
       assertEquals(List.of(), warnings(catalog(sites)), sites);
     }
+  }
+
+  @Test
+  void aReplicaCountThatNoPlacementCanSpreadIsReportedWithItsRemedy() {
+    TableSpec table = TableSpec.consensus("t");
+    assertTrue(
+        SiteSpread.warnings(catalog("aaabc"), table.withReplicas(5))
+            .getFirst()
+            .endsWith("nodes to the smaller sites"));
+    assertTrue(
+        SiteSpread.warnings(catalog("aabbcc"), table.withReplicas(4))
+            .getFirst()
+            .endsWith("add a site"));
+    assertEquals(List.of(), SiteSpread.warnings(catalog("aabbc"), table.withReplicas(5)));
+    assertEquals(List.of(), SiteSpread.warnings(catalog("abcd"), table.withReplicas(4)));
   }
 
   @Test

@@ -23,6 +23,7 @@ import dev.gamut.model.Value;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,18 @@ final class SiteFailureTest {
     cluster.world.runFor(10 * SECOND);
     cluster.create(TableSpec.consensus("new").withPartitions(8).withReplicas(3));
     assertWritable(cluster, "old");
+    assertWritable(cluster, "new");
+  }
+
+  /// With five voters, the first site would have two. It must not get them while there are four.
+  @Test
+  void aNodeThatHasNotStartedYetDoesNotWeakenTheCatalog() {
+    ConvertingCluster cluster = inThreeSites(4);
+    cluster.change(CatalogChange.AddMember.to(cluster.catalog(), "n5:1", "", "s1"));
+    cluster.world.runFor(10 * SECOND);
+    requireNonNull(Member.sites(cluster.catalog().members()).get("s0")).forEach(cluster::stop);
+    cluster.world.runFor(10 * SECOND);
+    cluster.create(TableSpec.consensus("new").withPartitions(1).withReplicas(3));
     assertWritable(cluster, "new");
   }
 

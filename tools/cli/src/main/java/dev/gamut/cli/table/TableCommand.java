@@ -26,6 +26,7 @@ import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.server.diagnosis.DegradationView;
 import dev.gamut.server.diagnosis.PartitionView;
+import dev.gamut.server.diagnosis.SiteSpread;
 import dev.gamut.server.diagnosis.TableText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -125,10 +126,14 @@ public final class TableCommand implements Runnable {
     @Override
     public ExitCode run(TcpClient client) throws InterruptedException {
       TableSpec spec = spec(client);
+      Catalog catalog =
+          client
+              .ask(new Call.RecallCatalog(connection.timeoutNanos()), Reply.CatalogIs.class)
+              .catalog();
       long version = client.change(new Call.CreateTable(spec, connection.timeoutNanos()));
       Map<String, Object> fields = TableText.fields(spec);
       fields.put("catalogVersion", version);
-      output.sayDone("created " + TableText.text(spec), fields);
+      output.sayDone("created " + TableText.text(spec), fields, SiteSpread.warnings(catalog, spec));
       String notice = notice(spec);
       if (notice != null) {
         output.progress(notice);

@@ -207,9 +207,21 @@ final class GroupMembers {
       resign.run();
     } else if (next.role() != MemberRole.VOTER && mayHoldMore(next.node(), raft)) {
       tell(next.node(), HOLDS_MORE);
-    } else {
+    } else if (!wouldRemainCrowded(now, next)) {
       step.accept(next);
     }
+  }
+
+  /// Three sites can have three or five catalog voters, but one of them has half of four. The
+  /// fourth is therefore promoted only if the fifth can follow.
+  private boolean wouldRemainCrowded(Membership now, RaftEvent.ChangeMember next) {
+    if (!descriptor.id().equals(PartitionId.CATALOG) || next.role() != MemberRole.VOTER) {
+      return false;
+    }
+    List<NodeId> wanted = wanted(now).voters();
+    return wanted.containsAll(now.voters())
+        && SiteTolerance.crowded(host.catalog(), now.voters()).isEmpty()
+        && wanted.stream().anyMatch(node -> !now.isVoter(node) && host.isUnreachable(node));
   }
 
   /// Where the catalog has no replica any more, nobody is left to tell.
