@@ -46,6 +46,11 @@ spec:
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        # Stops a rollout at a pod that cannot reach a quorum.
+        - name: GAMUT_POD_REVISION
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.labels['controller-revision-hash']
         - name: GAMUT_HOST
           value: $(POD_NAME).{{ include "gamut.domain" . }}
         {{- if eq (int .Values.replicas) 1 }}

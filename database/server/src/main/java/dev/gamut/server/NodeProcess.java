@@ -300,7 +300,8 @@ final class NodeProcess {
     try {
       while (running != null
           && running.resign()
-          && System.nanoTime() - begun < RESIGNATION_NANOS_MAX) {
+          && System.nanoTime() - begun
+              < running.gateways().withRoundTrips(RESIGNATION_NANOS_MAX, 4)) {
         LockSupport.parkNanos(RequestDrain.POLL_NANOS);
       }
     } catch (IOException e) {

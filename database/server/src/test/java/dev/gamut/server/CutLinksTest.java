@@ -30,7 +30,7 @@ final class CutLinksTest {
       nodes.isolate(0);
       nodes.stop(0);
       nodes.start(0, Map.of());
-      nodes.awaitMode(0, "serving");
+      nodes.await(() -> nodes.probe(0, "/readyz").matches("200.*isolated.*"));
       String granted = nodes.request(0, "/v1/clients", "{}");
       assertTrue(granted.startsWith("200"), granted);
     }

@@ -240,6 +240,7 @@ public final class HttpGateway implements AutoCloseable {
   }
 
   private void end() {
+    probes.close();
     client.close();
     workers
         .shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS)

@@ -38,7 +38,7 @@ final class IsolatedReadiness {
         .anyMatch(node.hostFigures()::containsKey);
   }
 
-  /// Returns whether a local, leaderless or multi-leader partition has a read or write quorum.
+  /// Returns whether a partition has a read or write quorum.
   private static boolean hasAvailableTable(Catalog catalog, Predicate<NodeId> isReachable) {
     return catalog.userTables().stream()
         .anyMatch(
@@ -58,7 +58,7 @@ final class IsolatedReadiness {
           quorums.conditionalOnly()
               ? table.replicaCount() / 2 + 1
               : Math.min(quorums.read(), quorums.write());
-      case CONSENSUS, SINGLE_LEADER -> Integer.MAX_VALUE;
+      case CONSENSUS, SINGLE_LEADER -> table.replicaCount() / 2 + 1;
     };
   }
 }

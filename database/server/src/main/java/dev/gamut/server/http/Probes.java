@@ -7,8 +7,10 @@ import com.linecorp.armeria.server.ServerBuilder;
 import dev.gamut.node.request.Mode;
 import dev.gamut.server.DrainWatcher;
 import dev.gamut.server.ServerNode;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// The health checks of a running node. Liveness means that all event loops respond, so it holds
 /// during a long recovery. Health means that the node serves and is not shutting down. Readiness
@@ -20,16 +22,32 @@ final class Probes {
   static final String LIVENESS = "/livez";
   private static final String READINESS = "/readyz";
   private static final String HEALTH = "/health";
-  private static final long CHECK_MILLIS_MAX = 800;
+  private static final String ISOLATED = "isolated";
+  private static final long CHECK_NANOS = 800_000_000;
+
+  /// Below the timeouts of the checks in the image and the chart.
+  private static final long CHECK_NANOS_MAX = 3_500_000_000L;
+
   static final String LIVE_BODY = "{\"live\":true}";
 
   private final ServerNode node;
+  private final @Nullable DiskProbe disk;
+  private final Rollout rollout;
   private final CatchUpLatch caughtUp = new CatchUpLatch();
   private volatile boolean isStopping;
   private volatile boolean hasReachedQuorum;
 
   Probes(ServerNode node) {
     this.node = node;
+    Path directory = node.directory();
+    this.disk = directory == null ? null : new DiskProbe(directory);
+    this.rollout = new Rollout(directory, System.getenv(Rollout.VARIABLE));
+  }
+
+  void close() {
+    if (disk != null) {
+      disk.close();
+    }
   }
 
   static boolean isProbe(String path) {
@@ -57,18 +75,29 @@ final class Probes {
     if (caughtUp.isOpen() || !serves(mode)) {
       return CompletableFuture.completedFuture(mode);
     }
+    return node.metrics()
+        .thenCompose(
+            metrics ->
+                IsolatedReadiness.isReady(metrics.node()) && !rollout.isPending()
+                    ? CompletableFuture.completedFuture(ISOLATED)
+                    : checkCatchUp(mode));
+  }
+
+  private CompletableFuture<String> checkCatchUp(String mode) {
+    long nanos = Math.min(node.gateways().withRoundTrips(CHECK_NANOS, 4), CHECK_NANOS_MAX);
     return node.checkQuorum()
         .thenCompose(this::checkReplicas)
         .copy()
-        .completeOnTimeout(false, CHECK_MILLIS_MAX, TimeUnit.MILLISECONDS)
+        .completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS)
         .thenApply(isReady -> isReady ? mode : obstacle());
   }
 
   private CompletableFuture<Boolean> checkReplicas(boolean hasQuorum) {
     hasReachedQuorum = hasQuorum;
     if (!hasQuorum) {
-      return node.metrics().thenApply(metrics -> IsolatedReadiness.isReady(metrics.node()));
+      return CompletableFuture.completedFuture(false);
     }
+    var _ = rollout.complete();
     return node.metrics()
         .thenApply(
             metrics -> {
@@ -90,11 +119,14 @@ final class Probes {
   }
 
   private CompletableFuture<String> mode() {
+    if (disk != null && disk.isHanging(System.nanoTime())) {
+      return CompletableFuture.completedFuture("disk stalled");
+    }
     return isStopping ? CompletableFuture.completedFuture(Mode.DRAINING.label()) : node.modeSoon();
   }
 
   static boolean serves(String mode) {
-    return mode.equals("serving") || mode.startsWith("read-only");
+    return mode.equals("serving") || mode.equals(ISOLATED) || mode.startsWith("read-only");
   }
 
   static String readinessBody(String mode) {

@@ -22,6 +22,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.server.diagnosis.SiteSpread;
 import dev.gamut.server.diagnosis.TableText;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
@@ -189,6 +190,9 @@ final class AlterCommand extends DataCommand.OfTable {
     List<String> warnings =
         new ArrayList<>(
             table == null ? List.of() : implied(table, usable(() -> change.of(table.spec()))));
+    if (table != null && change.options().containsKey("replicas")) {
+      warnings.addAll(SiteSpread.warnings(catalog, change.of(table.spec())));
+    }
     if (dryRun) {
       validate(client, catalog, change);
       output.sayDone(tableName + " would get " + change, change.fields(), warnings);
@@ -339,7 +343,8 @@ final class AlterCommand extends DataCommand.OfTable {
     ReplacementPlan plan = ReplacementPlan.of(run, catalog, table, asked);
     plan.lines().forEach(run::tell);
     Map<String, Object> fields = plan.toMap();
-    List<String> warnings = implied(table, plan.wanted());
+    List<String> warnings = new ArrayList<>(implied(table, plan.wanted()));
+    warnings.addAll(SiteSpread.warnings(catalog, plan.wanted()));
     warnings.forEach(warning -> run.tell("after the migration, " + warning));
     if (!warnings.isEmpty()) {
       fields.put("warnings", warnings);
