@@ -6,6 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.SessionMarks;
+import dev.gamut.client.core.SessionTables;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionToken;
@@ -61,12 +62,22 @@ public final class Session {
     return new SessionView() {
       @Override
       public void enter(long instance) {
-        lock.lock();
-        try {
-          marks.enter(instance);
-        } finally {
-          lock.unlock();
-        }
+        update(() -> marks.enter(instance));
+      }
+
+      @Override
+      public void sawTable(dev.gamut.model.Table table) {
+        update(() -> marks.sawTable(table));
+      }
+
+      @Override
+      public SessionTables tables() {
+        return locked(marks::tables);
+      }
+
+      @Override
+      public void track(PartitionId partition) {
+        update(() -> marks.track(partition));
       }
 
       @Override
@@ -86,24 +97,23 @@ public final class Session {
 
       @Override
       public void saw(Receipt receipt) {
-        lock.lock();
-        try {
-          marks.saw(receipt);
-        } finally {
-          lock.unlock();
-        }
+        update(() -> marks.saw(receipt));
       }
 
       @Override
       public void sawTransaction(PartitionId home, Dot decided, Map<PartitionId, Long> origins) {
-        lock.lock();
-        try {
-          marks.sawTransaction(home, decided, origins);
-        } finally {
-          lock.unlock();
-        }
+        update(() -> marks.sawTransaction(home, decided, origins));
       }
     };
+  }
+
+  private void update(Runnable change) {
+    lock.lock();
+    try {
+      change.run();
+    } finally {
+      lock.unlock();
+    }
   }
 
   private <T> T locked(Supplier<T> read) {

@@ -5,10 +5,23 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.DelegatingSessionView;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.model.Receipt;
+import dev.gamut.model.Table;
 import java.util.Map;
 
 /// Records a transaction in two sessions, because it has used tables of both.
 record SessionPair(SessionView session, SessionView other) implements DelegatingSessionView {
+  @Override
+  public void enter(long instance) {
+    session.enter(instance);
+    other.enter(instance);
+  }
+
+  @Override
+  public void sawTable(Table table) {
+    session.sawTable(table);
+    other.sawTable(table);
+  }
+
   @Override
   public void saw(Receipt receipt) {
     session.saw(receipt);

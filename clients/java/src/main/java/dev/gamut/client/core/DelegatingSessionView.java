@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Receipt;
+import dev.gamut.model.Table;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,28 @@ public interface DelegatingSessionView extends SessionView {
     SessionView session = session();
     if (session != null) {
       session.enter(instance);
+    }
+  }
+
+  @Override
+  default void sawTable(Table table) {
+    SessionView session = session();
+    if (session != null) {
+      session.sawTable(table);
+    }
+  }
+
+  @Override
+  default SessionTables tables() {
+    SessionView session = session();
+    return session != null ? session.tables() : SessionTables.NONE;
+  }
+
+  @Override
+  default void track(PartitionId partition) {
+    SessionView session = session();
+    if (session != null) {
+      session.track(partition);
     }
   }
 

@@ -9,6 +9,7 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.SessionToken;
+import dev.gamut.model.Table;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -29,6 +30,7 @@ public final class SessionMarks implements SessionView {
   /// The upper bits of the instance id of the cluster that the marks are from; 0 if unknown.
   private long cluster;
 
+  private SessionTables tables = SessionTables.NONE;
   private boolean isCut;
   private boolean hasTransacted;
   private HybridTime stamp;
@@ -39,9 +41,15 @@ public final class SessionMarks implements SessionView {
     SessionMark ofCatalog = marks.remove(PartitionId.CATALOG);
     if (ofCatalog != null) {
       cluster = ofCatalog.sequenceOf(CLUSTER_ORIGIN);
+      tables = SessionTables.decode(ofCatalog);
       visited(new PartitionId(ofCatalog.sequenceOf(CATALOG_ORIGIN)));
     }
+    PartitionId recorded = latest;
     marks.keySet().forEach(this::visited);
+    if (!latest.equals(recorded)) {
+      // An earlier release has added marks.
+      tables = tables.incomplete();
+    }
     isCut = token.isCut();
     hasTransacted = token.hasTransacted();
     stamp = token.stamp();
@@ -57,10 +65,27 @@ public final class SessionMarks implements SessionView {
     }
     if (cluster != 0 && cluster != entered) {
       marks.clear();
+      tables = SessionTables.NONE;
       latest = PartitionId.CATALOG;
       isCut = true;
     }
     cluster = entered;
+  }
+
+  /// Without an instance id, generations could be taken for those of another cluster.
+  @Override
+  public void sawTable(Table table) {
+    tables = cluster == 0 ? SessionTables.UNKNOWN : tables.with(table);
+  }
+
+  @Override
+  public SessionTables tables() {
+    return tables;
+  }
+
+  @Override
+  public void track(PartitionId partition) {
+    marks.putIfAbsent(partition, SessionMark.NONE);
   }
 
   @Override
@@ -129,7 +154,8 @@ public final class SessionMarks implements SessionView {
       all.put(
           PartitionId.CATALOG,
           SessionMark.of(CATALOG_ORIGIN, latest.value())
-              .and(SessionMark.of(CLUSTER_ORIGIN, cluster)));
+              .and(SessionMark.of(CLUSTER_ORIGIN, cluster))
+              .and(cluster == 0 ? SessionMark.NONE : tables.encode()));
     }
     return new SessionToken(stamp, all, isCut, hasTransacted);
   }

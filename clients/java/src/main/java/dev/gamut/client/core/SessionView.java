@@ -7,6 +7,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
+import dev.gamut.model.Table;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -26,18 +27,16 @@ public interface SessionView {
   /// Tells the session the [dev.gamut.model.Catalog#instance] that its next request goes to.
   default void enter(long instance) {}
 
-  /// Calls [#enter(long)] on the session of a call, if it has one.
-  static void enter(Call call, long instance) {
-    SessionView session =
-        switch (call instanceof Call.Named named ? named.write() : call) {
-          case Call.ItemRead read -> read.terms().session();
-          case Call.ItemWrite write -> write.terms().session();
-          default -> null;
-        };
-    if (session != null) {
-      session.enter(instance);
-    }
+  /// Records a table that a request of the session addresses.
+  default void sawTable(Table table) {}
+
+  /// Returns the tables that the session has used.
+  default SessionTables tables() {
+    return SessionTables.UNKNOWN;
   }
+
+  /// Records that the receipts so far cover everything that the session has seen of a partition.
+  default void track(PartitionId partition) {}
 
   /// What a request to a partition says of the session: a [dev.gamut.model.SessionNeed].
   Bytes needOf(PartitionId partition);

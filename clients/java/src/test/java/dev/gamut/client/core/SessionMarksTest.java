@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
@@ -14,10 +15,14 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Level;
+import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.SessionToken;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableId;
+import dev.gamut.model.TableSpec;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -132,5 +137,22 @@ final class SessionMarksTest {
     SessionMarks elsewhere = new SessionMarks(SessionToken.parse(resumed.token().text()));
     elsewhere.enter(Long.MAX_VALUE);
     assertNull(elsewhere.token().mark(partition));
+  }
+
+  @Test
+  void aTokenListsTheLatestTablesAndBoundsTheOthers() {
+    session.enter(-1);
+    for (int id = 1; id <= 10; id++) {
+      TableId table = new TableId(id);
+      var partition =
+          new PartitionDescriptor(CARTS, table, 1, 2, Bytes.EMPTY, null, List.of(new NodeId(1)));
+      session.sawTable(
+          new Table(table, TableSpec.local("t" + id).withPartitions(1), List.of(partition)));
+    }
+    SessionTables resumed = new SessionMarks(SessionToken.parse(session.token().text())).tables();
+    assertEquals(List.of(new Dot(3, 5), new Dot(3_651, 3)), resumed.encode().dots().subList(0, 2));
+    assertEquals(10, resumed.generationOf("t10"));
+    assertEquals(0, resumed.generationOf("t2"));
+    assertEquals(2, resumed.unlisted());
   }
 }

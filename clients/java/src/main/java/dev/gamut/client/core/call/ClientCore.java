@@ -325,7 +325,7 @@ public final class ClientCore {
       startAnew(asked);
       return;
     }
-    SessionView.enter(call, view.catalog().instance());
+    SessionCheck.enter(call, view);
     String name = tableOf(call);
     if (name != null && table == null && !(call instanceof LockCall)) {
       asked.answer(ErrorMessages.noSuchTable(name, view.catalog(), knowledge));
@@ -419,7 +419,8 @@ public final class ClientCore {
   /// Whether a call can go by a catalog that may be old.
   private static boolean suffices(CatalogView view, Call call, @Nullable TableView table) {
     SessionView session = call instanceof Call.ItemRead read ? read.terms().session() : null;
-    if (session != null && view.mayBeOutdatedFor(session, table)) {
+    if ((session != null && view.mayBeOutdatedFor(session, table))
+        || SessionCheck.refusal(call, view) != null) {
       return false;
     }
     return switch (call) {

@@ -106,13 +106,26 @@ final class ItemCalls {
   }
 
   /// Reads once, or as often as the level that is asked for needs.
-  private void read(Asked asked, TableView table, ReadTerms terms, LevelChain.Rung rung) {
+  private void read(Asked asked, TableView table, ReadTerms terms, LevelChain.Rung read) {
+    Reply.Failed outdated = outdated(asked);
+    LevelChain.Rung rung =
+        (given, one) -> {
+          if (outdated == null || given.level().rungs().getFirst().kind() == Level.Kind.EVENTUAL) {
+            read.read(given, one);
+          } else {
+            one.answer(outdated);
+          }
+        };
     Asked once = asked.with(reply -> readAnswered(asked, table, reply));
     if (LevelChain.isNeeded(terms.level())) {
       new LevelChain(once, terms, dispatcher::now, rung).readNext();
     } else {
       rung.read(terms, once);
     }
+  }
+
+  private Reply.@Nullable Failed outdated(Asked asked) {
+    return SessionCheck.refusal(asked.call(), requireNonNull(dispatcher.catalog().view()));
   }
 
   /// Repeats a read whose level or quorum came from outdated settings. No node serves a read before
@@ -171,7 +184,11 @@ final class ItemCalls {
   }
 
   private void write(Asked asked, Call write, TableView table, Call.@Nullable Named name) {
-
+    Reply.Failed outdated = outdated(asked);
+    if (outdated != null) {
+      asked.answer(outdated);
+      return;
+    }
     switch (write) {
       case Call.Transact transact ->
           transactions.begin(asked, transact, name == null ? null : name.operation());

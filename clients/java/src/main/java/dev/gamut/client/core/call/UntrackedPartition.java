@@ -16,17 +16,17 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
-import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableSpec;
 import dev.gamut.wire.Operation;
-import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Restores the mark of a leaderless partition that a session's token has dropped, before one
-/// replica serves a scan or query. The new mark covers all writes of a read quorum, and so every
-/// acknowledged one. The session records nothing unless the whole quorum responds.
+/// replica serves a scan or query. The new mark covers every acknowledged write: those of a read
+/// quorum, or of all nodes if quorums need not overlap. The session records nothing unless they all
+/// respond.
 final class UntrackedPartition implements DelegatingSessionView {
   private final SessionView session;
   private final TableView table;
@@ -44,9 +44,11 @@ final class UntrackedPartition implements DelegatingSessionView {
   /// Returns the partition of a key, or null if a read with these terms needs no new mark.
   static @Nullable UntrackedPartition find(TableView table, Bytes key, ReadTerms terms) {
     SessionView session = terms.session();
+    TableSpec spec = table.table().spec();
+    Level.Kind level = terms.level().rungs().getFirst().kind();
     if (session == null
-        || table.table().spec().strategy() != StrategyKind.LEADERLESS
-        || terms.level().rungs().getFirst().kind() != Level.Kind.SESSION) {
+        || spec.strategy().ordersWrites()
+        || (needsAllNodes(spec) ? level == Level.Kind.EVENTUAL : level != Level.Kind.SESSION)) {
       return null;
     }
     PartitionDescriptor partition = table.table().locate(key);
@@ -55,21 +57,34 @@ final class UntrackedPartition implements DelegatingSessionView {
         : null;
   }
 
+  private static boolean needsAllNodes(TableSpec table) {
+    return table.strategy().isOfSites() || table.quorums().sloppy();
+  }
+
   /// Reads one key from each replica for its receipt, and then runs one of the actions.
   void track(
       OperationDispatcher dispatcher,
       long deadlineNanos,
       Runnable tracked,
       Consumer<Reply> failed) {
-    int count = partition.replicas().size();
-    int quorum = count + 1 - GuaranteedCopies.in(table.table().spec(), partition.id());
+    TableSpec spec = table.table().spec();
+    List<NodeId> nodes = new ArrayList<>(partition.replicas());
+    if (needsAllNodes(spec)) {
+      nodes.addAll(partition.peers().fallbacks());
+      nodes.removeIf(partition::isRebuilding);
+    }
+    int count = nodes.size();
+    int quorum =
+        needsAllNodes(spec) ? count : count + 1 - GuaranteedCopies.in(spec, partition.id());
+    Operation ofHints = new Operation.ScanReplica(partition.from(), 1, 1, false);
     Operation scan = new Operation.Scan(partition.from(), partition.to(), Bytes.EMPTY, 1, 1, true);
     ReadTerms terms =
         new ReadTerms(Level.eventual(), false, Math.max(1, deadlineNanos - dispatcher.now()))
             .in(this);
-    for (NodeId replica : partition.replicas()) {
+    for (NodeId replica : nodes) {
+      Operation read = partition.replicas().contains(replica) ? scan : ofHints;
       dispatcher.submit(
-          table.spec(partition.from(), scan, terms, deadlineNanos).at(replica),
+          table.spec(partition.from(), read, terms, deadlineNanos).at(replica),
           reply -> {
             if (isDone) {
               return;
@@ -77,8 +92,10 @@ final class UntrackedPartition implements DelegatingSessionView {
             if (receipts.size() >= quorum) {
               isDone = true;
               receipts.forEach(session::saw);
+              session.track(partition.id());
               tracked.run();
-            } else if (!(reply instanceof Reply.Part(Result.Page unused))
+            } else if ((reply instanceof Reply.Failed
+                    || OperationDispatcher.TABLE_GONE.equals(reply))
                 && ++failures > count - quorum) {
               isDone = true;
               failed.accept(reply);

@@ -10,6 +10,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.channel.RequestChannels;
 import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.SessionTables;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.FormerNames;
@@ -172,16 +173,30 @@ public final class CatalogView {
     return requireNonNull(byId.get(id));
   }
 
-  /// Returns whether a session may have used a table that has replaced `table` in a later catalog.
+  /// Returns whether a table that the session no longer lists may have replaced `table` in a later
+  /// catalog.
   public boolean mayBeOutdatedFor(SessionView session, @Nullable TableView table) {
     if (Defect.READ_BY_OLD_CATALOG.isPlanted()) {
       return false;
     }
     Table copy = table == null ? null : successors.get(table.table().name());
-    PartitionId latest = session.latest();
+    SessionTables used = session.tables();
+    if (used.unlisted() >= (copy == null ? catalog.counters().table() : copy.id().value())) {
+      return true;
+    }
+    PartitionId latest = used.isComplete() ? PartitionId.CATALOG : session.latest();
     return latest.value() >= catalog.counters().partition()
         || (copy != null
             && copy.partitions().stream().anyMatch(each -> each.id().compareTo(latest) <= 0));
+  }
+
+  /// Returns whether a session has used a table that takes over a name only in a later catalog.
+  public boolean isOutdatedFor(SessionView session, String name) {
+    long used = session.tables().generationOf(name);
+    Table successor = successors.get(name);
+    return !Defect.READ_BY_OLD_CATALOG.isPlanted()
+        && (used >= catalog.counters().table()
+            || (successor != null && used == successor.id().value()));
   }
 
   /// The way of an operation; null when a table of it is gone, or the index that it asks, even if
@@ -226,6 +241,10 @@ public final class CatalogView {
         || !(pending.operation instanceof Operation.Write write)
         || !where.id().equals(TableCopy.replaced(table.table().spec()))) {
       return null;
+    }
+    SessionView session = pending.terms.session();
+    if (session != null) {
+      session.sawTable(table.table());
     }
     if (pending.isOfLeaderless() && !Defect.REPEAT_IN_COPY.isPlanted()) {
       Table left = catalog.table(where.id());

@@ -183,21 +183,14 @@ final class OperationAttempt extends ChannelRequest {
   }
 
   /// The mark of one key must not replace the mark of a leaderless partition that the token has
-  /// dropped. Without a mark, reads use a quorum that has every acknowledged write.
+  /// dropped. Without a mark, reads ask all nodes of the partition.
   private boolean staysUntracked() {
     SessionView session = pending.terms.session();
     PartitionDescriptor partition = route == null ? null : route.descriptor();
-    if (session == null
-        || partition == null
-        || !partition.isLeaderless()
-        || session.markOf(partition.id()) != null) {
-      return false;
-    }
-    CatalogView view = pending.dispatcher.catalog().view();
-    Table table = view == null ? null : view.catalog().table(partition.table());
-    return table != null
-        && !table.spec().strategy().isOfSites()
-        && !table.spec().quorums().sloppy();
+    return session != null
+        && partition != null
+        && partition.isLeaderless()
+        && session.markOf(partition.id()) == null;
   }
 
   /// Whether this attempt and all before it went to the client's site alone. A node that passes it

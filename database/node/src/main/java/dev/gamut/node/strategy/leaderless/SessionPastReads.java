@@ -7,10 +7,12 @@ import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.wire.Operation;
@@ -70,12 +72,17 @@ record SessionPastReads(
     }
     if (operation instanceof Operation.Get) {
       Level.Kind level = call.request().envelope().level().rungs().getFirst().kind();
+      // Elsewhere, the quorum of the read itself has every acknowledged write.
+      Need untracked =
+          machine.table().strategy().isOfSites() || machine.table().quorums().sloppy()
+              ? Need.REQUIRED
+              : Need.IF_REACHABLE;
       return switch (level) {
         case EVENTUAL -> Need.NONE;
         // With a mark, the client sends these reads to a replica that has it.
-        case SESSION, CAUSAL -> hasOverflowed ? Need.IF_REACHABLE : Need.NONE;
+        case SESSION, CAUSAL -> hasOverflowed ? untracked : Need.NONE;
         case OF_TABLE, BOUNDED, REGULAR, ATOMIC, LINEARIZABLE ->
-            hasOverflowed ? Need.IF_REACHABLE : Need.REQUIRED;
+            hasOverflowed ? untracked : Need.REQUIRED;
       };
     }
     if (operation instanceof Operation.Update || replica.terms().isDecided(call)) {
@@ -87,6 +94,29 @@ record SessionPastReads(
       return Need.NONE;
     }
     return operation instanceof Operation.Delete ? Need.REQUIRED : Need.IF_REACHABLE;
+  }
+
+  /// Makes the receipt of a conditional write report that its view may omit the session's past.
+  private static NodeCall withoutPast(NodeCall call) {
+    return call.request().operation() instanceof Operation.Update
+        ? call
+        : OwnCall.of(
+            call,
+            (result, receipt) -> call.answer(result, receipt == null ? null : eventual(receipt)));
+  }
+
+  private static Receipt eventual(Receipt given) {
+    return new Receipt(
+            Level.Kind.EVENTUAL,
+            given.rung(),
+            given.servedBy(),
+            given.partition(),
+            given.asked(),
+            given.answered(),
+            given.standIns(),
+            given.position(),
+            given.version())
+        .seeing(given.seen());
   }
 
   private final class Read implements PartitionPolls.Poll {
@@ -163,7 +193,7 @@ record SessionPastReads(
       }
       hasEnded = true;
       if (isComplete || need == Need.IF_REACHABLE) {
-        resume.accept(call);
+        resume.accept(isComplete || mark == null ? call : withoutPast(call));
       } else {
         call.refuseForNow(
             Result.Reason.QUORUM_NOT_REACHED,

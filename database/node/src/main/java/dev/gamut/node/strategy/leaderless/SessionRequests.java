@@ -49,7 +49,10 @@ record SessionRequests(
                 && level != Level.Kind.EVENTUAL
                 && call.request().operation() instanceof Operation.PagedRead);
     boolean hasAll = mark == null || has(mark);
-    if (mark == null && isOfSession && machine.table().strategy().isOfSites()) {
+    if (mark == null
+        && isOfSession
+        && machine.table().strategy().isOfSites()
+        && call.request().operation() instanceof Operation.PagedRead) {
       call.refuse(
           Result.Reason.BAD_REQUEST,
           "the session token has overflowed and no longer records what the session read"
