@@ -15,13 +15,13 @@ import java.util.TreeMap;
 ///
 /// @param fences of existing tables that were altered or are locked
 /// @param events oldest first; retained for as long as a client id can be valid
-/// @param forgottenMillis the time of the latest alteration or rename that was discarded early
+/// @param forgottenMillis the time of the latest drop or rename that was discarded early
 public record TableHistory(
     SortedMap<TableId, Fence> fences, List<Event> events, long forgottenMillis) {
   public static final TableHistory EMPTY = new TableHistory(new TreeMap<>(), List.of(), 0);
 
   /// Exceeds the longest lifetime that [OperationId#expiry] can encode.
-  static final long RETENTION_MILLIS = 37 * 3_600_000L;
+  public static final long RETENTION_MILLIS = 37 * 3_600_000L;
 
   static final int EVENT_COUNT_MAX = 256;
 
@@ -42,9 +42,7 @@ public record TableHistory(
   public enum Kind {
     ALTERED,
     RENAMED,
-    DROPPED,
-    /// A node has left, with its memory of clients' sequence numbers. The event has no name.
-    NODE_REMOVED
+    DROPPED
   }
 
   /// A change of a table, with the name and TTL that it had before.
@@ -70,20 +68,14 @@ public record TableHistory(
     return new TableHistory(changed, events, forgottenMillis);
   }
 
-  /// Appends an event. A full history discards drops first, because no table contains the writes
-  /// that preceded them.
+  /// Appends an event. A full history discards its oldest one.
   public TableHistory with(Event event) {
     List<Event> retained = new ArrayList<>(events);
     retained.removeIf(each -> each.millis < event.millis - RETENTION_MILLIS);
     long forgotten = forgottenMillis;
     if (retained.size() >= EVENT_COUNT_MAX) {
-      Event discarded =
-          retained.stream()
-              .filter(each -> each.kind == Kind.DROPPED)
-              .findFirst()
-              .orElse(retained.getFirst());
-      retained.remove(discarded);
-      forgotten = discarded.kind == Kind.DROPPED ? forgotten : discarded.millis;
+      Event discarded = retained.removeFirst();
+      forgotten = discarded.kind == Kind.ALTERED ? forgotten : discarded.millis;
     }
     retained.add(event);
     return new TableHistory(fences, retained, forgotten);

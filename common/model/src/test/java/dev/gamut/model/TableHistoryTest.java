@@ -30,14 +30,14 @@ final class TableHistoryTest {
   }
 
   @Test
-  void aFullHistoryDiscardsDropsFirstAndRecordsOtherLosses() {
+  void aFullHistoryRecordsWhenItDiscardsAChangeOfName() {
     TableHistory history =
-        TableHistory.EMPTY.with(event(Kind.RENAMED, 1)).with(event(Kind.DROPPED, 2));
+        TableHistory.EMPTY.with(event(Kind.ALTERED, 1)).with(event(Kind.DROPPED, 2));
     for (int i = 1; i < TableHistory.EVENT_COUNT_MAX; i++) {
       history = history.with(event(Kind.ALTERED, 3));
     }
     assertEquals(0, history.forgottenMillis());
-    assertEquals(1, history.with(event(Kind.ALTERED, 4)).forgottenMillis());
+    assertEquals(2, history.with(event(Kind.ALTERED, 4)).forgottenMillis());
     Event late = event(Kind.ALTERED, 4 + TableHistory.RETENTION_MILLIS);
     assertEquals(List.of(late), history.with(late).events());
   }

@@ -14,6 +14,7 @@ import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Member;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.Right;
+import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableCopy;
@@ -146,10 +147,47 @@ public sealed interface CatalogChange extends Operation
   /// start them once this is applied.
   record AcceptReplicas(NodeId node, long belowOrigin) implements OfNodes {}
 
+  /// Tells the catalog which sequence numbers a node's replicas had received when their table lost
+  /// a name.
+  ///
+  /// @param departure the number that the catalog has given that event
+  /// @param clients by client id
+  record ReportSequences(
+      long departure, NodeId node, Page part, SortedMap<Long, SequenceWindow> clients)
+      implements OfNodes {
+    static final int NUMBER = 70;
+
+    /// The ordinals are part of the wire format.
+    public enum Page {
+      /// Further clients follow.
+      MORE,
+      LAST,
+      /// The table was dropped before the node had recovered its replicas.
+      LOST
+    }
+
+    void writeTo(ByteWriter out) {
+      out.u8(NUMBER).varint(departure).varint(node.value()).u8(part.ordinal());
+      SequenceWindow.write(clients, out);
+    }
+
+    static ReportSequences readFields(ByteReader in) throws MalformedException {
+      return new ReportSequences(
+          in.varint(),
+          in.valid("a node", from -> new NodeId(from.natural())),
+          in.constant("part of a report", Page.values()),
+          SequenceWindow.read(in));
+    }
+  }
+
   /// Raises the cluster version. Only the catalog leader proposes this.
   ///
   /// @param instance becomes [Catalog#instance], unless the cluster has one
-  record RaiseClusterVersion(long instance, ClusterVersion version) implements OfNodes {}
+  record RaiseClusterVersion(long instance, ClusterVersion version) implements OfNodes {
+    void writeTo(ByteWriter out) {
+      version().write(out.u8(66).i64(instance()));
+    }
+  }
 
   /// Changes which nodes there are, or what is wanted of one.
   sealed interface MemberChange extends CatalogChange {}

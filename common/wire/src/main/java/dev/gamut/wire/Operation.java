@@ -28,7 +28,7 @@ public sealed interface Operation
         Operation.OfCopy,
         Operation.KeepChanges {
   /// The number of the last operation that this release knows.
-  int LAST_NUMBER = 69;
+  int LAST_NUMBER = 70;
 
   /// The number of the last operation of release 0.5.0. Later ones need a higher cluster version.
   int LAST_NUMBER_OF_0_5 = 64;
@@ -78,13 +78,14 @@ public sealed interface Operation
       case CatalogChange.Rebuilt unused -> OperationKind.REBUILT;
       case CatalogChange.QuorumStep unused -> OperationKind.REBUILT;
       case CatalogChange.AnnounceMember unused -> OperationKind.ANNOUNCE_MEMBER;
+      case CatalogChange.ReportSequences unused -> OperationKind.FORGET_TABLE;
       case CatalogChange.AcceptReplicas unused -> OperationKind.ANNOUNCE_MEMBER;
       case CatalogChange.RaiseClusterVersion unused -> OperationKind.ANNOUNCE_MEMBER;
       case CatalogChange.MemberChange change -> OperationKind.of(change);
       case CatalogChange.GrantClient unused -> OperationKind.GRANT_CLIENT;
       case GetCatalog unused -> OperationKind.GET_CATALOG;
       case NewestCatalog unused -> OperationKind.GET_CATALOG;
-      case GetLastSequence unused -> OperationKind.GET_STATUS;
+      case FindFormerWrite unused -> OperationKind.GET_STATUS;
       case GetStatus unused -> OperationKind.GET_STATUS;
       case GetConflicts unused -> OperationKind.GET_CONFLICTS;
       case OfLocks unused -> OperationKind.LOCK;
@@ -176,7 +177,7 @@ public sealed interface Operation
   sealed interface NodeRead extends Operation
       permits ReadView,
           ReadViewChanges,
-          GetLastSequence,
+          FindFormerWrite,
           CloseView,
           GetCatalog,
           GetStatus,

@@ -49,7 +49,7 @@ final class OperationCodec {
       case Operation.Query query -> writeQuery(query, out.u8(20));
       case Operation.ReadChanges changes -> writeChanges(changes, out.u8(41));
       case Operation.KeepChanges of -> out.u8(of.isKeysOnly() ? 60 : 42).varint(of.forMillis());
-      case GetLastSequence of -> of.writeTo(out);
+      case FindFormerWrite of -> of.writeTo(out);
       case ReadViewChanges of -> of.writeFields(out.u8(ReadViewChanges.NUMBER));
       case ReadChangedKeys of -> of.writeFields(out.u8(ReadChangedKeys.NUMBER));
       case BackupChange of -> of.writeFields(out.u8(BackupChange.NUMBER));
@@ -71,6 +71,7 @@ final class OperationCodec {
       case Operation.ScanStored scan -> writeStored(scan, out.u8(53));
       case CatalogChange.RenameTable(String from, String to) -> out.u8(56).text(from).text(to);
       case CatalogChange.PrepareNameChange of -> of.writeTo(out);
+      case CatalogChange.ReportSequences of -> of.writeTo(out);
       case CatalogChange.QuorumStep of -> of.writeTo(out);
       case CatalogChange.OfRestore(RestoreStep step) -> step.write(out.u8(step.operation()));
       case CatalogChange.SetFlag(Flag flag) -> flag.write(out.u8(22));
@@ -90,8 +91,7 @@ final class OperationCodec {
       case CatalogChange.Rebuilt of -> writeRebuilt(of, out.u8(15));
       case CatalogChange.AnnounceMember(Member member) -> writeMember(member, out.u8(31));
       case CatalogChange.AcceptReplicas of -> writeAcceptance(of, out.u8(59));
-      case CatalogChange.RaiseClusterVersion of ->
-          of.version().write(out.u8(66).i64(of.instance()));
+      case CatalogChange.RaiseClusterVersion of -> of.writeTo(out);
       case CatalogChange.MemberChange change -> writeMembers(change, out);
       case Operation.NewestCatalog of -> out.u8(of.withUsers() ? 34 : 16).varint(of.knownVersion());
       case Operation.OfLocks(LockRequest request) -> request.write(out.u8(25));
@@ -365,6 +365,7 @@ final class OperationCodec {
       case 53 -> readStored(in);
       case Operation.Put.EXPIRING_NUMBER -> readExpiringPut(in);
       case CatalogChange.PrepareNameChange.NUMBER -> CatalogChange.PrepareNameChange.readFields(in);
+      case CatalogChange.ReportSequences.NUMBER -> CatalogChange.ReportSequences.readFields(in);
       case CatalogChange.QuorumStep.NUMBER -> CatalogChange.QuorumStep.readFields(in);
       case 56 -> new CatalogChange.RenameTable(in.text(), in.text());
       case 57, 65 -> new CatalogChange.OfRestore(RestoreStep.read(kind, in));

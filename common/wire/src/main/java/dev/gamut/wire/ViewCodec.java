@@ -28,7 +28,7 @@ final class ViewCodec {
       case Operation.ScanReplica.KEYED_NUMBER -> readScan(in, true);
       case 47 -> readView(in);
       case 48 -> new Operation.CloseView(readPartition(in), in.i64());
-      case GetLastSequence.NUMBER -> GetLastSequence.readFields(in);
+      case FindFormerWrite.NUMBER -> FindFormerWrite.readFields(in);
       case ReadViewChanges.NUMBER -> ReadViewChanges.readFields(in);
       case ReadChangedKeys.NUMBER -> ReadChangedKeys.readFields(in);
       case BackupChange.NUMBER -> BackupChange.readFields(in);

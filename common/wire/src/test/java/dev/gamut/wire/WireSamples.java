@@ -18,8 +18,10 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Member;
 import dev.gamut.model.ModelSamples;
+import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Priority;
+import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableId;
 import dev.gamut.model.User;
@@ -123,10 +125,16 @@ final class WireSamples {
               ModelSamples.partition(entropy), ModelSamples.node(entropy));
       case 4 -> new CatalogChange.AcceptReplicas(ModelSamples.node(entropy), number(entropy));
       default ->
-          switch (entropy.below(4)) {
+          switch (entropy.below(5)) {
             case 0 -> new CatalogChange.RaiseClusterVersion(number(entropy), ClusterVersion.LATEST);
             case 1 -> new CatalogChange.Synchronized(new PartitionId(7), 2, number(entropy));
             case 2 -> new CatalogChange.ForceWriteQuorum("t", number(entropy));
+            case 3 ->
+                new CatalogChange.ReportSequences(
+                    3,
+                    new NodeId(2),
+                    CatalogChange.ReportSequences.Page.LAST,
+                    new TreeMap<>(Map.of(5L, SequenceWindow.of(9))));
             default -> new CatalogChange.MemberJoined(ModelSamples.node(entropy));
           };
     };
@@ -240,7 +248,7 @@ final class WireSamples {
 
   private static Operation ofItems(RandomSource entropy, Bytes encodedKey) {
     return switch (entropy.below(17)) {
-      case 16 -> new GetLastSequence("t", new TableId(1), positive(entropy), positive(entropy));
+      case 16 -> new FindFormerWrite("t", new TableId(1), OperationId.NONE, positive(entropy));
       case 15 ->
           new ReadChangedKeys(
               bytes(entropy, 9), positive(entropy), positive(entropy), entropy.chance(0.5));

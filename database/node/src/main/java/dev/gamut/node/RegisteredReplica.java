@@ -30,6 +30,9 @@ final class RegisteredReplica {
   /// What its replica knows of its table; null when it may be older than what is known here.
   @Nullable TableSpec spec;
 
+  /// The end of the log that it recovered. Used only on the loop of the replica.
+  long recoveredIndex;
+
   boolean started;
 
   /// Whether it could not be started: perhaps it can under another catalog.

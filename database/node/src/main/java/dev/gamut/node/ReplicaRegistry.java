@@ -87,6 +87,7 @@ final class ReplicaRegistry {
   private final RecentDecisions decisions = new RecentDecisions();
   private final DroppedTables dropped;
   private final TableSwitches switches;
+  final SequenceReports sequences;
   private final Runnable whenServing;
   private Loop.@Nullable Timer following;
 
@@ -119,6 +120,7 @@ final class ReplicaRegistry {
     this.upgrade = new ClusterUpgrade(node, proposals, liveness);
     this.dropped = new DroppedTables(shards.first(), proposals, liveness);
     this.switches = new TableSwitches(shards.first(), proposals, node.catalog().get());
+    this.sequences = new SequenceReports(node, proposals, liveness, tenants.values());
     this.acceptance = new ReplicaAcceptance(self, node.catalog(), proposals, shards.first());
     this.memberCheck =
         new MemberCheck(
@@ -145,6 +147,7 @@ final class ReplicaRegistry {
     CatalogStateMachine machine =
         new CatalogStateMachine(
             shards.first().store(), descriptor, node.settings().firstCatalog(), this::follow);
+    sequences.start(machine.formerWrites());
     begin(new RegisteredReplica(descriptor, machine, StrategyKind.CONSENSUS, entropy()));
     memory.await(
         () -> {
@@ -160,6 +163,7 @@ final class ReplicaRegistry {
       return;
     }
     node.catalog().apply(catalog, shards);
+    sequences.follow();
     announcement.follow(catalog);
     decisions.follow(catalog, shards.first().monotonicNanos());
     if (!memory.isThere()) {
@@ -386,6 +390,7 @@ final class ReplicaRegistry {
             replica -> {
               if (replica != null) {
                 shard.add(replica, host);
+                tenant.recoveredIndex = group == null ? 0 : replica.status().last();
               }
               shards.first().run(() -> started(tenant, replica == null));
             });
@@ -436,6 +441,7 @@ final class ReplicaRegistry {
   private void serveOnceStarted() {
     if (starting == 0 && memory.isThere() && !serving) {
       serving = true;
+      sequences.serve();
       copies.replicasBegan();
       shards.first().event(LogLine.of("serving", "replicas", tenants.size()));
       whenServing.run();
@@ -476,6 +482,7 @@ final class ReplicaRegistry {
     }
     announcement.close();
     acceptance.close();
+    sequences.close();
     copies.close();
     memory.close();
   }

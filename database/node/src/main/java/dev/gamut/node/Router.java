@@ -33,7 +33,7 @@ import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.FeedEnd;
-import dev.gamut.wire.GetLastSequence;
+import dev.gamut.wire.FindFormerWrite;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.ReadChangedKeys;
@@ -62,7 +62,6 @@ final class Router {
   private final RequestForwarder forwarder;
   private final Consumer<Consumer<NodeMetrics>> metrics;
   private final ReplicaLimit replicaLimit;
-  private final ReceivedSequences sequences;
 
   /// @param metrics answers with how the node is
   Router(
@@ -75,7 +74,6 @@ final class Router {
     this.registry = registry;
     this.forwarder = forwarder;
     this.metrics = metrics;
-    this.sequences = new ReceivedSequences(shards);
     this.replicaLimit = new ReplicaLimit(node.settings().replicasMax(), catalog);
   }
 
@@ -90,7 +88,7 @@ final class Router {
             case Operation.ReadView of -> shards.of(of.partition());
             case ReadViewChanges of -> shards.of(of.partition());
             case Operation.CloseView of -> shards.of(of.partition());
-            case Operation.GetCatalog _, Operation.GetStatus _, GetLastSequence _ -> shards.first();
+            case Operation.GetCatalog _, Operation.GetStatus _, FindFormerWrite _ -> shards.first();
           };
       shard.run(() -> answerHere(call, read));
       return;
@@ -154,7 +152,7 @@ final class Router {
       case Operation.ChooseLeader(var partition, var leader) ->
           chooseLeader(call, partition, leader);
       case Operation.ReadView of -> view(call, of.partition());
-      case GetLastSequence question -> sequences.answer(call, question, catalog.get());
+      case FindFormerWrite question -> registry.sequences.answer(call, question);
       case ReadViewChanges of -> view(call, of.partition());
       case Operation.CloseView of -> view(call, of.partition());
     }
@@ -205,7 +203,7 @@ final class Router {
     if (refused != null) {
       call.answer(refused, null);
     } else {
-      sequences.record(call.request(), replica.descriptor().table(), shard);
+      registry.sequences.record(call.request(), replica, shard);
       NodeCall counted =
           DegradedCall.of(replicaLimit.counted(within(call, replica, shard)), given, replica);
       replica.handle(

@@ -88,17 +88,11 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
       case CatalogChange.Rebuilt rebuilt -> made(ReplicaMoves.rebuilt(catalog, version, rebuilt));
       case CatalogChange.QuorumStep step -> made(QuorumChanges.apply(catalog, version, step));
       case CatalogChange.AnnounceMember(Member member) -> announce(catalog, version, member);
+      case CatalogChange.ReportSequences _ -> made(catalog);
       case CatalogChange.AcceptReplicas accept -> made(ReplicaAssignments.accept(catalog, accept));
       case CatalogChange.RaiseClusterVersion raise -> made(raise(catalog, version, raise));
       case CatalogChange.MemberChange members -> ofMembers(catalog, version, members);
-      case CatalogChange.CountFrom(int table, long origin, long client) -> {
-        Catalog.Counters last = catalog.counters();
-        yield made(
-            catalog.withCounters(
-                last.withTable(Math.max(table, last.table()))
-                    .withOrigin(Math.max(origin, last.origin()))
-                    .withClient(Math.max(client, last.client()))));
-      }
+      case CatalogChange.CountFrom from -> made(countFrom(catalog, from));
       case BackupChange of ->
           made(catalog.with(of.applyTo(catalog.backups(), entry.time().millis())));
       case CatalogChange.GrantClient _ -> {
@@ -106,6 +100,14 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
         yield made(catalog.withCounters(last.withClient(last.client() + 1)));
       }
     };
+  }
+
+  private static Catalog countFrom(Catalog catalog, CatalogChange.CountFrom from) {
+    Catalog.Counters last = catalog.counters();
+    return catalog.withCounters(
+        last.withTable(Math.max(from.nextTable(), last.table()))
+            .withOrigin(Math.max(from.nextOrigin(), last.origin()))
+            .withClient(Math.max(from.nextClient(), last.client())));
   }
 
   private static Catalog raise(

@@ -2,7 +2,6 @@ package dev.gamut.node.catalog;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
-import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
@@ -39,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 ///                   for a change that is harmless to repeat
 ///     alter         compute the next [Catalog], or reject the change ([Alteration])
 ///     track         record the new replicas that nodes must accept ([ReplicaAssignments]),
-///                   and changed settings and names ([TableHistories])
+///                   and changed settings and names ([TableHistories], [FormerWrites])
 ///     save          rewrite the whole catalog, which is small, as one record in the store
 ///     publish       pass the new catalog to the listener, once it is in the store
 ///
@@ -50,17 +49,13 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogStateMachine implements StateMachine {
   private static final String RECORD = "catalog";
 
-  /// Client ids stay below 2^53, so that they are exact in every language. See [#clientId].
-  private static final long CLIENT_MILLIS_MAX = 1L << 42;
-
-  private static final long CLIENTS_PER_MILLI = 1_024;
-
   private static final long EPOCH = 0;
   private static final long ORIGIN = 1;
 
   private final Store store;
   private final PartitionDescriptor descriptor;
   private final DeduplicationTable outcomes;
+  private final FormerWrites formerWrites;
   private final Consumer<Catalog> listener;
   private final Bytes key;
   private final Catalog first;
@@ -74,6 +69,7 @@ public final class CatalogStateMachine implements StateMachine {
     this.store = store;
     this.descriptor = descriptor;
     this.outcomes = new DeduplicationTable(StoreKeys.protocol(descriptor));
+    this.formerWrites = new FormerWrites(store, descriptor);
     this.listener = listener;
     this.key = StoreKeys.state(descriptor, RECORD);
     this.first = first;
@@ -90,6 +86,10 @@ public final class CatalogStateMachine implements StateMachine {
         .forEach(member -> all.add(member.id()));
     return new PartitionDescriptor(
         PartitionId.CATALOG, TableId.CATALOG, EPOCH, ORIGIN, Bytes.EMPTY, null, all);
+  }
+
+  public FormerWrites formerWrites() {
+    return formerWrites;
   }
 
   @Override
@@ -119,13 +119,17 @@ public final class CatalogStateMachine implements StateMachine {
     next = next == null || dropped == null ? next : next.keeping(dropped);
     next = next == null ? null : ReplicaAssignments.track(before, next, command.tracksPending());
     next = next == null ? null : TableHistories.track(before, next, change, entry.time().millis());
+    if (next != null) {
+      formerWrites.track(before, next, change, entry.time().millis());
+    }
     if (next != null && next != before) {
       catalog = next;
       changed = true;
     }
     if (change instanceof CatalogChange.GrantClient(long lifetimeMillis)) {
       return ClientGrants.grant(
-          clientId(before.counters().client(), entry.time()),
+          ClientGrants.clientId(
+              before.instance(), before.counters().client(), entry.time().millis()),
           entry.time().millis(),
           lifetimeMillis);
     }
@@ -139,16 +143,6 @@ public final class CatalogStateMachine implements StateMachine {
                 new Version(entry.time(), new Dot(descriptor.origin(), entry.index())));
     outcomes.remember(command.id(), outcome);
     return answer(change, outcome);
-  }
-
-  /// Returns the id of the client with the given number. Every cluster counts from 1, so the id
-  /// includes the time: a client that outlives its cluster must not share its id with a client of
-  /// the next one, whose writes would be taken for its retries.
-  ///
-  /// Ids increase, because the log's time never decreases. They are only returned and never stored,
-  /// so replicas of release 0.4.0, which grant the bare number, compute the same catalog.
-  private static long clientId(long number, HybridTime granted) {
-    return Math.min(granted.millis(), CLIENT_MILLIS_MAX) * CLIENTS_PER_MILLI + number;
   }
 
   /// The table that a change drops, if it may have decided transactions that others have yet to
@@ -196,6 +190,7 @@ public final class CatalogStateMachine implements StateMachine {
     // A store that a full disk has stalled may need the space of a dropped table to continue.
     batch.markUrgent();
     outcomes.save(batch);
+    formerWrites.save(batch);
     if (changed) {
       batch.put(key, catalog.encode());
     }
@@ -212,7 +207,7 @@ public final class CatalogStateMachine implements StateMachine {
   @Override
   public void load(Runnable done) {
     outcomes.clear();
-    StateLoader.load(store, outcomes, descriptor, () -> loadCatalog(done));
+    StateLoader.load(store, outcomes, descriptor, () -> formerWrites.load(() -> loadCatalog(done)));
   }
 
   private void loadCatalog(Runnable done) {

@@ -18,7 +18,31 @@ public final class ClientGrants {
   private static final long LIFETIME_MILLIS_MIN = 10_000;
   private static final long LIFETIME_MILLIS_MAX = 24 * 3_600_000L;
 
+  /// The catalog's ids stay below 2^53, so that they are exact in every language.
+  private static final long CLIENT_MILLIS_MAX = 1L << 42;
+
+  private static final long CLIENTS_PER_MILLI = 1_024;
+
+  /// How much earlier than the grant [OperationId#grantedMillis] can be.
+  private static final long ROUNDING_MILLIS = 2_000;
+
   private ClientGrants() {}
+
+  /// Returns the id of the catalog's client with the given number. Every cluster counts from 1, so
+  /// the id includes the time and the instance id: a client that outlives its cluster must not
+  /// share its id with a client of the next one. Ids increase, and are never stored in the catalog.
+  static long clientId(long instance, long number, long grantedMillis) {
+    return (instance >>> 13)
+        + Math.min(grantedMillis, CLIENT_MILLIS_MAX) * CLIENTS_PER_MILLI
+        + number;
+  }
+
+  /// Returns whether the catalog of a cluster, with `count` grants so far, has issued an id.
+  static boolean isOf(OperationId id, long instance, long count) {
+    long millis = OperationId.grantedMillis(id.expires());
+    return id.client() >= clientId(instance, 0, millis)
+        && id.client() <= clientId(instance, count, millis + ROUNDING_MILLIS);
+  }
 
   static Result grant(long client, long nowMillis, long lifetimeMillis) {
     long lifetime = Math.clamp(lifetimeMillis, LIFETIME_MILLIS_MIN, LIFETIME_MILLIS_MAX);

@@ -27,10 +27,7 @@ final class TableHistories {
     if (change instanceof CatalogChange.AlterTable(String name, _)) {
       return altered(after, requireNonNull(before.table(name)), millis);
     }
-    if (after.members().size() < before.members().size()) {
-      Event removal = new Event(Kind.NODE_REMOVED, millis, TableId.CATALOG, "", 0);
-      return after.with(after.version(), after.history().with(removal));
-    }
+
     if (!change.removesName()) {
       return after;
     }
@@ -66,7 +63,7 @@ final class TableHistories {
     return history;
   }
 
-  private static List<Table> losingNames(Catalog before, Catalog after) {
+  static List<Table> losingNames(Catalog before, Catalog after) {
     return before.userTables().stream()
         .filter(
             table -> {

@@ -25,7 +25,7 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.CutStep;
 import dev.gamut.wire.Envelope;
-import dev.gamut.wire.GetLastSequence;
+import dev.gamut.wire.FindFormerWrite;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
@@ -279,7 +279,7 @@ public final class Access {
       case Operation.ScanReplica _, ReadChangedKeys _ -> of(user, Right.READ, partition);
       case Operation.OfCut step -> ofCut(user, partition, step);
       case Operation.ReadView of -> of(user, Right.READ, of.partition());
-      case GetLastSequence of -> of(user, Right.READ, of.name());
+      case FindFormerWrite of -> of(user, Right.READ, of.name());
       case ReadViewChanges of -> of(user, Right.READ, of.partition());
       case Operation.CloseView of -> of(user, Right.READ, of.partition());
       case Operation.OfCopy(CopyRequest step) -> ofLoad(user, partition, step);
@@ -323,6 +323,7 @@ public final class Access {
           CatalogChange.ResizePartition _,
           CatalogChange.AnnounceMember _,
           CatalogChange.AcceptReplicas _,
+          CatalogChange.ReportSequences _,
           CatalogChange.RaiseClusterVersion _ ->
           NODES_ONLY;
       case Operation.NewestCatalog(_, boolean withUsers) ->

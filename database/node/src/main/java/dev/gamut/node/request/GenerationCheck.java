@@ -37,6 +37,8 @@ public final class GenerationCheck {
         }
         yield refused;
       }
+      case Operation.OfCut cut when cut.step().opensView() ->
+          history.fence(table).lock() != 0 ? LOCKED : null;
       default -> null;
     };
   }

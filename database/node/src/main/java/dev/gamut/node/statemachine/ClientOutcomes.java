@@ -8,6 +8,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.SequenceWindow;
 import java.util.Arrays;
 import java.util.function.LongConsumer;
 import java.util.function.LongToIntFunction;
@@ -46,6 +47,15 @@ final class ClientOutcomes {
 
   private int to;
 
+  /// A record of older outcomes: its place in the store.
+  record Chunk(long client, long number) implements Comparable<Chunk> {
+    @Override
+    public int compareTo(Chunk other) {
+      int order = Long.compare(client, other.client);
+      return order != 0 ? order : Long.compare(number, other.number);
+    }
+  }
+
   ClientOutcomes(long id) {
     this.id = id;
   }
@@ -56,6 +66,14 @@ final class ClientOutcomes {
 
   long lowestUnfinished() {
     return lowestUnfinished;
+  }
+
+  SequenceWindow window() {
+    SequenceWindow window = SequenceWindow.below(lowestUnfinished);
+    for (int i = newest(); i < to; i++) {
+      window = window.union(SequenceWindow.of(numbers[i]));
+    }
+    return window;
   }
 
   HybridTime expires() {

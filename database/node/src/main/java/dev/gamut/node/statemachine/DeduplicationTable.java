@@ -10,13 +10,16 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.CallerWrites;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.WriteName;
+import dev.gamut.node.statemachine.ClientOutcomes.Chunk;
 import dev.gamut.storage.Store;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
@@ -81,15 +84,6 @@ public final class DeduplicationTable {
   private @Nullable ClientOutcomes changed;
 
   private Set<Chunk> changedOlder = Set.of();
-
-  /// A record of older outcomes: its place in the store.
-  private record Chunk(long client, long number) implements Comparable<Chunk> {
-    @Override
-    public int compareTo(Chunk other) {
-      int order = Long.compare(client, other.client);
-      return order != 0 ? order : Long.compare(number, other.number);
-    }
-  }
 
   /// The effect of entries that are in the log and not applied yet, for whoever has to know ahead
   /// of them what a later one will come to.
@@ -428,6 +422,11 @@ public final class DeduplicationTable {
 
   long grantedMillis() {
     return grantedMillis;
+  }
+
+  /// See [StateMachine#listSequences].
+  public void listSequences(BiConsumer<Long, SequenceWindow> each) {
+    clients.subMap(1L, WriteName.OWN_CLIENT_MIN).forEach((id, of) -> each.accept(id, of.window()));
   }
 
   public int clientCount() {

@@ -17,6 +17,7 @@ import dev.gamut.model.LostValue;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.storage.Store;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -368,6 +370,11 @@ public final class SingleLeaderStateMachine implements StateMachine {
   @Override
   public Transactions transactions() {
     return table.transactions();
+  }
+
+  @Override
+  public void listSequences(BiConsumer<Long, SequenceWindow> each) {
+    table.listSequences(each);
   }
 
   @Override

@@ -3,10 +3,12 @@ package dev.gamut.node.statemachine;
 import dev.gamut.base.Bytes;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.SequenceWindow;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Result;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,9 @@ public interface StateMachine {
   default Map<String, Bytes> inMemoryState() {
     return Map.of();
   }
+
+  /// Lists the numbers of the writes that were applied under ids of applications, by client id.
+  default void listSequences(BiConsumer<Long, SequenceWindow> each) {}
 
   /// What is derived from the items; null where there are none.
   default @Nullable LocalIndexes indexes() {

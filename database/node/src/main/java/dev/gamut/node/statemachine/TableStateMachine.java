@@ -12,6 +12,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.apply.JudgedWrite;
 import dev.gamut.storage.Store;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -208,6 +210,11 @@ public final class TableStateMachine implements StateMachine {
   @Override
   public Transactions transactions() {
     return transactions;
+  }
+
+  @Override
+  public void listSequences(BiConsumer<Long, SequenceWindow> each) {
+    outcomes.listSequences(each);
   }
 
   @Override

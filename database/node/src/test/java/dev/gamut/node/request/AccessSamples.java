@@ -12,9 +12,11 @@ import dev.gamut.model.Flag;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.LastBackup;
 import dev.gamut.model.Member;
+import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Right;
+import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
@@ -29,7 +31,7 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.CopyStep;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.CutStep;
-import dev.gamut.wire.GetLastSequence;
+import dev.gamut.wire.FindFormerWrite;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.ReadViewChanges;
@@ -85,7 +87,7 @@ final class AccessSamples {
   static List<Sample> ofBackups() {
     return List.of(
         new Sample(new ReadChangedKeys(Bytes.EMPTY, 1, 1, true), Need.READ),
-        new Sample(new GetLastSequence("carts", CARTS, 1, 1), Need.READ),
+        new Sample(new FindFormerWrite("carts", CARTS, OperationId.NONE, 1), Need.READ),
         new Sample(new ReadViewChanges(PARTITION, 1, Bytes.EMPTY, Bytes.EMPTY, 1, 1), Need.READ),
         new Sample(
             new Operation.NewestCatalog(Operation.NewestCatalog.WITH_BACKUPS, true), Need.BACKUP),
@@ -223,6 +225,14 @@ final class AccessSamples {
   }
 
   static void addOfCopies(List<Sample> all) {
+    all.add(
+        new Sample(
+            new CatalogChange.ReportSequences(
+                3,
+                new NodeId(2),
+                CatalogChange.ReportSequences.Page.LAST,
+                new TreeMap<>(Map.of(5L, SequenceWindow.of(9)))),
+            Need.NODE));
     all.add(new Sample(new CatalogChange.CopyTable(carts()), Need.ADMINISTER));
     all.add(
         new Sample(

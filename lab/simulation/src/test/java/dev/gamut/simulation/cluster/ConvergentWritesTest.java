@@ -279,4 +279,31 @@ final class ConvergentWritesTest {
     write(DISTANT, undatedPut(2));
     assertConvergesTo("v2");
   }
+
+  @Test
+  void anIsolatedNodeDoesNotRepeatADeleteWhoseSuccessorItHasCopied() {
+    create(ConflictPolicy.LAST_WRITER_WINS);
+    isolateDistantNode();
+    write(NEAR, undated(delete(PLAIN), 1));
+    write(NEAR, put("later", PLAIN));
+    world.runFor(20 * SECOND);
+    assertConvergesTo("later");
+    isolateDistantNode();
+    assertInstanceOf(Reply.Written.class, call(DISTANT, undated(delete(PLAIN), 1)));
+    assertConvergesTo("later");
+  }
+
+  @Test
+  void aConditionThatCannotSeeItsSessionsPastReportsEventual() {
+    create(Quorums.majorities(3));
+    SessionMarks marks = new SessionMarks(SessionToken.EMPTY);
+    isolateDistantNode();
+    write(DISTANT, put("v", new WriteTerms(true, 1, TIMEOUT_NANOS).in(marks)));
+    Reply reply =
+        call(
+            NEAR, new Call.Put("t", KEY, Value.text("w"), new Condition.Absent(), PLAIN.in(marks)));
+    assertEquals(
+        Level.Kind.EVENTUAL,
+        requireNonNull(assertInstanceOf(Reply.Written.class, reply).receipt()).level());
+  }
 }

@@ -22,6 +22,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Member;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableOptions;
@@ -223,27 +224,111 @@ final class NumberedRetriesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"consensus, false", "leaderless, false", "consensus, true"})
-  void afterADropANewWriteWithoutAnAgeSucceedsUnlessNodesHaveRestarted(
-      String strategy, boolean restarts) {
+  @CsvSource({"consensus, false", "leaderless, false", "consensus, true", "leaderless, true"})
+  void afterADropANewWriteWithoutAnAgeSucceeds(String strategy, boolean restarts) {
     TableSpec table =
         TableOptions.create("c", Map.of("strategy", strategy, "partitions", "1")).forNodes(3);
     Call put = ConvertingCluster.put("c", "k", "v", new Condition.Always());
     cluster.create(table);
     assertInstanceOf(Outcome.Applied.class, outcome(send(put, 1, AttemptAge.UNKNOWN)));
+    if (restarts) {
+      restartNodes();
+    }
     cluster.change(new CatalogChange.DropTable("c"));
     cluster.create(table);
     if (restarts) {
-      for (Member member : cluster.catalog().members()) {
-        cluster.stop(member.id());
-        cluster.machine(member.id()).restart();
-      }
-      cluster.world.runFor(5 * SECOND);
+      restartNodes();
     }
-
     assertInstanceOf(Outcome.Unknown.class, outcome(send(put, 1, AttemptAge.UNKNOWN)));
     assertNull(cluster.read("c", "k"));
-    assertEquals(!restarts, outcome(send(put, 2, AttemptAge.UNKNOWN)) instanceof Outcome.Applied);
+    assertInstanceOf(Outcome.Applied.class, outcome(send(put, 2, AttemptAge.UNKNOWN)));
+  }
+
+  private void restartNodes() {
+    cluster.world.runFor(SECOND);
+    for (Member member : cluster.catalog().members()) {
+      cluster.stop(member.id());
+      cluster.machine(member.id()).restart();
+    }
+    cluster.world.runFor(5 * SECOND);
+  }
+
+  @Test
+  void aWriteThatALaterOneOvertookIsAppliedToTheRestoredTable() {
+    assertInstanceOf(Outcome.Changed.class, outcome(send(add("b"), 2)));
+    restore("b");
+    assertInstanceOf(Outcome.Changed.class, outcome(send(add("b"), 1, AttemptAge.UNKNOWN)));
+    assertInstanceOf(Outcome.Unknown.class, outcome(send(add("b"), 2, AttemptAge.UNKNOWN)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"b", "new"})
+  void aRestoredTableAcceptsEarlierIdsOnlyFromItsOwnCluster(String table) {
+    restore(table);
+    assertInstanceOf(Outcome.Changed.class, outcome(send(add(table), 1, AttemptAge.UNKNOWN)));
+    OperationId foreign = new OperationId(client.client() + (1L << 40), 1, 1, client.expires());
+    assertInstanceOf(
+        Outcome.Unknown.class, outcome(cluster.call(new Call.Named(add(table), foreign))));
+  }
+
+  @Test
+  void retriesAreToldFromNewWritesAfterTheHistoryHasOverflowed() {
+    assertInstanceOf(Outcome.Changed.class, outcome(send(add("b"), 1)));
+    cluster.change(new CatalogChange.DropTable("b"));
+    cluster.create(spec("b"));
+    for (int i = 0; i < 130; i++) {
+      rename("a", "c");
+      rename("c", "a");
+    }
+    assertInstanceOf(Outcome.Unknown.class, outcome(retry(add("b"), 1)));
+    assertInstanceOf(Outcome.Unknown.class, outcome(send(add("b"), 1, AttemptAge.UNKNOWN)));
+    assertInstanceOf(Outcome.Changed.class, outcome(send(add("b"), 2, AttemptAge.UNKNOWN)));
+  }
+
+  @Test
+  void theNumbersOfADroppedTableOutliveItsOnlyNode() {
+    assertInstanceOf(Outcome.Changed.class, outcome(send(add("b"), 1)));
+    NodeId node = cluster.table("b").partitions().getFirst().replicas().getFirst();
+    cluster.change(new CatalogChange.DropTable("b"));
+    cluster.create(spec("b").withReplicas(3));
+    cluster.world.runFor(SECOND);
+    cluster.stop(node);
+    assertInstanceOf(Outcome.Changed.class, outcome(send(add("b"), 2, AttemptAge.UNKNOWN)));
+    assertInstanceOf(Outcome.Unknown.class, outcome(send(add("b"), 1, AttemptAge.UNKNOWN)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"move", "restart migrate", "migrate move"})
+  void aLeaderlessRetryIsRecognizedWithoutTheReplicaThatAppliedIt(String steps) {
+    TableSpec table =
+        TableOptions.create("c", Map.of("strategy", "leaderless", "partitions", "1")).forNodes(1);
+    cluster.create(table);
+    Call put = ConvertingCluster.put("c", "k", "v", new Condition.Always());
+    assertInstanceOf(Outcome.Applied.class, outcome(send(put, 1, AttemptAge.UNKNOWN)));
+    assertTrue(
+        NodeClient.isApplied(
+            cluster.call(new Call.Delete("c", Key.of("k"), new Condition.Always(), TERMS))));
+    cluster.world.runFor(40 * SECOND);
+    for (String step : steps.split(" ", -1)) {
+      switch (step) {
+        case "restart" -> restartNodes();
+        case "migrate" -> cluster.convert(table.withPartitions(2));
+        default -> cluster.table("c").partitions().forEach(this::move);
+      }
+    }
+    assertInstanceOf(Reply.Written.class, send(put, 1, AttemptAge.UNKNOWN));
+    assertNull(cluster.read("c", "k"));
+    assertInstanceOf(Outcome.Applied.class, outcome(send(put, 2, AttemptAge.UNKNOWN)));
+  }
+
+  private void move(PartitionDescriptor partition) {
+    NodeId from = partition.replicas().getFirst();
+    NodeId to = new NodeId(from.value() % 3 + 1);
+    cluster.change(new CatalogChange.MoveReplica(partition.id(), from, to, false));
+    assertTrue(
+        cluster.holdsWithin(
+            () -> cluster.table("c").locate(partition.from()).participants().equals(List.of(to)),
+            30));
   }
 
   @Test

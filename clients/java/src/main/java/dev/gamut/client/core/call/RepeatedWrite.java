@@ -7,6 +7,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
@@ -56,6 +57,8 @@ final class RepeatedWrite {
       former.requireNew(asked, named, proceed);
     } else if (isRetry(age) && former.haveChangedSince(named, earliestMillis(age))) {
       asked.answer(UNKNOWN);
+    } else if (isRetry(age) && former.areForgottenSince(earliestMillis(age))) {
+      former.requireNew(asked, named, proceed);
     } else {
       proceed.run();
     }
@@ -64,6 +67,9 @@ final class RepeatedWrite {
   /// Returns a receiver for the reply to a write. If a table rejects a retry and was altered or
   /// migrated since the first attempt, it may have applied that attempt, so the outcome is unknown.
   Consumer<Reply> reporting(Call.Named named, Consumer<Reply> done) {
+    if (named.age().equals(AttemptAge.UNKNOWN) && named.write() instanceof Call.Transact) {
+      return reply -> done.accept(isOfFormerTable(named, reply) ? UNKNOWN : reply);
+    }
     if (!isRetry(named.age())) {
       return done;
     }
@@ -74,6 +80,15 @@ final class RepeatedWrite {
             names.stream().anyMatch(name -> isAlteredSince(name, sinceMillis))
                 ? withoutRejection(reply)
                 : reply);
+  }
+
+  /// Only the coordinator of a transaction knows its operation id. It takes a retry for a different
+  /// request if another of the tables has been replaced.
+  private boolean isOfFormerTable(Call.Named named, Reply reply) {
+    long grantedMillis = OperationId.grantedMillis(named.operation().expires());
+    return reply instanceof Reply.Failed(Failure why)
+        && why.reason() == Failure.Reason.OPERATION_ID_REUSED
+        && former.haveChangedSince(named, grantedMillis);
   }
 
   private boolean isAlteredSince(String name, long millis) {

@@ -6,6 +6,7 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
+import dev.gamut.model.CallerWrites;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
@@ -22,6 +23,7 @@ import dev.gamut.wire.CopyRequest.Adopted;
 import dev.gamut.wire.CopyRequest.LossSummary;
 import dev.gamut.wire.Result;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The part of a leaderless replica that answers whoever copies a table ([CopyRequest]): it takes
 /// the items of a copy, or comes to rest for the switch to one.
@@ -172,9 +174,10 @@ final class CopyParticipant {
   }
 
   private List<Bytes> earlierWrites(int sizeMax) {
+    List<CallerWrites> forgotten = replica.machine().sequences().forgotten();
     return EarlierWrites.pages(
         replica.machine().copyRecords().inherited(),
-        replica.core().callerWrites(NAMES_MAX),
+        Stream.concat(replica.core().callerWrites(NAMES_MAX).stream(), forgotten.stream()).toList(),
         gate.table(),
         new EarlierWrites.Paging(sizeMax, host.wallMillis()));
   }

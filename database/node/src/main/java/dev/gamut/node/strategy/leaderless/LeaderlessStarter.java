@@ -10,6 +10,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Value;
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.leaderless.state.CopyRecords;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
@@ -147,7 +148,9 @@ public final class LeaderlessStarter {
 
   /// Dots that this replica gave: none of them may be given again.
   private void note(Bytes payload) throws MalformedException {
-    if (CopyRecords.isOne(payload) || Defect.FORGET_SEQUENCE_AT_RESTART.isPlanted()) {
+    if (CopyRecords.isOne(payload)
+        || ClientSequences.isRecord(payload)
+        || Defect.FORGET_SEQUENCE_AT_RESTART.isPlanted()) {
       return;
     }
     PaxosMessage question = PaxosRecord.decode(payload);

@@ -57,6 +57,7 @@ final class ReplicaMoveTask {
   private final AcceptorStateReader stateReader;
   private final AcceptorScan scan;
   private final DotGapRepair gapRepair;
+  private final SequenceExchange sequences;
   private Loop.@Nullable Timer timer;
   private long asked;
   private long askedNanos;
@@ -89,6 +90,7 @@ final class ReplicaMoveTask {
     this.replica = replica;
     this.stateReader = new AcceptorStateReader(host, descriptor, replica.machine(), STATES_MAX);
     this.scan = new AcceptorScan(host, this::ask);
+    this.sequences = new SequenceExchange(host, replica);
     this.gapRepair = new DotGapRepair(host, descriptor, replica, new AcceptorScan(host, this::ask));
   }
 
@@ -96,6 +98,7 @@ final class ReplicaMoveTask {
   void reconfigure(PartitionDescriptor next) {
     descriptor = next;
     gapRepair.reconfigure(next);
+    sequences.reconfigure(next);
     asked = 0;
     notesBelow = Long.MAX_VALUE;
     suggestedNanos = Long.MIN_VALUE;
@@ -117,6 +120,7 @@ final class ReplicaMoveTask {
   void runMaintenance() {
     if (host.hasDiskSpace()) {
       gapRepair.runMaintenance();
+      sequences.runMaintenance();
     }
   }
 
@@ -169,7 +173,9 @@ final class ReplicaMoveTask {
         && replica.paxos().isSettled()
         && !replica.core().isBusy()
         && replica.core().antiEntropy().isHandedOver()
-        && hasHandedNotes();
+        && hasHandedNotes()
+        && sequences.isHandedOverTo(
+            LeaderlessRoles.targetReplica(table(), descriptor, host.self()));
   }
 
   /// What this replica lost is in its conflict ledger alone, perhaps.
@@ -258,7 +264,11 @@ final class ReplicaMoveTask {
       return;
     }
     switch (in.u8()) {
+      case SequenceExchange.PAGE -> sequences.receivePage(sender, in);
+      case SequenceExchange.ACKNOWLEDGMENT -> sequences.acknowledged(sender, in.varint());
       case ASK -> {
+        // A joining replica then logs the numbers before it has finished.
+        sequences.send(sender);
         page(
             in.varint(),
             in.bytes(),

@@ -40,7 +40,7 @@ record UndatedWrites(
         write instanceof Operation.Put
             && (write.condition() instanceof Condition.Always
                 || write.condition() instanceof Condition.Seen);
-    return !(isPlainPut && sequences.followsCheckedWrite(name))
+    return !(isPlainPut && sequences.followsCheckedWrite(name) && !sequences.mayBeRemote(name))
         && !mayBeApplied(write.encodedKey(), name)
         && polls.start(call, partition, false, new Check(write.encodedKey(), name, done));
   }
@@ -94,6 +94,7 @@ record UndatedWrites(
 
     @Override
     public void finish(boolean isComplete) {
+      isRetry |= !isComplete && sequences.mayBeRemote(name);
       sequences.checked(name, isRetry);
       done.accept(isRetry);
     }

@@ -4,8 +4,10 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import dev.gamut.model.CallerWrites;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.statemachine.StateLoader;
 import dev.gamut.node.statemachine.StoreKeys;
@@ -14,16 +16,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
-/// The highest write number that a replica has applied for each client that numbers its own writes.
-/// After a restart or a transfer, it tells a new write from a retry that does not state its age.
+/// The write numbers that a partition has applied for each client that numbers its own writes, as
+/// far as this node knows. They tell a new write from a retry that does not state its age.
 ///
-/// Each client has a state record `client/ID`: `client varint · highest number varint`.
+/// Each client has a state record `client/ID`. The numbers that another node sends are logged as `4
+/// u8 · windows`; see [SequenceWindow#write].
 public final class ClientSequences {
   private static final String PREFIX = "client/";
+  private static final int RECORD_FORMAT = 4;
   private static final int CLIENTS_MAX = 16_384;
   private static final int PAGE_COUNT = 1_024;
   private static final int PAGE_BYTES = 1 << 16;
@@ -31,11 +38,12 @@ public final class ClientSequences {
   private final Store store;
   private final PartitionDescriptor descriptor;
 
-  /// The most recently active clients are last.
+  /// In the order of their last changes.
   private final LinkedHashMap<Long, Numbers> clients = new LinkedHashMap<>();
 
   private final Set<Long> changed = new TreeSet<>();
   private LongSupplier rememberedSinceMillis = () -> Long.MAX_VALUE;
+  private long lastChange;
 
   /// For each client, a write number that no other node knew when it was checked.
   private final Map<Long, Long> checked = new TreeMap<>();
@@ -43,9 +51,16 @@ public final class ClientSequences {
   /// The write that another node last reported as a possible retry.
   private WriteName reported = WriteName.NONE;
 
-  /// @param forgotten the highest number of a write whose operation ID may not be in memory
-  private record Numbers(long highest, long forgotten) {
-    static final Numbers NONE = new Numbers(0, 0);
+  private static final class Numbers {
+    SequenceWindow all = SequenceWindow.EMPTY;
+
+    /// Of the writes whose operation IDs may not be in the memory of any node.
+    SequenceWindow forgotten = SequenceWindow.EMPTY;
+
+    /// Of the writes whose operation IDs only other nodes may have.
+    SequenceWindow remote = SequenceWindow.EMPTY;
+
+    long change;
   }
 
   ClientSequences(Store store, PartitionDescriptor descriptor) {
@@ -56,12 +71,36 @@ public final class ClientSequences {
   /// Ends recovery. From now on, the replica remembers the IDs of writes with later timestamps.
   public void rememberSince(LongSupplier millis) {
     rememberedSinceMillis = millis;
+    forgetRemote();
   }
 
   /// Returns whether the replica may have applied a write without remembering it.
   public boolean mayHaveForgotten(WriteName name) {
+    Numbers numbers = clients.get(name.client());
     return name.equals(reported)
-        || name.sequence() <= clients.getOrDefault(name.client(), Numbers.NONE).forgotten();
+        || (numbers != null && numbers.forgotten.contains(name.sequence()));
+  }
+
+  /// Returns whether another node may have applied a write that this one has not received.
+  public boolean mayBeRemote(WriteName name) {
+    Numbers numbers = clients.get(name.client());
+    return numbers != null && numbers.remote.contains(name.sequence());
+  }
+
+  /// Stops relying on other nodes to remember their writes, because one of them may have left.
+  public void forgetRemote() {
+    clients.values().forEach(each -> each.forgotten = each.forgotten.union(each.remote));
+  }
+
+  /// Returns the forgotten writes, for the table that replaces this one in a migration.
+  public List<CallerWrites> forgotten() {
+    return clients.entrySet().stream()
+        .filter(each -> each.getValue().forgotten.highest() > 0)
+        .map(
+            each ->
+                new CallerWrites(
+                    each.getKey(), each.getValue().forgotten.highest() + 1, new TreeMap<>()))
+        .toList();
   }
 
   /// Records what the other nodes know of a write that is about to run.
@@ -97,15 +136,81 @@ public final class ClientSequences {
   }
 
   private void applied(WriteName name, long millis) {
-    Numbers known = clients.getOrDefault(name.client(), Numbers.NONE);
-    long forgotten = millis <= rememberedSinceMillis.getAsLong() ? name.sequence() : 0;
-    clients.putLast(
-        name.client(),
-        new Numbers(
-            Math.max(known.highest(), name.sequence()), Math.max(known.forgotten(), forgotten)));
-    changed.add(name.client());
+    SequenceWindow used = SequenceWindow.of(name.sequence());
+    Numbers numbers = add(name.client(), used);
+    if (millis <= rememberedSinceMillis.getAsLong()) {
+      numbers.forgotten = numbers.forgotten.union(used);
+    }
+  }
+
+  private Numbers add(long client, SequenceWindow used) {
+    Numbers numbers = clients.computeIfAbsent(client, _ -> new Numbers());
+    numbers.all = numbers.all.union(used);
+    numbers.change = ++lastChange;
+    clients.putLast(client, numbers);
+    changed.add(client);
     if (clients.size() > CLIENTS_MAX) {
       changed.add(clients.pollFirstEntry().getKey());
+    }
+    return numbers;
+  }
+
+  void list(BiConsumer<Long, SequenceWindow> each) {
+    clients.forEach((client, numbers) -> each.accept(client, numbers.all));
+  }
+
+  /// Returns the number of changes in this process.
+  public long lastChange() {
+    return lastChange;
+  }
+
+  /// Fills a page with the clients that changed after `change`, and returns its last change.
+  public long changedAfter(long change, int countMax, Map<Long, SequenceWindow> page) {
+    List<Map.Entry<Long, Numbers>> later =
+        clients.reversed().entrySet().stream()
+            .takeWhile(each -> each.getValue().change > change)
+            .toList()
+            .reversed();
+    later.stream().limit(countMax).forEach(each -> page.put(each.getKey(), each.getValue().all));
+    return later.size() > countMax ? later.get(countMax - 1).getValue().change : lastChange;
+  }
+
+  /// Returns the log record that adds another node's numbers, or null if none of them is new.
+  public @Nullable Bytes recordOf(SortedMap<Long, SequenceWindow> page) {
+    SortedMap<Long, SequenceWindow> added = new TreeMap<>(page);
+    added.entrySet().removeIf(each -> !isNew(each.getKey(), each.getValue()));
+    ByteWriter out = new ByteWriter().u8(RECORD_FORMAT);
+    SequenceWindow.write(added, out);
+    return added.isEmpty() ? null : out.take();
+  }
+
+  /// A full table accepts no further client, or the nodes would evict and resend them endlessly.
+  private boolean isNew(long client, SequenceWindow used) {
+    Numbers known = clients.get(client);
+    return known == null ? clients.size() < CLIENTS_MAX : !known.all.containsAll(used);
+  }
+
+  public static boolean isRecord(Bytes record) {
+    return !record.isEmpty() && record.get(0) == RECORD_FORMAT;
+  }
+
+  void apply(Bytes record) {
+    try {
+      addRemote(record.slice(1, record.length()));
+    } catch (MalformedException e) {
+      throw new IllegalStateException("the write numbers in a log entry cannot be read", e);
+    }
+  }
+
+  private void addRemote(Bytes windows) throws MalformedException {
+    SequenceWindow.read(new ByteReader(windows)).forEach(this::addRemote);
+  }
+
+  /// Adds numbers that were applied elsewhere.
+  public void addRemote(long client, SequenceWindow used) {
+    if (isNew(client, used)) {
+      Numbers numbers = add(client, used);
+      numbers.remote = numbers.remote.union(used);
     }
   }
 
@@ -116,7 +221,9 @@ public final class ClientSequences {
       if (numbers == null) {
         batch.delete(key);
       } else {
-        batch.put(key, new ByteWriter(16).varint(client).varint(numbers.highest()).take());
+        ByteWriter out = new ByteWriter(32);
+        SequenceWindow.write(Map.of(client, numbers.all), out);
+        batch.put(key, out.take());
       }
     }
     changed.clear();
@@ -131,10 +238,8 @@ public final class ClientSequences {
 
   private void loadPage(List<Store.Entry> records) throws MalformedException {
     for (Store.Entry record : records) {
-      ByteReader in = new ByteReader(record.value());
-      long client = in.varint();
-      long highest = in.varint();
-      clients.put(client, new Numbers(highest, highest));
+      addRemote(record.value());
     }
+    changed.clear();
   }
 }

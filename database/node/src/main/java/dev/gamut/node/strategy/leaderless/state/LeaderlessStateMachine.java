@@ -10,6 +10,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Markers;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.ConflictLedger;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -211,6 +213,11 @@ public final class LeaderlessStateMachine implements StateMachine {
 
   @Override
   public void apply(LogEntry entry, Store.Batch batch, Done done) {
+    if (ClientSequences.isRecord(entry.payload())) {
+      sequences.apply(entry.payload());
+      done.result(new Result.Missing());
+      return;
+    }
     if (CopyRecords.isOne(entry.payload())) {
       copying.apply(
           entry,
@@ -292,6 +299,9 @@ public final class LeaderlessStateMachine implements StateMachine {
 
   @Override
   public List<Bytes> keysToRead(LogEntry entry) {
+    if (ClientSequences.isRecord(entry.payload())) {
+      return List.of();
+    }
     if (CopyRecords.isOne(entry.payload())) {
       return held.storeKeys(CopyRecords.itemsToRead(entry));
     }
@@ -312,6 +322,12 @@ public final class LeaderlessStateMachine implements StateMachine {
 
   public RefusedDots refused() {
     return refused;
+  }
+
+  @Override
+  public void listSequences(BiConsumer<Long, SequenceWindow> each) {
+    sequences.list(each);
+    copying.inherited().listSequences(each);
   }
 
   public ClientSequences sequences() {
@@ -338,7 +354,7 @@ public final class LeaderlessStateMachine implements StateMachine {
 
   /// Notes again, at a start, what an applied entry wrote.
   public void remember(LogEntry entry) {
-    if (CopyRecords.isOne(entry.payload())) {
+    if (ClientSequences.isRecord(entry.payload()) || CopyRecords.isOne(entry.payload())) {
       return;
     }
     PaxosMessage question = records.question(entry);

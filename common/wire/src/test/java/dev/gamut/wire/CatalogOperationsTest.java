@@ -1,0 +1,49 @@
+package dev.gamut.wire;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.SequenceWindow;
+import dev.gamut.model.TableId;
+import dev.gamut.wire.CatalogChange.ReportSequences;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/// Golden samples of the operations that need cluster version 1.
+final class CatalogOperationsTest {
+  private static void assertEncoding(String hex, Operation operation) throws MalformedException {
+    ByteWriter out = new ByteWriter();
+    operation.write(out);
+    Bytes encoded = out.take();
+    assertEquals(hex, encoded.toHex());
+    assertEquals(operation, Operation.read(new ByteReader(encoded)));
+  }
+
+  @Test
+  void theStepsOfAQuorumChangeKeepTheirEncoding() throws MalformedException {
+    assertEncoding("4409000702", new CatalogChange.Synchronized(new PartitionId(7), 2, 9));
+    assertEncoding("4409010174", new CatalogChange.ForceWriteQuorum("t", 9));
+  }
+
+  @Test
+  void theStepsOfANameChangeKeepTheirEncoding() throws MalformedException {
+    assertEncoding(
+        "4305060174", new CatalogChange.PrepareNameChange(new CatalogChange.DropTable("t"), 5));
+    assertEncoding(
+        "45017402050908070000000000000004",
+        new FindFormerWrite("t", new TableId(2), new OperationId(5, 9, 1, new HybridTime(7)), 4));
+    SequenceWindow used = SequenceWindow.of(7).union(SequenceWindow.of(9));
+    assertEncoding(
+        "460302010105090500000000000000",
+        new ReportSequences(
+            3, new NodeId(2), ReportSequences.Page.LAST, new TreeMap<>(Map.of(5L, used))));
+  }
+}

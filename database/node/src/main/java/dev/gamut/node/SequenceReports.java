@@ -1,0 +1,215 @@
+package dev.gamut.node;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.SequenceWindow;
+import dev.gamut.model.TableId;
+import dev.gamut.node.catalog.FormerWrites;
+import dev.gamut.node.catalog.NameDeparture;
+import dev.gamut.node.shard.NodeContext;
+import dev.gamut.node.shard.Shard;
+import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.Replica;
+import dev.gamut.wire.CatalogChange.ReportSequences;
+import dev.gamut.wire.FindFormerWrite;
+import dev.gamut.wire.FindFormerWrite.Verdict;
+import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.Request;
+import dev.gamut.wire.Result;
+import dev.gamut.world.Loop;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reports this node's sequence numbers to [FormerWrites] when a table loses its name, and responds
+/// to lookups. Runs on the first loop, except for [#record].
+final class SequenceReports {
+  private static final int PAGE_COUNT = 4_096;
+  private static final long RESEND_NANOS = 500_000_000;
+
+  private final NodeContext node;
+  private final Shard first;
+  private final CatalogProposals proposals;
+  private final MemberLiveness liveness;
+  private final Collection<RegisteredReplica> replicas;
+  private final List<ReceivedSequences> received;
+  private final Map<Long, Report> reports = new TreeMap<>();
+  private @Nullable FormerWrites former;
+  private Loop.@Nullable Timer timer;
+  private boolean isServing;
+
+  private static final class Report {
+    final SortedMap<Long, SequenceWindow> clients = new TreeMap<>();
+    int waitingLoops;
+
+    /// Whether all replicas had applied the logs of the previous process when they were read.
+    boolean isComplete;
+  }
+
+  /// @param replicas a live view of this node's replicas
+  SequenceReports(
+      NodeContext node,
+      CatalogProposals proposals,
+      MemberLiveness liveness,
+      Collection<RegisteredReplica> replicas) {
+    this.node = node;
+    this.first = node.shards().first();
+    this.proposals = proposals;
+    this.liveness = liveness;
+    this.replicas = replicas;
+    this.received = node.shards().all().stream().map(_ -> new ReceivedSequences()).toList();
+  }
+
+  void start(FormerWrites state) {
+    former = state;
+  }
+
+  /// Records that the replicas of the previous process have started.
+  void serve() {
+    isServing = true;
+  }
+
+  /// Records a request that is passed to a replica, on that replica's loop.
+  void record(Request request, Replica replica, Shard shard) {
+    received.get(shard.index()).record(request, replica);
+  }
+
+  void answer(NodeCall call, FindFormerWrite write) {
+    Catalog catalog = node.catalog().get();
+    Verdict verdict =
+        former == null || former.isLoading() || catalog.version() < write.catalogVersion()
+            ? null
+            : former.find(
+                write, catalog, each -> catalog.member(each) == null || liveness.isDown(each));
+    if (verdict == null) {
+      call.refuseForNow(
+          Result.Reason.RECOVERING,
+          "the nodes have not yet reported the writes to the previous table named " + write.name());
+    } else {
+      call.answer(new Result.Changed(verdict.ordinal()), null);
+    }
+  }
+
+  /// Starts the reports that a new catalog requires. Must precede the removal of replicas.
+  void follow() {
+    for (NameDeparture departure : awaited()) {
+      if (!reports.containsKey(departure.number())) {
+        collect(departure);
+      }
+    }
+    if (timer == null && !reports.isEmpty()) {
+      long dueNanos = first.monotonicNanos() + first.time().withRoundTrips(RESEND_NANOS, 2);
+      timer = first.loop().schedule(dueNanos, this::retry);
+    }
+  }
+
+  private List<NameDeparture> awaited() {
+    long version = node.catalog().get().version();
+    return requireNonNull(former).awaiting(node.settings().self()).stream()
+        .filter(each -> each.version() <= version)
+        .toList();
+  }
+
+  private void retry() {
+    timer = null;
+    if (!requireNonNull(former).isLoading()) {
+      List<NameDeparture> awaited = awaited();
+      reports.keySet().retainAll(awaited.stream().map(NameDeparture::number).toList());
+      awaited.forEach(this::retry);
+    }
+    follow();
+  }
+
+  private void retry(NameDeparture departure) {
+    Report report = reports.get(departure.number());
+    if (report == null || report.waitingLoops > 0) {
+      return;
+    }
+    if (!report.isComplete && (!isServing || !replicasOf(departure.table()).isEmpty())) {
+      collect(departure);
+    } else {
+      send(departure, report);
+    }
+  }
+
+  private List<RegisteredReplica> replicasOf(TableId table) {
+    return replicas.stream().filter(each -> each.descriptor.table().equals(table)).toList();
+  }
+
+  private void collect(NameDeparture departure) {
+    Report report = new Report();
+    report.isComplete = isServing;
+    report.waitingLoops = received.size();
+    reports.put(departure.number(), report);
+    for (Shard shard : node.shards().all()) {
+      Map<PartitionId, RegisteredReplica> ofLoop = new TreeMap<>();
+      replicasOf(departure.table()).forEach(each -> ofLoop.put(each.descriptor.id(), each));
+      ofLoop.keySet().removeIf(partition -> node.shards().of(partition) != shard);
+      shard.run(
+          () -> {
+            Report part = read(shard, departure.table(), ofLoop);
+            first.loop().post(() -> collected(departure, report, part));
+          });
+    }
+  }
+
+  /// Runs on the loop of the replicas.
+  private Report read(Shard shard, TableId table, Map<PartitionId, RegisteredReplica> ofLoop) {
+    Report part = new Report();
+    part.isComplete = true;
+    BiConsumer<Long, SequenceWindow> add =
+        (client, used) -> part.clients.merge(client, used, SequenceWindow::union);
+    received.get(shard.index()).list(table, add);
+    ofLoop.forEach(
+        (partition, registered) -> {
+          registered.machine.listSequences(add);
+          Replica replica = shard.replicas().get(partition);
+          if (replica != null) {
+            NodeStatus.ReplicaStatus status = replica.status();
+            part.isComplete &=
+                status.applied() >= Math.min(registered.recoveredIndex, status.last());
+          }
+        });
+    return part;
+  }
+
+  private void collected(NameDeparture departure, Report report, Report part) {
+    part.clients.forEach(
+        (client, used) -> report.clients.merge(client, used, SequenceWindow::union));
+    report.isComplete &= part.isComplete;
+    if (--report.waitingLoops == 0 && report.isComplete) {
+      send(departure, report);
+    }
+  }
+
+  private void send(NameDeparture departure, Report report) {
+    report
+        .clients
+        .entrySet()
+        .removeIf(each -> departure.usedBy(each.getKey()).containsAll(each.getValue()));
+    SortedMap<Long, SequenceWindow> page = new TreeMap<>();
+    report.clients.entrySet().stream()
+        .limit(PAGE_COUNT)
+        .forEach(each -> page.put(each.getKey(), each.getValue()));
+    ReportSequences.Page part =
+        page.size() < report.clients.size() ? ReportSequences.Page.MORE : ReportSequences.Page.LAST;
+    proposals.make(
+        new ReportSequences(
+            departure.number(),
+            node.settings().self(),
+            report.isComplete ? part : ReportSequences.Page.LOST,
+            page));
+  }
+
+  void close() {
+    if (timer != null) {
+      timer.cancel();
+    }
+  }
+}

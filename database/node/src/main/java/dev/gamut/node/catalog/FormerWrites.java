@@ -1,0 +1,232 @@
+package dev.gamut.node.catalog;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.FormerNames;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.SequenceWindow;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableHistory;
+import dev.gamut.model.TableRestore;
+import dev.gamut.node.statemachine.StateLoader;
+import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.storage.Store;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.CatalogChange.ReportSequences;
+import dev.gamut.wire.FindFormerWrite;
+import dev.gamut.wire.FindFormerWrite.Verdict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Retains the sequence numbers that clients had used in a table when it was dropped, renamed or
+/// replaced. They distinguish a new write from a retry that does not state its age.
+///
+/// The change of the name starts a [NameDeparture], and each node with a replica of the table then
+/// adds its numbers. This is replicated state of the catalog's group, so it survives restarts and
+/// membership changes, and any node can respond alone. It is not part of the [Catalog], which every
+/// client downloads. A departure is retained for as long as a client id can be valid.
+public final class FormerWrites {
+  /// Beyond this many clients in all departures, the oldest lose their numbers.
+  private static final int CLIENTS_MAX = 65_536;
+
+  private static final String PREFIX = "departure/";
+
+  private final Store store;
+  private final PartitionDescriptor descriptor;
+  private final Bytes headerKey;
+  private final SortedMap<Long, NameDeparture> departures = new TreeMap<>();
+  private final Set<Long> changed = new TreeSet<>();
+  private long lastNumber;
+  private boolean isHeaderChanged;
+  private boolean isLoading;
+
+  /// Whether the cluster granted client ids before it had an instance id.
+  private boolean hasUnmarkedIds;
+
+  FormerWrites(Store store, PartitionDescriptor descriptor) {
+    this.store = store;
+    this.descriptor = descriptor;
+    this.headerKey = StoreKeys.state(descriptor, "departures");
+  }
+
+  /// Returns the departures for which a node has yet to report.
+  public List<NameDeparture> awaiting(NodeId node) {
+    return departures.values().stream().filter(each -> each.pending().contains(node)).toList();
+  }
+
+  /// Returns whether a snapshot or the stored state is being read.
+  public boolean isLoading() {
+    return isLoading;
+  }
+
+  /// Returns the verdict, or null while a running node has yet to report.
+  public @Nullable Verdict find(FindFormerWrite write, Catalog catalog, Predicate<NodeId> isDown) {
+    OperationId id = write.id();
+    long grantedMillis = OperationId.grantedMillis(id.expires());
+    Table table = catalog.table(write.name());
+    if (table != null
+        && TableRestore.restoredMillis(table.spec()) > grantedMillis
+        && !isOwn(id, catalog)) {
+      // The cluster that made the backup may have applied the write.
+      return Verdict.UNKNOWN;
+    }
+    SequenceWindow used = SequenceWindow.EMPTY;
+    boolean isPending = false;
+    for (NameDeparture each : departures.values()) {
+      if (each.name().equals(write.name())
+          && !each.table().equals(write.current())
+          && each.millis() > grantedMillis) {
+        if (each.isLost() || each.pending().stream().anyMatch(isDown)) {
+          return Verdict.UNKNOWN;
+        }
+        isPending |= !each.pending().isEmpty();
+        used = used.union(each.usedBy(id.client()));
+      }
+    }
+    if (used.contains(id.sequence())) {
+      return Verdict.USED;
+    }
+    return isPending ? null : id.sequence() > used.highest() ? Verdict.LATER : Verdict.UNUSED;
+  }
+
+  private boolean isOwn(OperationId id, Catalog catalog) {
+    long granted = catalog.counters().client();
+    return ClientGrants.isOf(id, catalog.instance(), granted)
+        || (hasUnmarkedIds && ClientGrants.isOf(id, 0, granted));
+  }
+
+  /// Applies a change that the catalog has accepted.
+  void track(Catalog before, Catalog after, CatalogChange change, long millis) {
+    if (!after.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      return;
+    }
+    if (!before.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      hasUnmarkedIds = before.counters().client() != Catalog.Counters.FIRST.client();
+      isHeaderChanged |= hasUnmarkedIds;
+      for (Table table : after.userTables()) {
+        FormerNames.events(table)
+            .forEach(event -> start(after, table, event.name(), event.millis()));
+      }
+    } else if (change instanceof ReportSequences report) {
+      add(report);
+    } else if (change.removesName()) {
+      TableHistories.losingNames(before, after)
+          .forEach(table -> start(after, table, table.name(), millis));
+    } else {
+      return;
+    }
+    trim(millis);
+  }
+
+  private void start(Catalog catalog, Table table, String name, long millis) {
+    Set<NodeId> nodes = new TreeSet<>();
+    table.partitions().forEach(partition -> nodes.addAll(partition.participants()));
+    isHeaderChanged = true;
+    put(
+        new NameDeparture(
+            ++lastNumber,
+            catalog.version(),
+            millis,
+            name,
+            table.id(),
+            false,
+            new ArrayList<>(nodes),
+            new TreeMap<>()));
+  }
+
+  private void add(ReportSequences report) {
+    NameDeparture departure = departures.get(report.departure());
+    if (departure == null || !departure.pending().contains(report.node())) {
+      return;
+    }
+    report
+        .clients()
+        .forEach((client, used) -> departure.clients().merge(client, used, SequenceWindow::union));
+    if (report.part() == ReportSequences.Page.LAST) {
+      departure.pending().remove(report.node());
+    }
+    put(report.part() == ReportSequences.Page.LOST ? departure.lost() : departure);
+  }
+
+  private void put(NameDeparture departure) {
+    departures.put(departure.number(), departure);
+    changed.add(departure.number());
+  }
+
+  private void trim(long millis) {
+    int count = 0;
+    for (NameDeparture each : List.copyOf(departures.values()).reversed()) {
+      boolean isEmpty = !each.isLost() && each.pending().isEmpty() && each.clients().isEmpty();
+      if (isEmpty || each.millis() < millis - TableHistory.RETENTION_MILLIS) {
+        departures.remove(each.number());
+        changed.add(each.number());
+      } else if (count + each.clients().size() > CLIENTS_MAX) {
+        put(each.lost());
+      } else {
+        count += each.clients().size();
+      }
+    }
+  }
+
+  void save(Store.Batch batch) {
+    if (isHeaderChanged) {
+      batch.put(headerKey, new ByteWriter(16).varint(lastNumber).bool(hasUnmarkedIds).take());
+      isHeaderChanged = false;
+    }
+    for (long number : changed) {
+      Bytes key = StoreKeys.state(descriptor, PREFIX + number);
+      NameDeparture departure = departures.get(number);
+      if (departure == null) {
+        batch.delete(key);
+      } else {
+        batch.put(key, departure.encode());
+      }
+    }
+    changed.clear();
+  }
+
+  void load(Runnable done) {
+    departures.clear();
+    changed.clear();
+    lastNumber = 0;
+    hasUnmarkedIds = false;
+    isHeaderChanged = false;
+    isLoading = true;
+    // The header follows the departures.
+    Bytes from = StoreKeys.state(descriptor, PREFIX);
+    Store.Range range = new Store.Range(from, StoreKeys.behind(headerKey), 256, 1 << 20);
+    StateLoader.page(
+        store,
+        range,
+        this::loadPage,
+        () -> {
+          isLoading = false;
+          done.run();
+        });
+  }
+
+  private void loadPage(List<Store.Entry> records) throws MalformedException {
+    for (Store.Entry record : records) {
+      if (record.key().equals(headerKey)) {
+        ByteReader in = new ByteReader(record.value());
+        lastNumber = in.varint();
+        hasUnmarkedIds = in.bool();
+      } else {
+        NameDeparture departure = NameDeparture.decode(record.value());
+        departures.put(departure.number(), departure);
+      }
+    }
+  }
+}

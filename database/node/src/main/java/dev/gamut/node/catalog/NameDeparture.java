@@ -1,0 +1,65 @@
+package dev.gamut.node.catalog;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.model.SequenceWindow;
+import dev.gamut.model.TableId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The loss of a name by a table, with the sequence numbers that clients had used in it. Only
+/// [FormerWrites] modifies the collections.
+///
+/// @param version the catalog version in which the table lost the name
+/// @param isLost whether the numbers will never be complete
+/// @param pending the nodes that have yet to report their numbers
+public record NameDeparture(
+    long number,
+    long version,
+    long millis,
+    String name,
+    TableId table,
+    boolean isLost,
+    List<NodeId> pending,
+    SortedMap<Long, SequenceWindow> clients) {
+  private static final int FORMAT = 1;
+
+  /// Returns the numbers that have been reported for a client.
+  public SequenceWindow usedBy(long client) {
+    return clients.getOrDefault(client, SequenceWindow.EMPTY);
+  }
+
+  NameDeparture lost() {
+    return new NameDeparture(
+        number, version, millis, name, table, true, List.of(), new TreeMap<>());
+  }
+
+  Bytes encode() {
+    ByteWriter out = new ByteWriter().u8(FORMAT).varint(number).varint(version).varint(millis);
+    out.text(name).varint(table.value()).bool(isLost);
+    SequenceWindow.write(clients, out.list(pending, node -> out.varint(node.value())));
+    return out.take();
+  }
+
+  static NameDeparture decode(Bytes record) throws MalformedException {
+    ByteReader in = new ByteReader(record);
+    int format = in.u8();
+    if (format != FORMAT) {
+      throw new MalformedException("unsupported format of a departure: " + format);
+    }
+    return new NameDeparture(
+        in.varint(),
+        in.varint(),
+        in.varint(),
+        in.text(),
+        new TableId(in.natural()),
+        in.bool(),
+        new ArrayList<>(in.list(1, from -> new NodeId(from.natural()))),
+        SequenceWindow.read(in));
+  }
+}

@@ -1,0 +1,124 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.SequenceWindow;
+import dev.gamut.node.strategy.leaderless.state.ClientSequences;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Sends the changes of [ClientSequences] to the other nodes of a partition. Transferred items omit
+/// the IDs of replaced writes, so a new or lagging replica would otherwise execute their retries.
+///
+///     page              5 · id varint · windows
+///     acknowledgment    6 · id varint
+final class SequenceExchange {
+  static final int PAGE = 5;
+  static final int ACKNOWLEDGMENT = 6;
+  private static final int CLIENT_BYTES_MAX = 32;
+  private static final long INTERVAL_NANOS = 500_000_000;
+
+  private final ReplicaHost host;
+  private final ReplicaMoveTask.Shared replica;
+  private final ClientSequences sequences;
+  private final Map<NodeId, Peer> peers = new TreeMap<>();
+
+  /// The changes that this node must deliver before it leaves; -1 while it still applies writes.
+  private long lastOwnChange = -1;
+
+  private static final class Peer {
+    long acknowledged;
+    long sent;
+    long id;
+    long dueNanos = Long.MIN_VALUE;
+    boolean hasMore;
+  }
+
+  SequenceExchange(ReplicaHost host, ReplicaMoveTask.Shared replica) {
+    this.host = host;
+    this.replica = replica;
+    this.sequences = replica.machine().sequences();
+  }
+
+  /// Starts again, because any node of the new epoch may have a new replica.
+  void reconfigure(PartitionDescriptor next) {
+    sequences.forgetRemote();
+    replica.machine().copyRecords().inherited().listSequences(sequences::addRemote);
+    lastOwnChange = -1;
+    peers.clear();
+    next.participants().forEach(node -> peers.put(node, new Peer()));
+    peers.remove(host.self());
+  }
+
+  void runMaintenance() {
+    peers.keySet().forEach(this::sendIfDue);
+  }
+
+  /// Returns whether a node has the numbers of this leaving replica, and sends them if not.
+  boolean isHandedOverTo(NodeId node) {
+    lastOwnChange = lastOwnChange < 0 ? sequences.lastChange() : lastOwnChange;
+    sendIfDue(node);
+    Peer peer = peers.get(node);
+    return peer == null || !isSupported() || peer.acknowledged >= lastOwnChange;
+  }
+
+  private boolean isSupported() {
+    return host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
+  }
+
+  private void sendIfDue(NodeId node) {
+    Peer peer = peers.get(node);
+    if (peer != null && host.monotonicNanos() >= peer.dueNanos && !host.isUnreachable(node)) {
+      send(node);
+    }
+  }
+
+  void send(NodeId node) {
+    Peer peer = peers.get(node);
+    if (peer == null || peer.acknowledged == sequences.lastChange() || !isSupported()) {
+      return;
+    }
+    SortedMap<Long, SequenceWindow> page = new TreeMap<>();
+    int countMax = Math.max(1, replica.pageBytesMax() / CLIENT_BYTES_MAX);
+    long last = sequences.changedAfter(peer.acknowledged, countMax, page);
+    if (peer.sent == peer.acknowledged) {
+      // A resent page retains its id, so that a slow acknowledgment still counts.
+      peer.id = host.seed() >>> 8;
+      peer.sent = last;
+      peer.hasMore = last < sequences.lastChange();
+    }
+    peer.dueNanos = host.monotonicNanos() + host.withRoundTrips(INTERVAL_NANOS, 1);
+    long id = peer.id;
+    host.send(
+        node, out -> SequenceWindow.write(page, out.u8(replica.channel()).u8(PAGE).varint(id)));
+  }
+
+  void receivePage(NodeId from, ByteReader in) throws MalformedException {
+    long id = in.varint();
+    Runnable acknowledge =
+        () -> host.send(from, out -> out.u8(replica.channel()).u8(ACKNOWLEDGMENT).varint(id));
+    Bytes record = sequences.recordOf(SequenceWindow.read(in));
+    if (record == null) {
+      acknowledge.run();
+    } else {
+      replica.log().append(record, HybridTime.ZERO, _ -> acknowledge.run());
+    }
+  }
+
+  void acknowledged(NodeId from, long id) {
+    Peer peer = peers.get(from);
+    if (peer != null && peer.id == id) {
+      peer.acknowledged = peer.sent;
+      if (peer.hasMore) {
+        send(from);
+      }
+    }
+  }
+}
