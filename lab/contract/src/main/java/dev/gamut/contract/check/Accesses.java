@@ -193,6 +193,7 @@ final class Accesses {
       Exchange previous = current.basis();
       if (previous == null) {
         return timeline.ranBefore(current.end(), Request.Verb.MIGRATE, Request.Verb.RESTORE)
+                || timeline.mayHaveOnlyNewReplicas(current)
             ? null
             : current.item(key);
       }

@@ -86,7 +86,8 @@ final class RejectionRules {
                           other.start() < call.end() && fencingToken(other) > fencingToken(call))
               && fencingToken(call) > 0;
       case GONE ->
-          timeline.environment.lostDisks() > 0
+          timeline.exceedsDurability(call)
+              || timeline.mayHaveOnlyNewReplicas(call)
               || timeline.ranBefore(
                   call.end(), Request.Verb.DROP, Request.Verb.RESTORE, Request.Verb.RENAME);
     };

@@ -197,6 +197,31 @@ final class Timeline {
                         && !call.option("writeQuorum").isEmpty());
   }
 
+  /// Returns whether a rebuild or a lost disk may have discarded a replica's data before a time.
+  boolean mayHaveDiscarded(long time) {
+    return ranBefore(time, Request.Verb.REBUILD)
+        || environment.faults(Fault.Kind.DISK_LOSS).stream()
+            .anyMatch(loss -> loss.fromNanos() < time);
+  }
+
+  /// Returns whether every first replica of a convergent partition may have been replaced. The
+  /// oldest change that it retains is then one that a new replica received.
+  boolean mayHaveOnlyNewReplicas(Exchange call) {
+    long replaced =
+        commands.stream()
+                .filter(
+                    each ->
+                        each.start() < call.end()
+                            && each.mayHaveRun(Request.Verb.MOVE, Request.Verb.REBUILD))
+                .count()
+            + Stream.of(Fault.Kind.DISK_LOSS, Fault.Kind.MAINTENANCE)
+                .flatMap(kind -> environment.faults(kind).stream())
+                .filter(fault -> fault.fromNanos() < call.end())
+                .mapToInt(fault -> fault.nodes().size())
+                .sum();
+    return mayBe(call, each -> !each.isOrdered() && replaced >= each.replicas());
+  }
+
   /// Returns whether a write may have requested less than the table's quorum.
   boolean isBelowQuorum(Exchange call) {
     return call.request() instanceof Request.Write write

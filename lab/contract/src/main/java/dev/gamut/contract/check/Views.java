@@ -24,6 +24,7 @@ final class Views {
   final List<Access> writes;
   private final String key;
   private final long firstWrite;
+  private final boolean hasUnknownWrite;
   private final Map<Access, List<Policy>> policies = new HashMap<>();
   private final List<Access> accesses;
   private final Accesses table;
@@ -40,6 +41,7 @@ final class Views {
     this.key = key;
     accesses = table.of(key);
     writes = accesses.stream().filter(Access::mayHaveWritten).toList();
+    hasUnknownWrite = !writes.stream().allMatch(Access::isOk);
     firstWrite =
         writes.stream()
             .filter(write -> write.mutation != null)
@@ -87,7 +89,7 @@ final class Views {
   private void addObservations(Access access, View view) {
     Demand demand = demand(access);
     for (Access earlier : accesses) {
-      if (earlier.end >= access.start || !earlier.isOk()) {
+      if (earlier.end >= access.start || !earlier.isOk() || mayHaveSeenLostWrite(earlier, access)) {
         continue;
       }
       if (demand.seesSession() && inSameSession(earlier, access)) {
@@ -102,6 +104,15 @@ final class Views {
         inherit(earlier, view, Guarantee.NO_GOING_BACK);
       }
     }
+  }
+
+  /// Trade-off 5: a weak read can observe the only copy of a write that was never acknowledged.
+  private boolean mayHaveSeenLostWrite(Access read, Access later) {
+    return read.kind == Access.Kind.READ
+        && hasUnknownWrite
+        && !demand(read).isFinal()
+        && !timeline.mustBe(read.call, Settings::isOrdered)
+        && timeline.mayHaveDiscarded(later.end);
   }
 
   private static boolean inSameSession(Access one, Access other) {

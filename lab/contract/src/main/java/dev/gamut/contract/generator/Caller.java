@@ -49,7 +49,7 @@ final class Caller {
           Path.FEED);
   private static final long CLIENT_ID_NANOS = 20_000_000_000L;
   private static final int INCREMENTS_MAX = 26;
-  private static final int SNAPSHOT_WRITES_MAX = 24;
+  private static final int SNAPSHOT_WRITES_MAX = 32;
   private static final long SNAPSHOT_PAUSE_NANOS_MAX = 500_000_000;
 
   private record Sent(Driver driver, Exchange call, Slot slot) {}
@@ -89,7 +89,7 @@ final class Caller {
     }
     if (draws.chance(0.03)) {
       readAsAnotherSession();
-    } else if (table.current.isOrdered() && draws.chance(0.04)) {
+    } else if (table.current.isOrdered() && draws.chance(0.03)) {
       writeDuringSnapshot();
     } else if (table.current.hasTransactions() && draws.chance(0.2)) {
       readAndTransact();
@@ -115,13 +115,23 @@ final class Caller {
     }
   }
 
-  /// Alternates between keys, and thus between partitions, at growing intervals.
+  /// Alternates between keys, and thus between partitions, for as long as a snapshot takes. Each
+  /// key is written through the node that served it last, so that writes are faster than the
+  /// snapshot.
   private void writeDuringSnapshot() {
     List<Slot> slots = Stream.generate(() -> table.newKey(draws)).limit(4).toList();
+    Map<Slot, Driver> nearest = new HashMap<>();
+    slots.forEach(slot -> writeNearby(slot, nearest));
     Driver reader = draws.pick(drivers);
     Request snapshot = new Request.Read(name(), Path.SNAPSHOT, List.of(), "", "", 0, null);
+    Exchange trial = table.call(reader, snapshot, 0, null);
+    if (!trial.result().isOk()) {
+      return;
+    }
+    long pause =
+        Math.clamp(
+            (trial.end() - trial.start()) / SNAPSHOT_WRITES_MAX, 1, SNAPSHOT_PAUSE_NANOS_MAX);
     AtomicBoolean isDone = new AtomicBoolean();
-    long start = table.now();
     table.target.runAll(
         List.of(
             () -> {
@@ -130,14 +140,22 @@ final class Caller {
             },
             () -> {
               for (int i = 0; i < SNAPSHOT_WRITES_MAX && !isDone.get(); i++) {
-                switchDriver();
-                Request.Mutation next = mutation(slots.get(i % slots.size()), Guard.NONE, "");
-                callInSession(
-                    new Request.Write(name(), Form.SINGLE, List.of(next), 0, token, null), null);
-                table.target.sleep(
-                    Math.clamp((table.now() - start) / 32, 1, SNAPSHOT_PAUSE_NANOS_MAX));
+                writeNearby(slots.get(i % slots.size()), nearest);
+                table.target.sleep(draws.between(1, pause));
               }
             }));
+  }
+
+  private void writeNearby(Slot slot, Map<Slot, Driver> nearest) {
+    driver = nearest.getOrDefault(slot, driver);
+    Request write =
+        new Request.Write(
+            name(), Form.SINGLE, List.of(mutation(slot, Guard.NONE, "")), 0, token, null);
+    Result.Receipt receipt = callInSession(write, null).item(slot.key()).receipt();
+    drivers.stream()
+        .filter(each -> receipt != null && each.node().equals(receipt.node()))
+        .findFirst()
+        .ifPresent(each -> nearest.put(slot, each));
   }
 
   /// Reads two shared keys, and writes at least one of them if neither has changed.
