@@ -1,5 +1,6 @@
 package dev.gamut.simulation.cluster;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.TestMode;
 import dev.gamut.checker.history.History;
@@ -7,18 +8,18 @@ import dev.gamut.checker.linearizability.CheckResult;
 import dev.gamut.checker.linearizability.Limits;
 import dev.gamut.checker.linearizability.LinearizabilityChecker;
 import dev.gamut.checker.linearizability.model.Model;
+import dev.gamut.model.Item;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
-import dev.gamut.simulation.invariant.LeaderlessWrites;
+import dev.gamut.simulation.invariant.UniqueDots;
 import dev.gamut.simulation.nemesis.Nemesis;
 import dev.gamut.simulation.pairs.PairRecorder;
 import dev.gamut.simulation.workload.Focus;
 import dev.gamut.simulation.workload.Load;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.workload.RunRecords;
-import dev.gamut.simulation.workload.SessionHistory;
 import dev.gamut.simulation.workload.Workload;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.ProtocolSteps;
@@ -28,7 +29,9 @@ import dev.gamut.world.BatonSteps;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,8 +60,7 @@ public final class ClusterRun {
   private final RandomLimits limits;
   private final SimulatedWorld world;
   private final SimulatedCluster cluster;
-  private final LeaderlessWrites writes;
-  private final SessionHistory sessions;
+  private final UniqueDots dots = new UniqueDots();
   private final PairRecorder pairs;
   private final ConvergenceWait settling;
   private final History.Builder history = History.builder();
@@ -83,7 +85,14 @@ public final class ClusterRun {
     this(
         seed,
         (isOrdinary ? aimed(seed, mix, shape) : focused.mix(mix)).withAll(also),
-        isOrdinary ? shape : focused.shape(shape));
+        withResultChecks(isOrdinary ? shape : focused.shape(shape)));
+  }
+
+  /// Only the contract test checks the results of unconditional calls on convergent tables.
+  static RunParameters withResultChecks(RunParameters shape) {
+    Set<Workload> workloads = EnumSet.of(Workload.CONTRACT);
+    workloads.addAll(shape.beside());
+    return shape.strategy().hasQuorums() ? shape.with(workloads) : shape;
   }
 
   /// @param beside instead of what the seed draws
@@ -160,17 +169,15 @@ public final class ClusterRun {
     this.shape = shape;
     this.limits = limits;
     this.world = new SimulatedWorld(seed, mix);
-    this.writes = new LeaderlessWrites(shape.quorums().conflict(), shape.sites());
-    this.cluster = new SimulatedCluster(world, shape, writes, limits);
+    this.cluster = new SimulatedCluster(world, shape, dots, limits);
     MessageInspector inspector = new MessageInspector(cluster);
     world.network().inspect(inspector);
     world.messageFaults().setFormat(new WireFormat(inspector::isLeaderless));
     ProtocolSteps steps = world.network().steps();
     steps.decodeWith(new StepDecoder(steps, inspector::isLeaderless));
     this.pairs = new PairRecorder(world::nowNanos, cluster::latest);
-    this.settling = new ConvergenceWait(world, cluster, writes);
-    this.sessions = new SessionHistory(shape.strategy(), shape.quorums());
-    var records = new RunRecords(history, writes, sessions, cluster::mayLose, cluster, pairs);
+    this.settling = new ConvergenceWait(world, cluster);
+    var records = new RunRecords(history, cluster::mayLose, cluster, pairs);
     this.load = new Load(world, shape, table, records);
     long seconds = world.entropy("run").between(10, 40) + shape.focus().extraSeconds();
     this.faultyNanos = seconds * SECOND;
@@ -214,8 +221,7 @@ public final class ClusterRun {
     try {
       failure = phases();
     } catch (RuntimeException | Error e) {
-      String shown = sessions.fault();
-      failure = (shown == null ? "" : shown + System.lineSeparator()) + describe(e);
+      failure = describe(e);
     }
     RunReport report = report(failure);
     world.end();
@@ -251,7 +257,9 @@ public final class ClusterRun {
       }
     }
     nemesis.heal();
-    settling.passStampsAhead();
+    if (shape.mayHaveConvergentTables()) {
+      settling.passStampsAhead();
+    }
     String stuck = progress();
     // Conversion workers run on client machines here, and must reach every replica.
     clientPartitions.forEach(world.network()::mend);
@@ -267,11 +275,11 @@ public final class ClusterRun {
     // Some things happen once a minute.
     world.skip(Math.floorMod(world.seed(), 60) * SECOND / 1_000_000);
     cluster.start();
-    load.start(cluster.addresses());
+    load.start(cluster.addresses(), faultyNanos);
     if (!world.runUntil(load::created, CREATED_WITHIN_NANOS)) {
       return "liveness: no table could be created in a cluster without faults";
     }
-    if (load.levels().someAtomic()) {
+    if (load.hasAtomicReads()) {
       spreadClients();
     }
     return null;
@@ -308,8 +316,9 @@ public final class ClusterRun {
     String apart = settling.convergence();
     if (apart == null && shape.strategy().hasQuorums()) {
       apart = settling.leaderless();
-      load.readLast(cluster.held());
-      apart = apart == null ? settling.beside(() -> load.mergedFault(cluster.held())) : apart;
+      Map<Bytes, Item> held = cluster.held(load.table());
+      load.readLast(held);
+      apart = apart == null ? settling.delivery(() -> load.feedFault(held)) : apart;
     }
     String unfinished = apart == null ? settling.transactions() : apart;
     String wrong = unfinished == null ? settling.indexes() : unfinished;
@@ -325,7 +334,7 @@ public final class ClusterRun {
   }
 
   long invariantChecks() {
-    return cluster.invariantChecks() + writes.checks();
+    return cluster.invariantChecks() + dots.count();
   }
 
   private Nemesis.Targets targets() {
@@ -362,7 +371,7 @@ public final class ClusterRun {
     History whole = history.build();
     CheckResult result = LinearizabilityChecker.check(whole, Model.ITEM, Limits.ofSteps(STEPS_MAX));
     return switch (result.verdict()) {
-      case LINEARIZABLE -> sessions.fault();
+      case LINEARIZABLE -> load.checkContract();
       case NOT_LINEARIZABLE -> {
         LinearizabilityFailure wrong = new LinearizabilityFailure(whole, result, world.faults());
         misorder = wrong;

@@ -1,11 +1,9 @@
 package dev.gamut.simulation.cluster;
 
 import dev.gamut.simulation.invariant.CatalogRules;
-import dev.gamut.simulation.invariant.Convergence;
 import dev.gamut.simulation.invariant.FeedEquality;
 import dev.gamut.simulation.invariant.FrontierGrowth;
 import dev.gamut.simulation.invariant.IndexEquality;
-import dev.gamut.simulation.invariant.LeaderlessWrites;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.function.Supplier;
@@ -18,22 +16,20 @@ final class ConvergenceWait {
   private static final long CONVERGED_WITHIN_NANOS = 30 * SECOND;
   private static final long MOVED_WITHIN_NANOS = 60 * SECOND;
   private static final long COLLECTED_WITHIN_NANOS = 60 * SECOND;
-  private static final long TWINS_DELETED_WITHIN_NANOS = 5 * SECOND;
+  private static final long DELIVERED_WITHIN_NANOS = 5 * SECOND;
 
   private final SimulatedWorld world;
   private final SimulatedCluster cluster;
-  private final LeaderlessWrites writes;
   private final IndexEquality indexes;
   private final FeedEquality feeds;
   private final FrontierGrowth frontiers;
 
-  ConvergenceWait(SimulatedWorld world, SimulatedCluster cluster, LeaderlessWrites writes) {
+  ConvergenceWait(SimulatedWorld world, SimulatedCluster cluster) {
     this.indexes = new IndexEquality(cluster.replicas);
     this.feeds = new FeedEquality(cluster.replicas);
     this.frontiers = new FrontierGrowth(cluster.replicas, cluster.damage);
     this.world = world;
     this.cluster = cluster;
-    this.writes = writes;
   }
 
   /// Waits until all replicas of tables with one order of writes have applied all of it, and know
@@ -83,7 +79,7 @@ final class ConvergenceWait {
     for (SimulatedMachine machine : world.machines()) {
       ahead = Math.max(ahead, machine.shownMillis() - world.wallMillis());
     }
-    cluster.skip(writes.areNone() ? 0 : ahead);
+    world.skip(ahead);
   }
 
   /// Waits until nothing is locked or recorded of transactions any more.
@@ -112,13 +108,12 @@ final class ConvergenceWait {
   /// What is wrong with replicas that have converged; null for nothing.
   @Nullable String leaderless() {
     String uncompared = compared();
-    String uncollected = uncompared == null ? collected() : uncompared;
-    return uncollected == null ? wrongValues() : uncollected;
+    return uncompared == null ? collected() : uncompared;
   }
 
-  /// What is wrong with tables beside that of the load, which may take a moment more as well.
-  @Nullable String beside(Supplier<@Nullable String> look) {
-    return waitFor(look, TWINS_DELETED_WITHIN_NANOS);
+  /// Waits until consumers have received the last changes.
+  @Nullable String delivery(Supplier<@Nullable String> look) {
+    return waitFor(look, DELIVERED_WITHIN_NANOS);
   }
 
   /// Waits until all replicas have compared with each other what they hold since they converged.
@@ -134,20 +129,5 @@ final class ConvergenceWait {
   /// Waits until no replica keeps anything of what it promised and accepted.
   private @Nullable String collected() {
     return waitFor(cluster::uncollected, COLLECTED_WITHIN_NANOS);
-  }
-
-  /// What replicas that are equal hold and should not, or lack. That a value is gone which was
-  /// written twice, and overwritten once, may take a moment more.
-  private @Nullable String wrongValues() {
-    long until = world.nowNanos() + TWINS_DELETED_WITHIN_NANOS;
-    String wrong = Convergence.violation(cluster.held(), cluster.left(), writes);
-    while (wrong != null && world.nowNanos() < until) {
-      world.runFor(SECOND);
-      wrong =
-          cluster.divergence() == null
-              ? Convergence.violation(cluster.held(), cluster.left(), writes)
-              : wrong;
-    }
-    return wrong;
   }
 }

@@ -17,7 +17,6 @@ import dev.gamut.model.TableId;
 import dev.gamut.node.Node;
 import dev.gamut.node.catalog.Rebalancing;
 import dev.gamut.node.environment.NodeWorld;
-import dev.gamut.node.statemachine.ConflictLedger;
 import dev.gamut.node.strategy.ReplicaStarter;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.invariant.AppliedStates;
@@ -89,8 +88,6 @@ public final class SimulatedCluster implements RunRecords.Machines {
 
   /// Whose disks a scenario replaces, whatever is drawn.
   private final Set<SimulatedMachine> replaced = new HashSet<>();
-
-  private long skippedMillis;
 
   /// @param writes hears of what is written to leaderless tables
   public SimulatedCluster(
@@ -176,8 +173,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
   }
 
   private static Member member(NodeId node, RunParameters shape) {
-    String site = shape.sites() == 1 ? "" : "s" + shape.siteOf(node);
-    return new Member(node, node + ":1", "", site);
+    return new Member(node, node + ":1", "", shape.siteName(node));
   }
 
   /// What the configuration of a node names: those that the cluster began with, and itself.
@@ -401,11 +397,9 @@ public final class SimulatedCluster implements RunRecords.Machines {
     return inLeaderless(table -> Convergence.uncompared(table, told, withinMillis));
   }
 
-  /// What replicas of leaderless tables hold that have converged, by place.
-  Map<Bytes, Item> held() {
-    Map<Bytes, Item> held = new TreeMap<>();
-    leaderless().forEach(table -> held.putAll(convergence.held(table)));
-    return held;
+  /// Returns the items of a leaderless table whose replicas have converged, by encoded key.
+  Map<Bytes, Item> held(String table) {
+    return convergence.held(Objects.requireNonNull(latest().table(table)));
   }
 
   /// The writes that single-leader tables say they have lost.
@@ -440,26 +434,9 @@ public final class SimulatedCluster implements RunRecords.Machines {
     return invariants.unexpectedLosses();
   }
 
-  /// What is left of leaderless tables beside their items. Conflict ledgers keep what was lost for
-  /// their window alone. That one was full goes with the replica that had it.
-  Convergence.Left left() {
-    Convergence.Left left = convergence.left(leaderless());
-    ConflictLedger.Bounds bounds = settings.limits().replicas().conflicts();
-    long passedMillis = skippedMillis + world.nowNanos() / MILLI;
-    boolean mayHaveBeenFull =
-        bounds.bytesMax() < ConflictLedger.Bounds.DEFAULT.bytesMax()
-            && leaderless().stream()
-                .flatMap(table -> table.partitions().stream())
-                .anyMatch(partition -> !partition.peers().former().isEmpty());
-    return passedMillis < bounds.windowMillis() && !mayHaveBeenFull
-        ? left
-        : new Convergence.Left(null, left.writtenOff());
-  }
-
-  /// The time of day passes that much at once.
-  void skip(long millis) {
-    skippedMillis = millis;
-    world.skip(millis);
+  /// Returns the values in the conflict logs of a table.
+  Set<Item.Sibling> conflicts(String table) {
+    return convergence.noted(Objects.requireNonNull(latest().table(table)));
   }
 
   private List<Table> leaderless() {

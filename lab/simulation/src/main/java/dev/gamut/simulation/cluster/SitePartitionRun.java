@@ -1,13 +1,16 @@
 package dev.gamut.simulation.cluster;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
+import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
@@ -18,15 +21,16 @@ import dev.gamut.model.Value;
 import dev.gamut.node.Node;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.LinkProfile;
-import dev.gamut.simulation.invariant.Convergence;
-import dev.gamut.simulation.invariant.KeyWrites;
-import dev.gamut.simulation.invariant.LeaderlessWrites;
+import dev.gamut.simulation.invariant.UniqueDots;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Two sites of three nodes and a multi-leader table, whose keys are written and read in both while
@@ -46,7 +50,10 @@ public final class SitePartitionRun {
 
   private final SimulatedWorld world;
   private final RunParameters shape;
-  private final LeaderlessWrites written;
+
+  /// For each site, the latest version of each key that it has acknowledged.
+  private final List<Map<String, Version>> acknowledged = List.of(new TreeMap<>(), new TreeMap<>());
+
   private final SimulatedCluster cluster;
   private final RandomSource draws;
   private final List<NodeClient> clients = new ArrayList<>();
@@ -81,8 +88,7 @@ public final class SitePartitionRun {
     this.world = new SimulatedWorld(seed, FaultMix.quiet());
     Quorums quorums = Quorums.majorities(REPLICAS).with(ConflictPolicy.LAST_WRITER_WINS);
     this.shape = RunParameters.toMeasureSites(REPLICAS, quorums);
-    this.written = new LeaderlessWrites(quorums.conflict(), shape.sites());
-    this.cluster = new SimulatedCluster(world, shape, written);
+    this.cluster = new SimulatedCluster(world, shape, new UniqueDots());
     this.draws = world.entropy("sites");
     for (SimulatedMachine node : cluster.machines()) {
       clients.add(new NodeClient(world, node, cluster.addresses()));
@@ -127,9 +133,22 @@ public final class SitePartitionRun {
   /// How replicas differ; or which write they lack, or no conflict ledger has though it lost.
   private @Nullable String wrong() {
     String difference = cluster.divergence();
-    return difference == null
-        ? Convergence.violation(cluster.held(), cluster.left(), written)
-        : difference;
+    return difference == null ? lostWrite() : difference;
+  }
+
+  private @Nullable String lostWrite() {
+    Map<Bytes, Item> held = cluster.held(TABLE);
+    List<Version> logged = cluster.conflicts(TABLE).stream().map(Item.Sibling::version).toList();
+    for (Map<String, Version> site : acknowledged) {
+      for (Map.Entry<String, Version> write : site.entrySet()) {
+        Version winner = versionOf(held.get(Key.of(write.getKey()).place(PartitionBy.HASH)));
+        int order = winner.compareTo(write.getValue());
+        if (order < 0 || (order > 0 && !logged.contains(write.getValue()))) {
+          return "the write " + write + " was lost silently; the replicas have " + winner;
+        }
+      }
+    }
+    return null;
   }
 
   private void begin() {
@@ -163,8 +182,8 @@ public final class SitePartitionRun {
         TABLE, Key.of(key), Value.text("v" + number), new Condition.Always(), terms);
   }
 
-  private KeyWrites of(String key) {
-    return written.key(Key.of(key).place(PartitionBy.HASH));
+  private static Version versionOf(@Nullable Item item) {
+    return item == null ? Version.NONE : item.single().version();
   }
 
   private void beginNext() {
@@ -184,7 +203,9 @@ public final class SitePartitionRun {
               boolean applied = reply instanceof Reply.Written(Outcome.Applied _, _);
               note(applied, from);
               if (reply instanceof Reply.Written(Outcome.Applied(var version), _)) {
-                of(key).acknowledged(version, written.next(), at / REPLICAS);
+                acknowledged
+                    .get(at / REPLICAS)
+                    .merge(key, version, BinaryOperator.maxBy(Version::compareTo));
               }
               if (ended % READ_ONE_IN == 0) {
                 read(at / REPLICAS, key);
@@ -197,7 +218,7 @@ public final class SitePartitionRun {
   private void read(int site, String key) {
     long from = world.nowNanos();
     reads++;
-    KeyWrites.Begun begunAt = of(key).begin(written.next());
+    Version least = acknowledged.get(site).getOrDefault(key, Version.NONE);
     clients
         .get(site * REPLICAS + draws.below(REPLICAS))
         .submit(
@@ -208,7 +229,11 @@ public final class SitePartitionRun {
             reply -> {
               note(reply instanceof Reply.Read, from);
               if (reply instanceof Reply.Read(var item, _)) {
-                of(key).checkRegular(begunAt, item == null ? List.of() : item.siblings(), site);
+                Invariant.check(
+                    versionOf(item).compareTo(least) >= 0,
+                    "a read of %s misses %s, which its site had acknowledged",
+                    key,
+                    least);
               }
             });
   }

@@ -2,7 +2,6 @@ package dev.gamut.simulation.invariant;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
@@ -26,16 +25,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The replicas of a leaderless partition come to hold the same: equal frontiers without gaps,
-/// equal items, no tombstone, and of every key exactly the writes that nobody superseded. Its
-/// handoff nodes come to hold nothing.
+/// equal items and no tombstone. Its handoff nodes come to hold nothing.
 ///
 /// @param lossy whether disks may lose what they had synced, and replicas are written off
 public record Convergence(StoredReplicas replicas, boolean lossy) {
-  /// What is left beside the items.
-  ///
-  /// @param noted values that conflict ledgers have; null when one of them was full
-  /// @param writtenOff origins of replicas that are gone with what nobody else had
-  public record Left(@Nullable Set<Dot> noted, Set<Long> writtenOff) {}
 
   private record Home(NodeId node, Frontier seen, SortedMap<Bytes, Item> items) {}
 
@@ -159,32 +152,6 @@ public record Convergence(StoredReplicas replicas, boolean lossy) {
       }
     }
     return false;
-  }
-
-  public Left left(List<Table> tables) {
-    Set<Dot> noted = new HashSet<>();
-    Set<Long> writtenOff = new HashSet<>();
-    for (Table table : tables) {
-      noted(table).forEach(lost -> noted.add(lost.dot()));
-      for (PartitionDescriptor partition : table.partitions()) {
-        writtenOff.addAll(lossy ? partition.peers().former() : List.of());
-      }
-    }
-    return new Left(tables.stream().anyMatch(this::hasFullLedger) ? null : noted, writtenOff);
-  }
-
-  /// Which write is lost or came back, in replicas that are equal; null for none.
-  public static @Nullable String violation(
-      Map<Bytes, Item> items, Left left, LeaderlessWrites writes) {
-    for (Map.Entry<Bytes, KeyWrites> entry : writes.keys().entrySet()) {
-      Item held = items.getOrDefault(entry.getKey(), Item.NOTHING);
-      String difference =
-          entry.getValue().difference(held.siblings(), left.noted(), left.writtenOff());
-      if (difference != null) {
-        return difference;
-      }
-    }
-    return null;
   }
 
   private static @Nullable String unsettled(Home home, PartitionDescriptor partition) {

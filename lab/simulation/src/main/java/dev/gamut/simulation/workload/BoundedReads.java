@@ -13,6 +13,7 @@ import dev.gamut.model.Level;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
@@ -83,9 +84,9 @@ final class BoundedReads extends LogicalProcess {
     void read() {
       Level bounded = Level.bounded(Duration.ofNanos(boundNanos));
       ReadTerms terms = new ReadTerms(bounded, true, Load.TIMEOUT_NANOS);
+      double clockRate = world.mix().rate(FaultKind.CLOCK_DRIFTED) > 0 ? CLOCK_RATE_MIN : 1;
       while (true) {
-        long least =
-            numbers.acknowledgedBy(world.nowNanos() - (long) (boundNanos / CLOCK_RATE_MIN));
+        long least = numbers.acknowledgedBy(world.nowNanos() - (long) (boundNanos / clockRate));
         if (await(new Call.Get(table.name(), numbers.key(), terms))
                 instanceof Reply.Read(Item item, Receipt receipt)
             && receipt != null) {

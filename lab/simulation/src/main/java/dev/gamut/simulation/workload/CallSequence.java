@@ -47,10 +47,6 @@ abstract class CallSequence extends LogicalProcess {
     }
   }
 
-  final boolean isOfSameClient(CallSequence other) {
-    return seat.process().machine() == other.seat.process().machine();
-  }
-
   /// From wherever.
   final void atOnce(Runnable task) {
     seat.process().loops().getFirst().post(task);

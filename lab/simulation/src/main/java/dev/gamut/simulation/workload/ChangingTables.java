@@ -19,13 +19,11 @@ import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
-import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Right;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
 import dev.gamut.model.Value;
-import dev.gamut.simulation.invariant.LeaderlessWrites;
 import dev.gamut.wire.CatalogChange;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,15 +61,9 @@ final class ChangingTables extends LogicalProcess {
   private ChangePosition position = ChangePosition.START;
 
   /// @param like the load's table
-  /// @param writes does not judge what is written here
-  ChangingTables(Seat seat, TableSpec like, LeaderlessWrites writes, RandomSource entropy) {
+  ChangingTables(Seat seat, TableSpec like, RandomSource entropy) {
     super(seat, entropy);
     this.like = like;
-    for (int i = 0; i < KEYS; i++) {
-      for (PartitionBy by : PartitionBy.values()) {
-        writes.judgedElsewhere(key(i).place(by));
-      }
-    }
   }
 
   void begin() {

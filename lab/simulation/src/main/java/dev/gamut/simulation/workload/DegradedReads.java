@@ -27,6 +27,7 @@ final class DegradedReads extends LogicalProcess {
           Map.of("whenOverloaded", Degradation.NONE.withEventualReads().alsoByFlag(FLAG)));
   private static final long BOUND_NANOS = 200_000_000;
   private static final Level BOUNDED = Level.bounded(Duration.ofNanos(BOUND_NANOS));
+  private static final Level FALLBACK = Level.parse("linearizable<20ms | eventual");
   private static final long PAUSE_NANOS_MAX = 200_000_000;
 
   private final TableSpec table;
@@ -58,6 +59,8 @@ final class DegradedReads extends LogicalProcess {
       change(new CatalogChange.SetFlag(flag));
     } else if (dice < 40) {
       numbers.write();
+    } else if (dice < 55) {
+      get(FALLBACK);
     } else {
       Level named = entropy.chance(0.5) ? Level.linearizable() : BOUNDED;
       get(entropy.chance(0.5) ? named : Level.ofTable());
@@ -77,6 +80,10 @@ final class DegradedReads extends LogicalProcess {
   /// @param least what it must show at least
   private void judge(Level asked, long found, Receipt receipt, long least) {
     boolean isLinearizable = receipt.level() == Level.Kind.LINEARIZABLE;
+    Invariant.check(
+        isLinearizable || !asked.equals(FALLBACK) || receipt.rung() == 1,
+        "a receipt names the step that was given: %s",
+        receipt);
     long acknowledged = numbers.acknowledgedBy(load.nowNanos());
     Invariant.check(
         isLinearizable || !asked.equals(Level.LINEARIZABLE),

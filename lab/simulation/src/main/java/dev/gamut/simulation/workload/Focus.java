@@ -70,14 +70,10 @@ public enum Focus {
     };
   }
 
-  /// Returns the use of the key with this number in a leaderless table. Most serve the feature.
-  KeyUse keyUse(int key, KeyUse drawn) {
-    boolean servesFeature = key % 4 != 3;
-    return switch (this) {
-      case PAXOS -> servesFeature ? KeyUse.DECIDED : drawn;
-      case REPAIR -> servesFeature ? KeyUse.PLAIN : drawn;
-      default -> drawn;
-    };
+  /// Returns whether the key with this number in a leaderless table has only conditional writes.
+  boolean isConditional(int key, boolean drawn) {
+    boolean servesFeature = key % 4 != 3 && (this == PAXOS || this == REPAIR);
+    return servesFeature ? this == PAXOS : drawn;
   }
 
   /// Returns how much longer than usual faults are injected. Light runs cost little per simulated

@@ -63,7 +63,7 @@ final class HastyOperator extends Operator {
     boolean mayBeLocal =
         drainsNodes
             && IntStream.rangeClosed(1, shape.nodes()).mapToObj(NodeId::new).noneMatch(mayLose);
-    own = new OperatorTables(seat, new TableSpecs(shape, entropy), records.writes(), mayBeLocal);
+    own = new OperatorTables(seat, new TableSpecs(shape, entropy), mayBeLocal);
   }
 
   void start() {

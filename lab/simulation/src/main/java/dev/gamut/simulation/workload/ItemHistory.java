@@ -25,10 +25,6 @@ final class ItemHistory {
   }
 
   Open open(ItemSteps.Step step) {
-    EventualReads eventual = load.eventual;
-    if (eventual != null) {
-      eventual.begun(step);
-    }
     return new Open(step, load.invoke(step.key(), step.function(), step.argument()));
   }
 
@@ -36,10 +32,6 @@ final class ItemHistory {
     long now = load.nowNanos();
     String key = open.step().key();
     load.settled();
-    EventualReads eventual = load.eventual;
-    if (eventual != null) {
-      eventual.ended(open.step(), reply);
-    }
     switch (reply) {
       case Reply.Read(var item, _) -> {
         load.succeeded(1);

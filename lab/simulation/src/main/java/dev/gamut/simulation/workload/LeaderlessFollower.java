@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Follows the changes of a table where each replica has its own, and keeps what every key held
@@ -33,7 +32,6 @@ final class LeaderlessFollower extends LogicalProcess {
   private static final long WAIT_NANOS = SECOND / 2;
   private static final long PAUSE_NANOS_MAX = 3 * SECOND;
 
-  private static final Pattern OF_LOAD = Pattern.compile("k\\d+(-once-.*)?");
   private static final String ONCE = "-once-";
 
   /// No replica is called so.
@@ -53,25 +51,17 @@ final class LeaderlessFollower extends LogicalProcess {
   /// Counts how often it has begun to read, or lost its place; even while it has none.
   private int begun;
 
-  /// Whether a partition has not answered lately.
-  private boolean isBehind;
-
   LeaderlessFollower(Seat seat, TableSpec table, RandomSource entropy) {
     super(seat, entropy);
     this.table = table;
-    // The keys of that one are known.
-    boolean isOfLoad = table.name().equals(load.table());
     this.position = entropy.chance(0.5) ? ChangePosition.START : ChangePosition.NOW;
-    this.isFromStart =
-        isOfLoad && position.equals(ChangePosition.START) && table.changesMillis() > 3_600_000;
+    this.isFromStart = position.equals(ChangePosition.START) && table.changesMillis() > 3_600_000;
     this.reader = follow(table.name(), position);
   }
 
   void begin() {
     script(this::read);
-    if (table.name().equals(load.table())) {
-      script(this::write);
-    }
+    script(this::write);
   }
 
   private void write() {
@@ -111,8 +101,7 @@ final class LeaderlessFollower extends LogicalProcess {
 
   private void answered(Reply reply) {
     switch (reply) {
-      case Reply.Changes(List<TableChange> changes, ChangePosition next, String trouble) -> {
-        isBehind = !trouble.isEmpty();
+      case Reply.Changes(List<TableChange> changes, ChangePosition next, _) -> {
         boolean stops = load.isRunning() && entropy.chance(0.1);
         int taken = stops ? entropy.below(changes.size() + 1) : changes.size();
         changes.subList(0, taken).forEach(this::take);
@@ -173,14 +162,10 @@ final class LeaderlessFollower extends LogicalProcess {
 
   /// What it knows otherwise than replicas that agree; null for nothing.
   @Nullable String fault(Map<Bytes, Item> held) {
-    if (isBehind && load.levels().someAtomic()) {
-      // Such clients reach some replicas only, and others may lack what this one asks for.
-      return null;
-    }
     Set<Bytes> keys = new TreeSet<>(known.keySet());
     keys.addAll(once);
     if (isFromStart) {
-      held.keySet().stream().filter(this::isOfLoad).forEach(keys::add);
+      keys.addAll(held.keySet());
     }
     long now = seat.process().clock().wall().latestMillis();
     for (Bytes key : keys) {
@@ -209,17 +194,6 @@ final class LeaderlessFollower extends LogicalProcess {
 
   private boolean isOnce(Bytes place) {
     return keyAt(place).partitionKey().toUtf8().contains(ONCE);
-  }
-
-  /// Those of other tables are called otherwise.
-  private boolean isOfLoad(Bytes place) {
-    try {
-      Key key = Key.atPlace(table.partitionBy(), place);
-      return OF_LOAD.matcher(key.partitionKey().toUtf8()).matches();
-    } catch (MalformedException _) {
-      // Its table has another order of keys.
-      return false;
-    }
   }
 
   private static List<Item.Sibling> values(Item item, long now) {

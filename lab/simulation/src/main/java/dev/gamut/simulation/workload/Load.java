@@ -9,14 +9,12 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.call.ClientCore;
-import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
-import dev.gamut.simulation.invariant.KeyWrites;
 import dev.gamut.simulation.nemesis.ClientNemesis;
 import dev.gamut.simulation.nemesis.DirectedFaults;
 import dev.gamut.simulation.pairs.Feature;
@@ -29,9 +27,11 @@ import dev.gamut.world.Connection;
 import dev.gamut.world.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,11 +47,10 @@ public final class Load {
   private final TableSpec table;
   private final RunRecords records;
   private final RandomSource entropy;
-  private final ReadLevels levels;
-  final ConditionalCalls.Rivals rivals;
+  private final boolean hasAtomicReads;
 
-  /// Who judges eventual reads; null when there are none.
-  final @Nullable EventualReads eventual;
+  /// One worker of each client.
+  final Map<SimulatedMachine, ConvergentWorker> rivals = new LinkedHashMap<>();
 
   private final List<SimulatedMachine> machines = new ArrayList<>();
   private final List<ClientNemesis.Victim> killableClients = new ArrayList<>();
@@ -62,7 +61,7 @@ public final class Load {
   private final List<Bytes> encoded = new ArrayList<>();
 
   private final List<Bytes> places = new ArrayList<>();
-  private final Map<String, KeyUse> uses = new HashMap<>();
+  private final Set<String> conditionalKeys = new LinkedHashSet<>();
   private final boolean isIndexed;
   private Consumer<CatalogChange.CopyStep> copyListener = _ -> {};
   private final SideWorkloads operators;
@@ -75,6 +74,8 @@ public final class Load {
   private boolean running = true;
   private boolean areOperatorsPaused;
   private boolean created;
+  private long faultyNanos;
+  private @Nullable ContractTables contract;
   private long values;
   private long calls;
   private long succeeded;
@@ -102,25 +103,30 @@ public final class Load {
     this.table = table;
     this.records = records;
     this.entropy = world.entropy("load");
-    this.levels = new ReadLevels(table, world.entropy("levels"));
-    this.rivals = new ConditionalCalls.Rivals(world.entropy("rivals"));
-    this.eventual = shape.isLookedOn(world) ? new EventualReads(shape.isConverted(world)) : null;
+    boolean hasPaxos = table.strategy() == StrategyKind.LEADERLESS;
+    boolean isConditionalOnly = table.quorums().conditionalOnly();
+    this.hasAtomicReads =
+        world.entropy("levels").below(3) == 0
+            && hasPaxos
+            && !table.quorums().sloppy()
+            && !isConditionalOnly;
     this.isIndexed = shape.isIndexed(world);
     this.operators = new SideWorkloads(world, shape, table, records);
     RandomSource uses = world.entropy("uses");
-    KeyUse[] all = KeyUse.values();
     for (int i = 0; i < shape.keys(); i++) {
       Key key = Key.of("k" + i);
-      KeyUse drawn = shape.focus().keyUse(i, all[uses.below(all.length)]);
-      KeyUse offered = shape.strategy().isOfSites() ? KeyUse.PLAIN : drawn;
-      this.uses.put("k" + i, levels.decidedOnly ? KeyUse.DECIDED : offered);
+      if (isConditionalOnly || (hasPaxos && shape.focus().isConditional(i, uses.below(3) == 1))) {
+        conditionalKeys.add("k" + i);
+      }
       keys.add("k" + i);
       encoded.add(key.partitionKey());
       places.add(key.place(table.partitionBy()));
     }
   }
 
-  public void start(List<String> addresses) {
+  /// Starts the clients for a run that injects faults for `faultyNanos`.
+  public void start(List<String> addresses, long faultyNanos) {
+    this.faultyNanos = faultyNanos;
     firstAddresses = addresses;
     for (int i = 0; i < shape.clients(); i++) {
       SimulatedMachine machine = world.addClient("c" + (i + 1), 1);
@@ -178,16 +184,15 @@ public final class Load {
   private void begin(Seat seat, boolean creates, List<String> addresses) {
     if (creates) {
       create(seat.process(), seat.core());
-      operators.begin(seat, addresses);
-    }
-    if (eventual != null) {
-      String name = seat.process().machine().name();
-      eventual.new Reader(seat, world.entropy("onlooker of " + name)).begin();
+      ContractTables tables = new ContractTables(seat, shape);
+      contract = tables;
+      tables.start(addresses, faultyNanos);
+      operators.begin(seat, addresses, tables);
     }
     operators.beginEach(seat, addresses);
     for (int i = 0; i < shape.workers(); i++) {
       if (table.strategy().hasQuorums()) {
-        new LeaderlessWorker(seat, records.writes()).begin();
+        new ConvergentWorker(seat).begin();
       } else {
         new LinearizableWorker(seat).begin();
       }
@@ -215,7 +220,7 @@ public final class Load {
   }
 
   public boolean created() {
-    return created;
+    return created && contract != null && contract.areCreated();
   }
 
   /// Lets workloads inject faults of their own.
@@ -270,7 +275,7 @@ public final class Load {
 
   // What workers draw and record.
 
-  String table() {
+  public String table() {
     return table.name();
   }
 
@@ -293,11 +298,14 @@ public final class Load {
     return operators.fault();
   }
 
-  /// What is wrong with the counters and sets beside it; null for nothing.
-  ///
-  /// @param held what all replicas hold, by place
-  public @Nullable String mergedFault(Map<Bytes, Item> held) {
-    return operators.mergedFault(held);
+  /// Returns how a consumer of the change feed differs from the converged items, or null.
+  public @Nullable String feedFault(Map<Bytes, Item> held) {
+    return operators.feedFault(held);
+  }
+
+  /// Finishes the contract test after replicas have converged. Returns its violations, or null.
+  public @Nullable String checkContract() {
+    return contract == null ? null : contract.check();
   }
 
   /// Which writes a single-leader table has acknowledged.
@@ -344,25 +352,14 @@ public final class Load {
     return shape.isConverted(world);
   }
 
-  public ReadLevels levels() {
-    return levels;
+  /// Returns whether half of the basic load's reads are atomic.
+  public boolean hasAtomicReads() {
+    return hasAtomicReads;
   }
 
   /// The site that gave an answer, from 0; the only one where all replicas agree.
-  int siteOf(@Nullable Receipt receipt) {
-    if (shape.sites() == 1) {
-      return 0;
-    }
-    return receipt == null ? KeyWrites.UNKNOWN_SITE : shape.siteOf(receipt.servedBy());
-  }
-
-  /// Whether answers have to say who gave them.
-  boolean hasSites() {
-    return shape.sites() > 1;
-  }
-
-  ConflictPolicy conflict() {
-    return table.quorums().conflict();
+  int siteOf(Receipt receipt) {
+    return shape.siteOf(receipt.servedBy());
   }
 
   Bytes place(String key) {
@@ -373,9 +370,9 @@ public final class Load {
     return keys;
   }
 
-  /// What a key of a leaderless table is used for.
-  KeyUse use(String key) {
-    return uses.getOrDefault(key, KeyUse.PLAIN);
+  /// Returns whether a key of a leaderless table has only conditional writes.
+  boolean isConditional(String key) {
+    return conditionalKeys.contains(key);
   }
 
   /// Enters into the history what is left of the keys that it is judged by, as reads.
@@ -383,7 +380,7 @@ public final class Load {
   /// @param held by place
   public void readLast(Map<Bytes, Item> held) {
     for (String key : keys) {
-      if (use(key) == KeyUse.DECIDED) {
+      if (isConditional(key)) {
         Item item = held.getOrDefault(place(key), Item.NOTHING);
         ItemSteps.Seen seen =
             item.siblings().isEmpty() ? ItemSteps.NOTHING : ItemSteps.Seen.of(item);

@@ -160,9 +160,8 @@ abstract class Operator extends LogicalProcess {
   }
 
   /// An operator who changes again and again how many replicas answer for the load's table, while
-  /// some nodes know of it and others do not yet. Its promises hold all the while: no quorum
-  /// becomes so small that it could miss what was acknowledged before, and a write that is sent
-  /// again is done once.
+  /// some nodes know of it and others do not yet. Its promises hold all the while: the quorums
+  /// overlap, and W exceeds the number of disks that may be damaged.
   static final class TableAlterer extends Operator {
     private final TableSpec created;
 
@@ -177,7 +176,6 @@ abstract class Operator extends LogicalProcess {
       return table.strategy() == StrategyKind.SINGLE_LEADER
           ? !table.acknowledgement().canLose()
           : table.strategy().hasQuorums()
-              && table.quorums().write() > table.replicaCount() / 2
               && table.quorums().isRegular(table.quorums().read(), table.replicaCount());
     }
 
@@ -209,13 +207,10 @@ abstract class Operator extends LogicalProcess {
 
     private Quorums quorums() {
       int replicas = created.replicaCount();
-      int write = created.quorums().write();
-      int read = created.quorums().read();
+      int least = Math.min(created.quorums().write(), (replicas + 1) / 2);
+      int write = least + entropy.below(replicas + 1 - least);
       return new Quorums(
-          read + entropy.below(replicas + 1 - read),
-          write + entropy.below(replicas + 1 - write),
-          false,
-          created.quorums().conflict());
+          replicas - entropy.below(write), write, false, created.quorums().conflict());
     }
   }
 }

@@ -9,13 +9,11 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
-import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.simulation.invariant.LeaderlessWrites;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.RestoreStep;
 import java.time.Duration;
@@ -33,16 +31,14 @@ final class OperatorTables extends LogicalProcess {
   private static final int ITEMS_MAX = 30;
 
   private final TableSpecs specs;
-  private final LeaderlessWrites writes;
   private final boolean mayBeLocal;
   private final List<Key> acknowledged = new ArrayList<>();
   private int keys;
 
   /// @param mayBeLocal whether a table may have a single replica that cannot move
-  OperatorTables(Seat seat, TableSpecs specs, LeaderlessWrites writes, boolean mayBeLocal) {
+  OperatorTables(Seat seat, TableSpecs specs, boolean mayBeLocal) {
     super(seat, specs.entropy());
     this.specs = specs;
-    this.writes = writes;
     this.mayBeLocal = mayBeLocal;
   }
 
@@ -78,9 +74,6 @@ final class OperatorTables extends LogicalProcess {
 
   private void write() {
     Key key = Key.of("k" + entropy.below(8) + "-kept" + keys++);
-    for (PartitionBy order : PartitionBy.values()) {
-      writes.judgedElsewhere(key.place(order));
-    }
     Value value = Value.document("{\"field\":" + keys + "}");
     Call put = new Call.Put(drawName(KEPT), key, value, new Condition.Always(), SECOND);
     if (acknowledged.size() < ITEMS_MAX

@@ -9,11 +9,11 @@ import dev.gamut.model.Cutover;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
-import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// What a run is made of, drawn by its seed.
 ///
@@ -120,9 +120,21 @@ public record RunParameters(
     return before < nodes ? before * sites() / nodes : before % sites();
   }
 
+  /// Returns the name of a node's site, which is empty in a cluster without sites.
+  public String siteName(NodeId node) {
+    return sites() == 1 ? "" : "s" + siteOf(node);
+  }
+
   /// Whether replicas are moved about: wherever there is a node without one.
   boolean isMoving() {
     return strategy.isReplicated() && nodes > replicas * sites() && !serverTimes;
+  }
+
+  /// Returns whether some workload can create a leaderless or multi-leader table.
+  public boolean mayHaveConvergentTables() {
+    return strategy.hasQuorums()
+        || Stream.of(Workload.CHANGING_TABLES, Workload.CONVERTED_TABLES, Workload.HASTY_OPERATOR)
+            .anyMatch(beside::contains);
   }
 
   /// Whether nodes join and leave.
@@ -146,11 +158,6 @@ public record RunParameters(
     return !serverTimes && !isLoadAlone(world) && beside.contains(kind);
   }
 
-  /// Whether some read at the level *eventual* beside the load.
-  public boolean isLookedOn(SimulatedWorld world) {
-    return strategy == StrategyKind.CONSENSUS && has(world, Workload.EVENTUAL_READS);
-  }
-
   /// Whether the table has an index, and there is another whose items expire.
   boolean isIndexed(SimulatedWorld world) {
     return has(world, Workload.INDEX_AND_EXPIRY);
@@ -172,9 +179,15 @@ public record RunParameters(
     return has(world, Workload.USERS_ONLY);
   }
 
-  /// Whether each client has a session beside its other calls.
-  boolean hasSessions(SimulatedWorld world) {
-    return has(world, Workload.SESSIONS);
+  /// Whether the contract test runs on a table like that of the basic load.
+  boolean hasContractTable(SimulatedWorld world) {
+    return beside.contains(Workload.CONTRACT)
+        || Stream.of(
+                Workload.COUNTERS,
+                Workload.EVENTUAL_READS,
+                Workload.REPEATED_WRITES,
+                Workload.SESSIONS)
+            .anyMatch(kind -> has(world, kind));
   }
 
   /// Whether somebody reads with a bound at a distant node. Two entries at a time would not keep up
@@ -208,11 +221,6 @@ public record RunParameters(
     return strategy.canBeResized() && has(world, Workload.CONVERTED_TABLES);
   }
 
-  /// Whether all clients change the same documents where they are kept.
-  boolean hasCounters(SimulatedWorld world) {
-    return strategy.ordersWrites() && has(world, Workload.COUNTERS);
-  }
-
   /// Whether all clients add to the same counters of another leaderless table.
   boolean hasLeaderlessCounters(SimulatedWorld world) {
     return strategy.hasQuorums() && has(world, Workload.LEADERLESS_COUNTERS);
@@ -228,7 +236,7 @@ public record RunParameters(
     return strategy.ordersWrites() && strategy.isReplicated() && has(world, Workload.TRANSACTIONS);
   }
 
-  /// Whether a process reads the tables of transactions, counters and sets as a backup does.
+  /// Whether a process reads the tables of transactions as a backup does.
   boolean hasBackups(SimulatedWorld world) {
     return has(world, Workload.BACKUPS);
   }
@@ -253,24 +261,9 @@ public record RunParameters(
     return strategy.ordersWrites() && has(world, Workload.SEATS);
   }
 
-  /// Whether each client sends writes again that it has named.
-  boolean hasRepeatedWrites(SimulatedWorld world) {
-    return strategy.ordersWrites() && has(world, Workload.REPEATED_WRITES);
-  }
-
   /// Whether each client takes locks beside its other calls.
   boolean hasLocks(SimulatedWorld world) {
     return strategy.ordersWrites() && has(world, Workload.LOCKS);
-  }
-
-  /// Whether some writes are sent again after they were acknowledged. Only strict quorums promise
-  /// that such a one takes effect once.
-  boolean isRepeating(SimulatedWorld world, TableSpec table) {
-    return strategy.hasQuorums()
-        && !table.quorums().sloppy()
-        && !table.quorums().conditionalOnly()
-        && world.mix().rates().size() != 1
-        && !serverTimes;
   }
 
   /// How long client ids live: short enough in some runs for many to expire.

@@ -5,25 +5,17 @@ import dev.gamut.base.Version;
 import dev.gamut.checker.history.History;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
-import dev.gamut.simulation.invariant.LeaderlessWrites;
 import dev.gamut.simulation.pairs.PairRecorder;
 import java.util.function.Predicate;
 
 /// Where a load records what its clients see.
 ///
 /// @param history of a table with one order of writes
-/// @param writes of a leaderless table
-/// @param sessions of all tables that sessions use
 /// @param mayLose which nodes' disks may lose what they had synced
 /// @param machines for nodes that join and leave
 /// @param pairs which features have met
 public record RunRecords(
-    History.Builder history,
-    LeaderlessWrites writes,
-    SessionHistory sessions,
-    Predicate<NodeId> mayLose,
-    Machines machines,
-    PairRecorder pairs) {
+    History.Builder history, Predicate<NodeId> mayLose, Machines machines, PairRecorder pairs) {
   /// Where nodes run.
   public interface Machines {
     /// Returns the latest catalog that a running node has.

@@ -12,14 +12,11 @@ import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Who else is at work while clients are.
 final class SideWorkloads {
-  private static final int REPEATED_WRITERS = 2;
 
   /// Of each client, so that some collide where there is only one.
   private static final int TRANSACTION_USERS = 2;
@@ -34,10 +31,7 @@ final class SideWorkloads {
   private final GlobalIndexUser.SharedIndex shared = new GlobalIndexUser.SharedIndex();
   private final List<LeaderlessFollower> followers = new ArrayList<>();
   private final @Nullable ExpiringItems expiring;
-  private final @Nullable Counters counters;
   private final @Nullable TransactionUsers transactions;
-  private final @Nullable LeaderlessCounters likes;
-  private final @Nullable LeaderlessSets sets;
   private final @Nullable TravellingTables travelling;
   private final TypedCalls typed;
   private final @Nullable MixedItems mixed;
@@ -49,29 +43,22 @@ final class SideWorkloads {
     this.table = table;
     this.records = records;
     expiring = shape.isIndexed(world) ? new ExpiringItems(world, table) : null;
-    counters = shape.hasCounters(world) ? new Counters(table) : null;
     transactions = shape.hasTransactions(world) ? new TransactionUsers(table) : null;
-    likes = shape.hasLeaderlessCounters(world) ? new LeaderlessCounters(table) : null;
-    sets = shape.hasSets(world) ? new LeaderlessSets(table, records.writes()) : null;
-    travelling =
-        shape.hasTravellingTables(world)
-            ? new TravellingTables(world, shape, records.writes())
-            : null;
+    travelling = shape.hasTravellingTables(world) ? new TravellingTables(world, shape) : null;
     boolean isMixed = shape.strategy().ordersWrites() && shape.has(world, Workload.MIXED_ITEMS);
     mixed = isMixed ? new MixedItems(world, shape) : null;
-    typed = new TypedCalls(world, shape, records);
+    typed = new TypedCalls(world, shape);
   }
 
-  /// What is wrong with the counters, sets and changes of leaderless tables; null for nothing.
-  @Nullable String mergedFault(Map<Bytes, Item> held) {
+  /// What is wrong with the changes of leaderless tables; null for nothing.
+  @Nullable String feedFault(Map<Bytes, Item> held) {
     for (LeaderlessFollower follower : followers) {
       String fault = follower.fault(held);
       if (fault != null) {
         return fault;
       }
     }
-    String counted = likes == null ? null : likes.fault(held);
-    return counted == null && sets != null ? sets.fault(held) : counted;
+    return null;
   }
 
   /// What is wrong with the transactions, global indexes and travelling tables of a run; null for
@@ -88,7 +75,7 @@ final class SideWorkloads {
   }
 
   /// Those of whom there is one.
-  void begin(Seat seat, List<String> addresses) {
+  void begin(Seat seat, List<String> addresses, ContractTables contract) {
     beginInSites(seat, addresses);
     if (shape.isMoving()) {
       new Operator.Mover(seat, records.mayLose(), world.entropy("moves")).begin();
@@ -113,8 +100,7 @@ final class SideWorkloads {
       new Operator.TableAlterer(seat, table, world.entropy("altered table")).begin();
     }
     if (shape.isResized(world)) {
-      boolean canBeAny =
-          shape.damagedDisks(world.seed()) == 0 && !seat.load().levels().someAtomic();
+      boolean canBeAny = shape.damagedDisks(world.seed()) == 0;
       new TableResizer(seat, canBeAny ? 1 : shape.replicas(), world.entropy("resized tables"))
           .begin();
     }
@@ -128,11 +114,12 @@ final class SideWorkloads {
     if (shape.hasBoundedReads(world)) {
       new BoundedReads(seat, shape, world.entropy("bounded reads")).begin();
     }
-    if (shape.hasBackups(world)) {
-      beginBackups(seat);
+    if (shape.hasBackups(world) && transactions != null) {
+      new CutReader(seat, world.entropy("backups")).begin();
     }
     if (shape.has(world, Workload.RESTORE_POINTS)) {
-      beginArchiving(seat);
+      new ContinuousArchiver(seat, world.entropy("restore points"), contract.restorePointChecks())
+          .begin();
     }
     if (shape.hasFlags(world)) {
       flags.new Setter(seat, world.entropy("flags")).begin();
@@ -140,29 +127,6 @@ final class SideWorkloads {
         new DegradedReads(seat, shape.replicas(), world.entropy("degraded reads")).begin();
       }
     }
-  }
-
-  private void beginBackups(Seat seat) {
-    if (transactions != null) {
-      new CutReader(seat, world.entropy("backups")).begin();
-    }
-    if (likes != null) {
-      likes.backups(seat, world.entropy("backups of counters")).begin();
-    }
-    if (sets != null) {
-      sets.backups(seat, world.entropy("backups of sets")).begin();
-    }
-  }
-
-  private void beginArchiving(Seat seat) {
-    Map<String, Supplier<Consumer<Map<Key, Item>>>> checks = new TreeMap<>();
-    if (likes != null) {
-      checks.put(likes.table().name(), likes::backupCheck);
-    }
-    if (sets != null) {
-      checks.put(sets.table().name(), sets::backupCheck);
-    }
-    new ContinuousArchiver(seat, world.entropy("restore points"), checks).begin();
   }
 
   private void follow(Seat seat, TableSpec table) {
@@ -189,20 +153,9 @@ final class SideWorkloads {
   }
 
   /// Those that each client has: who ask an index of the load's table, and write to another table
-  /// whose items expire; who watch flags; and who have locks or sessions.
+  /// whose items expire; who watch flags; and who have locks.
   void beginEach(Seat seat, List<String> addresses) {
     String client = seat.process().machine().name();
-    if (likes != null) {
-      List<ClientCore> gateways = HttpCaller.clients(seat, addresses);
-      likes.new User(seat, world.entropy("likes of " + client), gateways).begin();
-      follow(seat, likes.table());
-    }
-    if (shape.isRepeating(world, table)) {
-      for (int i = 0; i < REPEATED_WRITERS; i++) {
-        String key = "repeated-" + client + "-" + i;
-        new RepeatedWriter(seat, records.writes(), world.entropy(key), key).begin();
-      }
-    }
     if (expiring != null) {
       new IndexUser(seat, table.strategy(), world.entropy("index user of " + client)).begin();
       expiring.new User(seat, world.entropy("expiring items of " + client)).begin();
@@ -217,13 +170,6 @@ final class SideWorkloads {
       indexed.add(user);
       user.begin();
     }
-    if (counters != null) {
-      counters.new User(seat, world.entropy("counters of " + client)).begin();
-    }
-    if (sets != null) {
-      sets.new User(seat, world.entropy("sets of " + client)).begin();
-      follow(seat, sets.table());
-    }
     if (transactions != null) {
       for (int i = 0; i < TRANSACTION_USERS; i++) {
         String name = "transactions of " + client + "-" + i;
@@ -232,29 +178,18 @@ final class SideWorkloads {
       new LoginUser(seat, "bank", "lists", client, world.entropy("logins of " + client))
           .begin(table);
     }
-    if (shape.hasRepeatedWrites(world)) {
-      new RepeatedWrites(seat, table, world.entropy("repeated writes of " + client)).begin();
-    }
     if (shape.hasLocks(world)) {
       new LockUser(seat, world.entropy("lock user of " + client), locks).begin(table);
       new LockScript(seat, world.entropy("lock script of " + client), locks).begin();
     }
-    if (shape.hasSessions(world) && !table.quorums().conditionalOnly()) {
-      new SessionUser(seat, table, records.sessions(), world.entropy("session of " + client))
-          .begin();
-    }
     beginMeeting(seat, addresses);
   }
 
-  /// One in each site, where writes and reads meet there.
+  /// Starts a probe in each site.
   private void beginInSites(Seat seat, List<String> addresses) {
     for (int site = 0; table.strategy().isOfSites() && site < shape.sites(); site++) {
       RandomSource own = world.entropy("site affinity " + site);
       new SiteAffinityProbe(seat, table.name(), site, addresses, own).begin();
-    }
-    for (int site = 0; OwnSiteUser.isFor(table) && site < shape.sites(); site++) {
-      RandomSource own = world.entropy("site " + site);
-      new OwnSiteUser(seat, table, "s" + site, addresses, own).begin();
     }
   }
 
@@ -267,7 +202,7 @@ final class SideWorkloads {
     }
     if (shape.hasChangingTables(world)) {
       RandomSource entropy = world.entropy("changing tables of " + client);
-      new ChangingTables(seat, table, records.writes(), entropy).begin();
+      new ChangingTables(seat, table, entropy).begin();
     }
     if (travelling != null) {
       travelling.new Author(seat, "author of " + client).begin(TravellingTables.VALUES);

@@ -64,7 +64,7 @@ final class TravellingSession extends LogicalProcess {
       return;
     }
     Item item = reply instanceof Reply.Written(Outcome.Applied _, _) ? readBack(value) : null;
-    // In a leaderless table a write that was sent twice may come back for a while.
+    // The table may be last-writer-wins, where a retried put can win again.
     if (item == null || attempts.count > 1) {
       key = keys.get();
       seen = Context.NOTHING;

@@ -8,7 +8,6 @@ import dev.gamut.base.Version;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
-import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.client.core.call.ChangeReader;
@@ -21,15 +20,12 @@ import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Key;
-import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
-import dev.gamut.model.PartitionBy;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.simulation.invariant.LeaderlessWrites;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +51,6 @@ final class TravellingTables {
 
   private final SimulatedWorld world;
   private final RunParameters shape;
-  private final LeaderlessWrites writes;
   private final Map<Key, Expected> expected = new LinkedHashMap<>();
   private int keyCount;
   private @Nullable String fault;
@@ -72,10 +67,9 @@ final class TravellingTables {
     boolean wasRepeated;
   }
 
-  TravellingTables(SimulatedWorld world, RunParameters shape, LeaderlessWrites writes) {
+  TravellingTables(SimulatedWorld world, RunParameters shape) {
     this.world = world;
     this.shape = shape;
-    this.writes = writes;
   }
 
   static boolean isOne(String table) {
@@ -132,11 +126,7 @@ final class TravellingTables {
 
   /// A key that nobody has written yet.
   Key keyOf(String writer, RandomSource entropy) {
-    Key key = Key.of("k" + entropy.below(3) + "-" + writer + "-" + keyCount++);
-    for (PartitionBy order : PartitionBy.values()) {
-      writes.judgedElsewhere(key.place(order));
-    }
-    return key;
+    return Key.of("k" + entropy.below(3) + "-" + writer + "-" + keyCount++);
   }
 
   /// Whether a read sees all that was acknowledged before it: sites lag behind each other.
@@ -279,7 +269,6 @@ final class TravellingTables {
     private Key key = Key.of("none");
     private Expected held = new Expected();
     private int written;
-    private boolean wasConditional;
 
     Author(Seat seat, String name) {
       super(seat, name);
@@ -289,7 +278,6 @@ final class TravellingTables {
     private void leaveKey() {
       key = newKey();
       held = new Expected();
-      wasConditional = false;
       own.put(key, held);
       expected.put(key, held);
     }
@@ -297,10 +285,7 @@ final class TravellingTables {
     @Override
     void next() {
       repeat();
-      // A quorum may miss for a moment what Paxos has decided.
-      Level level = wasConditional ? Level.linearizable() : Level.OF_TABLE;
-      if (!(await(new Call.Get(VALUES, key, new ReadTerms(level, false, Load.TIMEOUT_NANOS)))
-          instanceof Reply.Read(Item item, _))) {
+      if (!(get(VALUES, key) instanceof Reply.Read(Item item, _))) {
         return;
       }
       boolean isAsExpected = isAsExpected(held, item);
@@ -328,7 +313,6 @@ final class TravellingTables {
 
     private void replace(@Nullable Item read) {
       boolean isConditional = read != null && areReadsRecent() && entropy.chance(0.3);
-      wasConditional |= isConditional;
       Condition condition =
           read == null
               ? new Condition.Seen(Context.NOTHING)

@@ -5,10 +5,7 @@ import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Documents;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.core.ClientConfig;
-import dev.gamut.model.Key;
-import dev.gamut.model.PartitionBy;
 import dev.gamut.model.TableSpec;
-import dev.gamut.simulation.invariant.LeaderlessWrites;
 import dev.gamut.simulation.pairs.Feature;
 import dev.gamut.simulation.workload.LogicalProcess.Seat;
 import dev.gamut.simulation.world.SimulatedProcess;
@@ -27,7 +24,6 @@ import java.util.TreeSet;
 final class TypedCalls {
   private final SimulatedWorld world;
   private final RunParameters shape;
-  private final LeaderlessWrites writes;
   private final TableSpecs specs;
   private final RandomSource entropy;
   private final TokenLists carts = new TokenLists("cart");
@@ -45,10 +41,9 @@ final class TypedCalls {
   private final List<String> tables = new ArrayList<>();
   private int clients;
 
-  TypedCalls(SimulatedWorld world, RunParameters shape, RunRecords records) {
+  TypedCalls(SimulatedWorld world, RunParameters shape) {
     this.world = world;
     this.shape = shape;
-    writes = records.writes();
     entropy = world.entropy("typed calls");
     specs = new TableSpecs(shape, entropy);
     isMerging = entropy.chance(shape.sites() > 1 ? 0.85 : 0.6);
@@ -185,13 +180,5 @@ final class TypedCalls {
   /// Returns whether a read by a majority includes every acknowledged write.
   boolean areReadsCurrent() {
     return shape.sites() == 1 && !hasSmallQuorums;
-  }
-
-  /// Excludes a key from the checks of the main leaderless table.
-  Key own(Key key) {
-    for (PartitionBy order : PartitionBy.values()) {
-      writes.judgedElsewhere(key.place(order));
-    }
-    return key;
   }
 }

@@ -21,7 +21,7 @@ final class TypedCounter extends TypedUser {
 
   TypedCounter(Setup setup, int client) {
     super(setup);
-    Key key = application.own(Key.of("k1-meter" + client / CLIENTS_PER_KEY));
+    Key key = Key.of("k1-meter" + client / CLIENTS_PER_KEY);
     counter = gamut.table(TABLE).counter(key);
     unit = Math.powExact((long) BASE, client % CLIENTS_PER_KEY);
   }

@@ -67,7 +67,6 @@ final class TypedScans extends TypedUser {
   }
 
   private void put(int number) {
-    Key _ = application.own(key(number));
     String json = "{\"n\":" + number + "}";
     if (attempt(() -> table.putJson(NAMES.get(number), json).isApplied()) == Status.APPLIED) {
       acknowledged.add(number);

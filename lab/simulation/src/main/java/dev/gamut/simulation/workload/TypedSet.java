@@ -2,7 +2,6 @@ package dev.gamut.simulation.workload;
 
 import dev.gamut.base.Text;
 import dev.gamut.client.SharedSet;
-import dev.gamut.model.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -38,7 +37,6 @@ final class TypedSet extends TypedUser {
 
   private void add(int size) {
     List<String> elements = Stream.generate(() -> name + count++).limit(size).toList();
-    elements.forEach(element -> application.own(Key.of(KEY, element)));
     Status status =
         size == 1
             ? perform(() -> set.add(elements.getFirst()))

@@ -44,7 +44,6 @@ final class TypedUpdates extends TypedUser {
   @Override
   void takeTurn() {
     TokenLists.Update update = model.start();
-    application.own(update.key());
     // Short deadlines expire at every step of the loops.
     Documents<List<String>> timed =
         entropy.chance(0.15)

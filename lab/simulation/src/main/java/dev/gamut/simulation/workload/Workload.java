@@ -33,7 +33,7 @@ public enum Workload {
   SHORT_LIVED_CLIENTS,
   TRANSACTIONS,
   USERS_ONLY,
-  /// A process reads the tables of transactions, counters and sets as a backup does.
+  /// A process reads the tables of transactions as a backup does.
   BACKUPS,
   /// Tables are replaced by copies with another strategy or other partitions.
   CONVERTED_TABLES,
@@ -53,7 +53,10 @@ public enum Workload {
   /// Applications process a change feed with a consumer group of the Java API.
   TYPED_CONSUMERS,
   /// A process archives restore points and replays each of them.
-  RESTORE_POINTS;
+  RESTORE_POINTS,
+
+  /// The generator and checker of the contract test run on a table like that of the basic load.
+  CONTRACT;
   private static final long SALT = 0x30b10adL;
   private static final int PAIR_ONE_IN = 10;
 

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class BugScenario {
   private static final long MILLI = 1_000_000;
 
+  /// The contract test's report of a read that misses a write.
+  static final String STALE_READ = "guarantees .*(is missing|was seen after it was replaced)";
+
   final Defect bug;
 
   /// A regular expression that must occur in the failure message.

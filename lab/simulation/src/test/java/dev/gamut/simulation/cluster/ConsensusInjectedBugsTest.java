@@ -15,17 +15,14 @@ import static dev.gamut.simulation.event.FaultKind.CONNECTION_RESET;
 import static dev.gamut.simulation.event.FaultKind.READS_SLOW;
 import static dev.gamut.simulation.workload.Workload.BOUNDED_READS;
 import static dev.gamut.simulation.workload.Workload.CHANGES_BY_PAGE;
-import static dev.gamut.simulation.workload.Workload.COUNTERS;
-import static dev.gamut.simulation.workload.Workload.EVENTUAL_READS;
+import static dev.gamut.simulation.workload.Workload.CONTRACT;
 import static dev.gamut.simulation.workload.Workload.FLAGS;
 import static dev.gamut.simulation.workload.Workload.GLOBAL_INDEX;
 import static dev.gamut.simulation.workload.Workload.HTTP_CALLERS;
 import static dev.gamut.simulation.workload.Workload.INDEX_AND_EXPIRY;
 import static dev.gamut.simulation.workload.Workload.LOCKS;
-import static dev.gamut.simulation.workload.Workload.REPEATED_WRITES;
 import static dev.gamut.simulation.workload.Workload.RESIZED_TABLES;
 import static dev.gamut.simulation.workload.Workload.SEATS;
-import static dev.gamut.simulation.workload.Workload.SESSIONS;
 import static dev.gamut.simulation.workload.Workload.USERS_ONLY;
 
 import dev.gamut.base.Defect;
@@ -78,18 +75,14 @@ final class ConsensusInjectedBugsTest {
             .load(3, 2, 100)
             .at(LEADER, 2_500, stallStore(1_800).onOtherNodes().and(kill(1_000).after(300))),
         detect(Defect.NAME_FIRST_LEVEL, "a receipt names the step that was given")
-            .with(EVENTUAL_READS)
-            .every(2_000, isolate(1_500).onAllNodes()),
+            .with(FLAGS)
+            .seconds(8)
+            .latency(30),
         detect(Defect.TRUST_ANY_BOUND, "reads with a bound show what is older")
             .with(BOUNDED_READS)
             .seconds(8)
             .latency(100),
-        detect(
-                Defect.SKIP_SESSION_MARK,
-                "a session that has (seen|written)|claim more than was given")
-            .with(SESSIONS)
-            .clients(4)
-            .latency(100),
+        detect(Defect.SKIP_SESSION_MARK, "guarantees .*\\b8[,\\]]").with(CONTRACT).latency(100),
         detect(Defect.DEGRADE_NAMED_LEVELS, "a linearizable read was given less").with(FLAGS),
         detect(Defect.SCAN_WITHOUT_READ_INDEX, NOT_LINEARIZABLE)
             .load(5, 2, 100)
@@ -113,8 +106,8 @@ final class ConsensusInjectedBugsTest {
             .every(1_000, blockIncoming(700).onAnyClient()),
         detect(
                 Defect.FORGET_OUTCOMES_IN_SNAPSHOT,
-                "state-machine safety|applied equality|deduplication precondition")
-            .with(REPEATED_WRITES)
+                "state-machine safety|applied equality|in-memory equality")
+            .with(CONTRACT)
             .shortLogs()
             .seconds(8)
             .every(2_500, requireSnapshot(1_500)),
@@ -215,7 +208,7 @@ final class ConsensusInjectedBugsTest {
             .every(1_000, lag(50, 900).onAllNodes()),
         detect(Defect.ACKNOWLEDGE_WHAT_IS_REFUSED, NOT_LINEARIZABLE)
             .singleLeader(Acknowledgement.ASYNC)
-            .with(COUNTERS, REPEATED_WRITES),
+            .load(2, 2, 100),
         detect(Defect.FORGET_FORMER_LEADER, "losses: nobody said that .* may be lost")
             .singleLeader(Acknowledgement.ASYNC)
             .load(2, 4, 50)

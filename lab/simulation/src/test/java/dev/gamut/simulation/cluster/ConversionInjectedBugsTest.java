@@ -4,7 +4,6 @@ import static dev.gamut.simulation.cluster.BugScenario.detect;
 import static dev.gamut.simulation.cluster.BugScenarios.tests;
 import static dev.gamut.simulation.workload.Workload.BACKUPS;
 import static dev.gamut.simulation.workload.Workload.CONVERTED_TABLES;
-import static dev.gamut.simulation.workload.Workload.REPEATED_WRITES;
 import static dev.gamut.simulation.workload.Workload.TRANSACTIONS;
 
 import dev.gamut.base.Defect;
@@ -51,11 +50,6 @@ final class ConversionInjectedBugsTest {
             .load(8, 40, 400)
             .seconds(3)
             .latency(5),
-        detect(Defect.FORGET_OUTCOMES_OF_ORIGINAL, "a write takes effect once")
-            .converting(repartitioned("repeated"))
-            .with(REPEATED_WRITES)
-            .clients(1)
-            .seconds(5),
         detect(Defect.DROP_SIBLINGS, "changes its strategy: in the end .* holds")
             .converting(LEADERLESS_JOURNEYS, JOURNEYS)
             .clients(4)

@@ -39,7 +39,7 @@ final class DamagedHomesTest {
     for (long seed = 1; seed <= 12; seed++) {
       RunParameters shape =
           RunParameters.drawn(RandomSource.seeded(seed)).leaderless(RandomSource.seeded(~seed));
-      ClusterRun run = new ClusterRun(seed, mix(), shape);
+      ClusterRun run = new ClusterRun(seed, mix(), ClusterRun.withResultChecks(shape));
       run.world().onNote(note -> rebuilds.addAndGet(note.contains("stage=rebuilding") ? 1 : 0));
       assertNull(run.run().failure(), "seed " + seed);
     }

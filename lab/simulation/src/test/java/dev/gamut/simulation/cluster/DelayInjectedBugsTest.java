@@ -17,21 +17,21 @@ class DelayInjectedBugsTest {
   Stream<DynamicTest> bugsAreDetected() {
     return BugScenarios.tests(
         detect(Defect.APPLY_FINISHED_WRITE, "deduplication precondition")
-            .with(Workload.COUNTERS)
+            .load(2, 4, 60)
             .fault(FaultKind.REQUEST_LATE, 0.7),
         detect(Defect.ACCEPT_STALE_COPY_STEP, "(fencing|cutover) precondition")
             .with(Workload.CONVERTED_TABLES)
             .load(1, 4, 40)
             .fault(FaultKind.REQUEST_LATE, 0.7)
             .seconds(15),
-        detect(Defect.RETRY_WITH_NEW_OPERATION_ID, "no change twice")
-            .with(Workload.COUNTERS)
+        detect(Defect.RETRY_WITH_NEW_OPERATION_ID, "linearizability: key")
+            .load(2, 2, 60)
             .fault(FaultKind.RESPONSE_LATE, 0.7),
         detect(Defect.ACCEPT_STALE_TERM_APPEND, "a second leader in term")
             .with(Workload.CHOSEN_LEADERS)
             .fault(FaultKind.PEER_MESSAGE_LATE, 0.5),
-        detect(Defect.SKIP_SESSION_MARK, "receipts of a consensus table claim more")
-            .with(Workload.SESSIONS)
+        detect(Defect.SKIP_SESSION_MARK, "guarantees .*\\b8[,\\]]")
+            .with(Workload.CONTRACT)
             .fault(FaultKind.REPLICA_LAGGING, 120),
         detect(Defect.FORGET_UNFINISHED_COMMIT, "forget precondition")
             .with(Workload.TRANSACTIONS)

@@ -1,5 +1,6 @@
 package dev.gamut.simulation.cluster;
 
+import static dev.gamut.simulation.cluster.BugScenario.STALE_READ;
 import static dev.gamut.simulation.cluster.BugScenario.detect;
 import static dev.gamut.simulation.cluster.BugScenarios.tests;
 import static dev.gamut.simulation.cluster.ScriptedFault.blockIncoming;
@@ -8,7 +9,7 @@ import static dev.gamut.simulation.cluster.ScriptedFault.kill;
 import static dev.gamut.simulation.cluster.ScriptedFault.powerLoss;
 import static dev.gamut.simulation.event.FaultKind.DISK_REPLACED;
 import static dev.gamut.simulation.event.FaultKind.FRAME_LOST;
-import static dev.gamut.simulation.event.FaultKind.FRAME_REORDERED;
+import static dev.gamut.simulation.workload.Workload.CONTRACT;
 import static dev.gamut.simulation.workload.Workload.INDEX_AND_EXPIRY;
 import static dev.gamut.simulation.workload.Workload.LEADERLESS_COUNTERS;
 import static dev.gamut.simulation.workload.Workload.TYPED_CALLS;
@@ -24,20 +25,17 @@ import org.junit.jupiter.api.TestFactory;
 /// The simulator detects bugs in leaderless and multi-leader tables.
 @Tag("bug-search")
 final class LeaderlessInjectedBugsTest {
-  private static final String STALE_READ = "regular register|no resurrection";
-  private static final String MISSING_ITEMS = "anti-entropy: .* Differs|convergence|" + STALE_READ;
+  private static final String APPLIED_TWICE = "guarantees .*(applied twice|but not written)";
+  private static final String MISSING_ITEMS = "anti-entropy: .* Differs|convergence";
   private static final String NOT_REBUILT = "liveness: the rebuild of .* did not complete";
 
   /// Quorums that promise readers nothing, so that anti-entropy is first to notice a lost write.
   private static final Quorums ONE_REPLICA = new Quorums(1, 1, false, ConflictPolicy.SIBLINGS);
 
-  /// A call site that the coordinator of a read reaches.
-  private static final Defect COORDINATOR = Defect.SKIP_READ_QUORUM;
-
   @TestFactory
   Stream<DynamicTest> replicationBugsAreDetected() {
     return tests(
-        detect(Defect.SKIP_GAP_OF_FRONTIER, "anti-entropy: .* Differs|regular register")
+        detect(Defect.SKIP_GAP_OF_FRONTIER, MISSING_ITEMS)
             .leaderless()
             .load(2, 20, 100)
             .fault(FRAME_LOST, 0.2),
@@ -59,15 +57,8 @@ final class LeaderlessInjectedBugsTest {
             .every(700, powerLoss(50)),
         detect(Defect.SKIP_READ_QUORUM, STALE_READ)
             .leaderless(new Quorums(3, 1, false, ConflictPolicy.SIBLINGS))
-            .load(2, 12, 200)
-            .every(1_000, isolate(900).onAllNodes().and(kill(300).after(500))),
-        detect(Defect.CALL_SLOPPY_REGULAR, STALE_READ)
-            .leaderless(new Quorums(1, 1, true, ConflictPolicy.SIBLINGS))
-            .cluster(3, 1)
-            .partitions(3)
-            .load(2, 20, 100)
-            .seconds(12)
-            .every(4_000, kill(3_500)),
+            .with(CONTRACT)
+            .latency(50),
         detect(Defect.REJOIN_WITH_OLD_STATE, NOT_REBUILT)
             .leaderless()
             .clients(1)
@@ -114,17 +105,19 @@ final class LeaderlessInjectedBugsTest {
   @TestFactory
   Stream<DynamicTest> conflictAndRetryBugsAreDetected() {
     return tests(
-        detect(Defect.TAKE_FORGOTTEN_FOR_NEW, "a write takes effect once")
+        detect(Defect.TAKE_FORGOTTEN_FOR_NEW, STALE_READ)
+            .with(CONTRACT)
             .leaderless()
             .every(1_500, kill(50).onAllNodes()),
-        detect(Defect.COUNT_AGAIN_AFTER_QUORUM, "a counter has each amount once")
+        detect(Defect.COUNT_AGAIN_AFTER_QUORUM, APPLIED_TWICE)
             .leaderless()
             .with(LEADERLESS_COUNTERS)
-            .every(1_500, isolate(1_200)),
-        detect(Defect.COUNT_WHAT_OTHERS_COUNTED, "a counter has each amount once")
+            .seconds(10)
+            .every(1_000, isolate(900)),
+        detect(Defect.COUNT_WHAT_OTHERS_COUNTED, APPLIED_TWICE + "|convergence: .* holds")
             .leaderless()
             .with(LEADERLESS_COUNTERS)
-            .every(1_000, kill(700)));
+            .seconds(2));
   }
 
   @TestFactory
@@ -132,20 +125,13 @@ final class LeaderlessInjectedBugsTest {
     return tests(
         detect(Defect.COUNT_FAR_REPLICAS, STALE_READ)
             .multiLeader(2)
-            .load(2, 8, 100)
-            .seconds(8)
-            .at(COORDINATOR, 1_500, blockIncoming(1_400).onAnotherNode().and(kill(500).after(700))),
+            .with(CONTRACT)
+            .every(1_000, blockIncoming(900)),
         detect(Defect.COLLECT_WITHOUT_FAR_SITES, "discard precondition")
             .multiLeader(1)
             .with(INDEX_AND_EXPIRY)
             .load(2, 20, 50)
             .seconds(8)
-            .every(4_000, isolate(3_900)),
-        detect(Defect.RETRY_WITHOUT_ASKING_SITES, "a write takes effect once")
-            .multiLeader(1)
-            .clients(4)
-            .seconds(12)
-            .fault(FRAME_LOST, 0.4)
-            .fault(FRAME_REORDERED, 0.1));
+            .every(4_000, isolate(3_900)));
   }
 }

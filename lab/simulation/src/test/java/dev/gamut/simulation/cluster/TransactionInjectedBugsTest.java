@@ -3,20 +3,15 @@ package dev.gamut.simulation.cluster;
 import static dev.gamut.simulation.cluster.BugScenario.detect;
 import static dev.gamut.simulation.cluster.BugScenarios.tests;
 import static dev.gamut.simulation.cluster.ScriptedFault.blockIncoming;
-import static dev.gamut.simulation.cluster.ScriptedFault.kill;
 import static dev.gamut.simulation.cluster.ScriptedFault.lag;
 import static dev.gamut.simulation.cluster.ScriptedFault.pause;
 import static dev.gamut.simulation.cluster.ScriptedFault.requireSnapshot;
 import static dev.gamut.simulation.cluster.ScriptedFault.stallStore;
 import static dev.gamut.simulation.event.FaultKind.CONNECTION_RESET;
 import static dev.gamut.simulation.workload.Workload.BACKUPS;
-import static dev.gamut.simulation.workload.Workload.LEADERLESS_COUNTERS;
-import static dev.gamut.simulation.workload.Workload.SETS;
 import static dev.gamut.simulation.workload.Workload.TRANSACTIONS;
 
 import dev.gamut.base.Defect;
-import dev.gamut.model.ConflictPolicy;
-import dev.gamut.model.Quorums;
 import dev.gamut.simulation.workload.Workload;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -26,7 +21,6 @@ import org.junit.jupiter.api.TestFactory;
 /// The simulator detects bugs in transactions and backups.
 @Tag("bug-search")
 final class TransactionInjectedBugsTest {
-  private static final Quorums SLOPPY = new Quorums(1, 1, true, ConflictPolicy.SIBLINGS);
 
   @TestFactory
   Stream<DynamicTest> transactionBugsAreDetected() {
@@ -101,14 +95,6 @@ final class TransactionInjectedBugsTest {
             .cluster(3, 1)
             .clients(1)
             .seconds(6)
-            .at(Defect.FORGET_WHAT_WAS_PREPARED, 3_000, blockIncoming(2_500)),
-        detect(Defect.BACKUP_WITHOUT_HINTS, "a backup has every acknowledged write")
-            .with(BACKUPS, SETS, LEADERLESS_COUNTERS)
-            .leaderless(SLOPPY)
-            .cluster(3, 1)
-            .partitions(3)
-            .seconds(12)
-            .latency(200)
-            .every(4_000, kill(3_000)));
+            .at(Defect.FORGET_WHAT_WAS_PREPARED, 3_000, blockIncoming(2_500)));
   }
 }

@@ -10,7 +10,6 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.ConflictPolicy;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.strategy.replica.ReplicaObserver.Ballot;
 import dev.gamut.node.strategy.replica.ReplicaObserver.Found;
@@ -34,7 +33,7 @@ final class RaftInvariantsTest {
   private final RaftInvariants invariants =
       new RaftInvariants(
           world,
-          new LeaderlessWrites(ConflictPolicy.SIBLINGS),
+          new UniqueDots(),
           new Preconditions(
               world,
               new StoredReplicas(List.of()),

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.Defect;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
+import dev.gamut.simulation.world.NetworkPartition;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -40,7 +41,6 @@ final class RedisRunTest {
   @ParameterizedTest
   @CsvSource({
     "REPLY_BEFORE_REDIS_COMMIT, acknowledged|linearizable",
-    "REPEAT_REDIS_COMMAND, a command runs once",
     "SWEEP_LIVE_COLLECTION, a collection is damaged",
     "SKIP_REDIS_WAKE_UP, no worker waits",
     "LOSE_UNDELIVERED_POP, a popped job reaches a worker",
@@ -57,5 +57,27 @@ final class RedisRunTest {
             .with(FaultKind.LEADER_PAUSED, 8)
             .with(FaultKind.LINK_SLOW, 12);
     assertDetected(bug, check, 40, seed -> RedisRun.run(seed, mix));
+  }
+
+  /// Random faults rarely strike between the commit of a command and its reply.
+  @Test
+  void aCommandWhoseReplyIsLostInAFailoverRunsOnce() {
+    assertDetected(
+        Defect.REPEAT_REDIS_COMMAND,
+        "a command runs once",
+        () -> RedisScenario.run(RedisRunTest::loseReply));
+  }
+
+  private static void loseReply(RedisScenario it) {
+    RedisScenario.Gateway leader = it.leader();
+    RedisScenario.Gateway entry = it.after(leader);
+    assertEquals("1", entry.ask("incr", "n"));
+    NetworkPartition replies = it.world.network().newCut(FaultKind.LINK_CUT_ONE_WAY);
+    replies.oneWay(leader.machine(), entry.machine());
+    it.world.network().cut(replies);
+    RedisScenario.Sent increment = entry.send("incr", "n");
+    it.world.runFor(RedisScenario.SECOND / 10);
+    leader.machine().kill();
+    assertEquals("2", increment.received(), "a command runs once");
   }
 }

@@ -1,0 +1,126 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.testing.InjectedBug.assertDetected;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Defect;
+import dev.gamut.client.core.AttemptAge;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.workload.RunParameters;
+import dev.gamut.simulation.world.SimulatedMachine;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Bugs that clients observe only after a sequence of steps that random runs rarely take.
+@Tag("bug-search")
+final class ScriptedInjectedBugsTest {
+  private static final String ONCE = "a retry leaves a later write";
+  private static final String REGULAR = "a regular read sees the preceding write";
+  private static final Key KEY = Key.of("k");
+  private static final Call PUT = ConvertingCluster.put("t", "k", "v", new Condition.Always());
+  private static final Call DELETE =
+      new Call.Delete("t", KEY, new Condition.Always(), TIMEOUT_NANOS);
+
+  @Test
+  void aMigrationThatForgetsOutcomesIsDetected() {
+    assertDetected(
+        Defect.FORGET_OUTCOMES_OF_ORIGINAL,
+        ONCE,
+        () -> {
+          ConvertingCluster cluster = new ConvertingCluster(3);
+          TableSpec table = TableSpec.consensus("t").withReplicas(3);
+          cluster.create(table.withPartitions(1));
+          Call delete = new Call.Named(DELETE, newId(cluster));
+          write(cluster.client, delete);
+          write(cluster.client, PUT);
+          cluster.convert(table.withPartitions(2));
+          assertEquals("v", cluster.read("t", "k"));
+          cluster.call(delete);
+          assertEquals("v", cluster.read("t", "k"), ONCE);
+        });
+  }
+
+  @Test
+  void aRetryThatIgnoresOtherSitesIsDetected() {
+    assertDetected(
+        Defect.RETRY_WITHOUT_ASKING_SITES,
+        ONCE,
+        () -> {
+          var cluster =
+              new ConvertingCluster(RunParameters.toMeasureSites(2, Quorums.majorities(2)));
+          cluster.create(TableSpec.multiLeader("t").withReplicas(2).withPartitions(1));
+          ProgramClient first = clientIn(cluster, "s0");
+          ProgramClient second = clientIn(cluster, "s1");
+          OperationId id = newId(cluster);
+          cluster.world.runFor(5 * SECOND);
+          List<SimulatedMachine> nodes = cluster.cluster.machines();
+          var cut = cluster.world.network().partition(nodes.subList(0, 2), nodes.subList(2, 4));
+          long sentNanos = cluster.world.nowNanos();
+          write(first, new Call.Named(DELETE, id, AttemptAge.first(0)));
+          write(second, PUT);
+          second.await(
+              new Call.Named(
+                  DELETE, id, AttemptAge.repeated(cluster.world.nowNanos() - sentNanos)));
+          cluster.world.network().mend(cut);
+          cluster.world.runFor(15 * SECOND);
+          assertEquals("v", cluster.read("t", "k"), ONCE);
+        });
+  }
+
+  @Test
+  void aRegularReceiptOfASloppyTableIsDetected() {
+    assertDetected(
+        Defect.CALL_SLOPPY_REGULAR,
+        REGULAR,
+        () -> {
+          ConvertingCluster cluster = new ConvertingCluster(3);
+          Quorums sloppy = new Quorums(1, 1, true, ConflictPolicy.SIBLINGS);
+          cluster.create(TableSpec.leaderless("t").withReplicas(1).withPartitions(1).with(sloppy));
+          var partition = cluster.table("t").partitions().getFirst();
+          cluster.world.runFor(2 * SECOND);
+          cluster.stop(partition.replicas().getFirst());
+          cluster.world.runFor(10 * SECOND);
+          write(cluster.client, PUT);
+          cluster.stop(partition.peers().fallbacks().getFirst());
+          cluster.machine(partition.replicas().getFirst()).restart();
+          cluster.world.runFor(10 * SECOND);
+          Reply reply =
+              cluster.call(
+                  new Call.Get("t", KEY, new ReadTerms(Level.OF_TABLE, true, TIMEOUT_NANOS)));
+          assertTrue(
+              reply instanceof Reply.Read(var item, var receipt)
+                  && receipt != null
+                  && (item != null || receipt.level() == Level.Kind.EVENTUAL),
+              REGULAR + ": " + reply);
+        });
+  }
+
+  private static ProgramClient clientIn(ConvertingCluster cluster, String site) {
+    return new ProgramClient(
+        cluster.world, site, ClientConfig.of(cluster.cluster.addresses()).withSite(site), _ -> {});
+  }
+
+  private static OperationId newId(ConvertingCluster cluster) {
+    var granted = (Reply.Granted) cluster.call(new Call.GrantClient(600_000, TIMEOUT_NANOS));
+    return new OperationId(granted.client(), 1, 1, granted.expires());
+  }
+
+  private static void write(ProgramClient client, Call call) {
+    Reply reply = client.await(call);
+    assertTrue(NodeClient.isApplied(reply), reply::toString);
+  }
+}
