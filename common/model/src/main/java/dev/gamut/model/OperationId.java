@@ -22,6 +22,8 @@ public record OperationId(long client, long sequence, long lowestUnfinished, Hyb
   /// So that a day fits into the bits of a hybrid time's counter.
   private static final long LIFETIME_UNIT_MILLIS = 2_000;
 
+  private static final int CLIENT_RECORDS_MAX = 32_768;
+
   /// Returns the expiry of a client id: the expiration time in milliseconds, with the lifetime
   /// encoded in place of the logical counter.
   public static HybridTime expiry(long grantedMillis, long lifetimeMillis) {
@@ -41,6 +43,15 @@ public record OperationId(long client, long sequence, long lowestUnfinished, Hyb
   public static long catalogMillis(long client, HybridTime expires) {
     boolean isOfNode = client >= WriteName.NODE_CLIENT_MIN && client < WriteName.OWN_CLIENT_MIN;
     return isOfNode ? 0 : grantedMillis(expires);
+  }
+
+  /// Returns the time by which a partition expires other ids when it sees this one. It trusts a
+  /// node's clock only at its limit of client records, which would otherwise grow for as long as a
+  /// site is isolated.
+  public static long trustedMillis(OperationId id, int clientRecords) {
+    return clientRecords > CLIENT_RECORDS_MAX
+        ? grantedMillis(id.expires)
+        : catalogMillis(id.client, id.expires);
   }
 
   public void write(ByteWriter out) {

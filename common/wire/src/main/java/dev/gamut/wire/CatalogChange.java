@@ -13,6 +13,7 @@ import dev.gamut.model.Flag;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Member;
 import dev.gamut.model.NameGeneration;
+import dev.gamut.model.PlannedSplit;
 import dev.gamut.model.Right;
 import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.Table;
@@ -70,7 +71,10 @@ public sealed interface CatalogChange extends Operation
   default boolean isMadeIn(Catalog catalog) {
     return switch (this) {
       case CreateTable(TableSpec spec) ->
-          has(catalog, spec.name(), found -> found.spec().equals(spec));
+          has(
+              catalog,
+              spec.name(),
+              found -> found.spec().equals(PlannedSplit.initial(catalog, spec)));
       case DropTable(String name) -> catalog.table(name) == null;
       case CreateIndex(String table, IndexSpec index) ->
           has(catalog, table, found -> hasIndex(catalog.withGlobalIndexes(found), index));

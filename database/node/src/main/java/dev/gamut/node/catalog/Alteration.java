@@ -16,6 +16,7 @@ import dev.gamut.model.InstanceFlag;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Member;
 import dev.gamut.model.PlacementRules;
+import dev.gamut.model.PlannedSplit;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableCopy;
@@ -55,7 +56,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
       case CatalogChange.DropTable(String name) -> drop(catalog, version, name);
       case CatalogChange.ForgetTable(TableId table) -> made(catalog.without(version, table));
       case CatalogChange.PreSplitTable(TableId id, List<Bytes> splitAt) ->
-          preSplit(catalog, version, id, splitAt);
+          preSplit(catalog, entry, id, splitAt);
       case CatalogChange.SetFlag(Flag flag) ->
           set(catalog, version, flag.changedAt(entry.time().millis()));
       case CatalogChange.RemoveFlag(String flag) -> made(catalog.withoutFlag(version, flag));
@@ -116,7 +117,8 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
       return catalog;
     }
     long instance = InstanceFlag.adopt(catalog, to.instance());
-    return catalog.withClusterVersion(version, to.version()).withInstance(instance);
+    return TableMaker.placeUnsplit(
+        catalog.withClusterVersion(version, to.version()).withInstance(instance), version);
   }
 
   private static Alteration move(Catalog catalog, long version, CatalogChange.MoveReplica move) {
@@ -257,22 +259,25 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
         : made(TableCopies.withoutRelated(catalog, version, table).without(version, name));
   }
 
-  /// Whoever splits a table first decides; nothing can have been written before. So a repetition
-  /// does no harm.
+  /// The first split of a table wins, so a retry does no harm.
   private static Alteration preSplit(
-      Catalog catalog, long version, TableId id, @Nullable List<Bytes> splitAt) {
-    for (Table table : catalog.tables().values()) {
-      if (table.id().equals(id) && table.isCut()) {
-        return refused(
-            Result.Reason.ALREADY_EXISTS, "table '" + table.name() + "' is already partitioned");
-      }
-      if (table.id().equals(id)) {
-        return splitAt == null
-            ? made(catalog)
-            : made(TableMaker.place(catalog, version, id, table.spec().cutAt(splitAt), table));
-      }
+      Catalog catalog, LogEntry entry, TableId id, @Nullable List<Bytes> splitAt) {
+    Table table = catalog.table(id);
+    if (table == null) {
+      return refused(Result.Reason.NOT_FOUND, "the table no longer exists");
     }
-    return refused(Result.Reason.NOT_FOUND, "the table no longer exists");
+    if (splitAt != null
+        && !splitAt.isEmpty()
+        && splitAt.size() < PlannedSplit.partitions(table.spec())) {
+      return copy(catalog, entry, table.spec().cutAt(splitAt));
+    }
+    if (table.isCut()) {
+      return refused(
+          Result.Reason.ALREADY_EXISTS, "table '" + table.name() + "' is already partitioned");
+    }
+    return splitAt == null
+        ? made(catalog)
+        : made(TableMaker.place(catalog, entry.index(), id, table.spec().cutAt(splitAt), table));
   }
 
   private static Alteration set(Catalog catalog, long version, Flag flag) {

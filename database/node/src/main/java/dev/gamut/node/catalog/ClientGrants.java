@@ -12,8 +12,8 @@ import dev.gamut.wire.Result;
 /// knows no leader issues a random id by its own clock, so that tables which need no catalog
 /// majority stay writable for new clients.
 ///
-/// Partitions expire ids by the latest grant that they have seen. They ignore grants by nodes
-/// ([OperationId#catalogMillis]), because no majority has checked the clock of an isolated node.
+/// Partitions expire ids by the latest grant that they have seen. They distrust grants by nodes
+/// ([OperationId#trustedMillis]), because no majority has checked the clock of an isolated node.
 public final class ClientGrants {
   private static final long LIFETIME_MILLIS_MIN = 10_000;
   private static final long LIFETIME_MILLIS_MAX = 24 * 3_600_000L;

@@ -7,6 +7,8 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.PlacementRules;
+import dev.gamut.model.PlannedSplit;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
@@ -23,7 +25,20 @@ final class TableMaker {
     Catalog.Counters counters = catalog.counters();
     Catalog.Counters next = counters.withTable(counters.table() + 1);
     TableId id = new TableId(counters.table());
-    return place(catalog.withCounters(next), version, id, spec, null);
+    return place(
+        catalog.withCounters(next), version, id, PlannedSplit.initial(catalog, spec), null);
+  }
+
+  /// Applies [PlannedSplit] to the tables that release 0.5.0 created without partitions.
+  static Catalog placeUnsplit(Catalog catalog, long version) {
+    Catalog next = catalog;
+    for (Table table : catalog.userTables()) {
+      TableSpec spec = PlannedSplit.initial(catalog, table.spec());
+      if (!spec.equals(table.spec()) && PlacementRules.fault(catalog, spec) == null) {
+        next = place(next, version, table.id(), spec, table);
+      }
+    }
+    return next;
   }
 
   /// Gives a table the partitions that a specification describes.

@@ -237,7 +237,7 @@ public final class DeduplicationTable {
   public void remember(OperationId id, Outcome outcome) {
     if (id.client() != 0 && !isForgotten(id)) {
       remember(client(id.client()), id, outcome);
-      granted(OperationId.catalogMillis(id.client(), id.expires()));
+      granted(OperationId.trustedMillis(id, clients.size()));
     }
   }
 

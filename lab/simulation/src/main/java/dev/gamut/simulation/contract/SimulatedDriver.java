@@ -167,9 +167,7 @@ final class SimulatedDriver implements Driver {
       case USER -> process.relayingDialer(new Caller.User(USER_DIGEST));
       case PINNED ->
           (address, handler) ->
-              process
-                  .relayingDialer()
-                  .dial(address.startsWith(node + ":") ? address : "closed:1", handler);
+              process.dialer().dial(address.startsWith(node + ":") ? address : "closed:1", handler);
     };
   }
 }

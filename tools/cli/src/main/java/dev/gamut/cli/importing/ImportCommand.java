@@ -9,7 +9,6 @@ import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Interruption;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.DataCommand;
-import dev.gamut.cli.data.Replies;
 import dev.gamut.cli.data.Tables;
 import dev.gamut.cli.data.TypedValues;
 import dev.gamut.cli.importing.ImportRun.Rejects;
@@ -17,9 +16,6 @@ import dev.gamut.cli.records.FileEntry;
 import dev.gamut.cli.records.FileOptions;
 import dev.gamut.cli.records.JsonDocuments;
 import dev.gamut.cli.records.RecordFile;
-import dev.gamut.client.core.Call;
-import dev.gamut.client.core.Failure;
-import dev.gamut.client.core.Reply;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Table;
@@ -151,8 +147,13 @@ public final class ImportCommand extends DataCommand.OfTable {
         output.progress(source.note());
       }
       Table known = Tables.find(client, tableName, connection.timeoutNanos());
-      if (!known.isCut()) {
-        cut(client, known, source);
+      InitialSplit split = new InitialSplit(client, known, connection.timeoutNanos(), output);
+      if (split.isDue()) {
+        Sample sample = sample(source);
+        // Without a valid key, nothing is imported, and the next import splits the table.
+        if (!sample.isEmpty()) {
+          split.apply(sample.cuts(split.partitions()));
+        }
       }
       return copy(client, known.spec(), source, rejected);
     }
@@ -287,31 +288,6 @@ public final class ImportCommand extends DataCommand.OfTable {
   private static boolean isInWritableDirectory(Path path) {
     Path directory = path.toAbsolutePath().getParent();
     return directory == null || Files.isWritable(directory);
-  }
-
-  /// Cuts the table at a sample of what is to come, unless somebody else is faster.
-  private void cut(TcpClient client, Table known, RecordFile source)
-      throws IOException, InterruptedException {
-    Sample sample = sample(source);
-    if (sample.isEmpty()) {
-      // Nothing of this will get in, and whoever comes next knows better where to cut.
-      return;
-    }
-    List<Bytes> cuts = sample.cuts(known.spec().partitionCount());
-    Reply reply = client.ask(new Call.CutTable(tableName, cuts, connection.timeoutNanos()));
-    if (reply instanceof Reply.Failed(Failure failure)
-        && failure.reason() == Failure.Reason.TABLE_EXISTS) {
-      output.progress(failure.message());
-    } else if (reply instanceof Reply.Changed) {
-      output.progress(
-          Text.format(
-              "split %s into %s, at %s",
-              tableName,
-              Text.count(cuts.size() + 1, "partition"),
-              String.join(", ", cuts.stream().map(Replies::shown).toList())));
-    } else {
-      throw Replies.unexpected(reply);
-    }
   }
 
   /// Of a file all of it, which is read twice. What comes from elsewhere can be read only once: a

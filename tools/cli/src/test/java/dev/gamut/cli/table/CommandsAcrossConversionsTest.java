@@ -29,11 +29,13 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.frame.Hello;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.SequenceInputStream;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -112,6 +114,26 @@ final class CommandsAcrossConversionsTest {
     assertEquals(0, run.exit(), run.err());
     assertEquals(ITEMS, run.out().lines().count());
     assertEquals(ITEMS, run.out().lines().distinct().count());
+  }
+
+  @Test
+  void anImportSplitsALeaderlessTableUnlessAWriteCameFirst(@TempDir Path directory)
+      throws IOException {
+    Path file =
+        Files.write(
+            directory.resolve("items.jsonl"),
+            IntStream.range(0, 100).mapToObj(i -> "{\"id\":\"k" + i + "\"}").toList());
+    for (String name : List.of("unused", "used")) {
+      Table table = node.client().openTable(TableSpec.leaderless(name).withPartitions(3).byRange());
+      assertTrue(name.equals("unused") || table.put("first", "x").isApplied());
+      Run run =
+          Run.gamut("import", name, file.toString(), "--key", "id", "--server", node.address());
+      assertEquals(0, run.exit(), run.err());
+      Table reopened =
+          node.client().openTable(TableSpec.leaderless(name).withPartitions(3).byRange());
+      assertEquals(name.equals("unused") ? 3 : 1, reopened.spec().partitionCount());
+      assertTrue(reopened.get("k99").text().isPresent());
+    }
   }
 
   private ScanPages pages(TcpClient client, String table, ScanRange range) {

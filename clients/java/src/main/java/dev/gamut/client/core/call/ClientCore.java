@@ -427,7 +427,7 @@ public final class ClientCore {
       // These are about the catalog, or rare: they never learn from a node that their table is
       // gone.
       case Call.GetCatalog unused -> false;
-      case BackupCall.OpenViews unused -> false;
+      case BackupCall.ReadViewAt read -> view.nodeOrNull(read.view().node()) != null;
       case Call.GetTable unused -> false;
       case Call.Explain unused -> false;
       case Call.GetConflicts unused -> false;

@@ -60,7 +60,7 @@ final class UnappliedWrites {
       grantedMillis =
           Math.max(
               grantedMillis,
-              Math.min(OperationId.catalogMillis(id.client(), id.expires()), write.time.millis()));
+              Math.min(OperationId.grantedMillis(id.expires()), write.time.millis()));
     }
     return isNew && !write.isRepeated() && !write.hasCondition();
   }
