@@ -6,6 +6,7 @@ import dev.gamut.contract.driver.Fault;
 import dev.gamut.server.config.SiteLinksFile;
 import dev.gamut.server.config.SiteLinksFile.Link;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -73,6 +74,7 @@ final class ContractFaults implements AutoCloseable {
     return Duration.ofSeconds(5).plusMillis(20 * longest);
   }
 
+  /// Starts the faults, unless they have started.
   void start() {
     thread.execute(task);
   }
@@ -101,7 +103,13 @@ final class ContractFaults implements AutoCloseable {
   private void inject(Kind kind, LocalNode node) throws IOException, InterruptedException {
     List<LocalNode> others =
         cluster.local().nodes().stream().filter(each -> !each.name().equals(node.name())).toList();
-    progress.accept(Text.label(kind) + " " + node.name());
+    cluster.requireNodesRunning();
+    progress.accept(
+        Text.format(
+            "%s %s, at load average %.1f",
+            Text.label(kind),
+            node.name(),
+            ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage()));
     long from = System.nanoTime();
     switch (kind) {
       case KILL -> {

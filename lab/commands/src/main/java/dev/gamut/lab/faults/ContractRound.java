@@ -1,92 +1,174 @@
 package dev.gamut.lab.faults;
 
-import dev.gamut.base.Text;
 import dev.gamut.cli.TcpClient;
-import dev.gamut.contract.Contract;
-import dev.gamut.contract.check.Guarantee;
+import dev.gamut.cli.local.LocalNode;
+import dev.gamut.contract.Plan;
+import dev.gamut.contract.check.ContractChecker;
 import dev.gamut.contract.check.Report;
-import dev.gamut.contract.check.Violation;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Fault;
-import dev.gamut.lab.faults.workload.Findings;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.generator.Generator;
+import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.HistoryText;
+import dev.gamut.contract.history.TableHistory;
+import dev.gamut.lab.faults.client.Endpoint;
+import dev.gamut.lab.faults.client.Login;
+import dev.gamut.lab.faults.client.RedisDriver;
 import dev.gamut.lab.verify.ClusterTarget;
-import dev.gamut.lab.verify.ReportFormat;
+import dev.gamut.lab.verify.ScratchTables;
 import dev.gamut.lab.verify.driver.Drivers;
 import dev.gamut.model.Member;
+import dev.gamut.world.Credentials;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.CancellationException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Phaser;
 import java.util.function.Consumer;
 
-/// A round of `gamut fault-test --contract`: the contract test through all interfaces, between
-/// distant sites and under [ContractFaults].
-final class ContractRound extends ClusterTarget {
+/// One contract test through all interfaces, between distant sites and under [ContractFaults]. The
+/// table of the [RedisDriver] has a generator of its own, which runs during the same faults.
+final class ContractRound {
   private static final Duration LOAD = Duration.ofMinutes(2);
-  private static final int RATE = 50;
+  private static final int RATE = 30;
+  private static final long REDIS_PAUSE_NANOS = 1_000_000_000L;
 
+  private final TestCluster cluster;
   private final ContractFaults faults;
+  private final Path directory;
+  private final Consumer<String> progress;
+  private final List<Report> reports = new CopyOnWriteArrayList<>();
 
-  private ContractRound(
-      List<Member> members,
-      List<Driver> drivers,
-      ContractFaults faults,
-      Consumer<String> progress) {
-    super(members, drivers, RATE, progress);
+  /// The faults start when both generators have created their tables.
+  private final Phaser created = new Phaser(2);
+
+  /// @param directory receives the histories and backups
+  ContractRound(
+      TestCluster cluster, ContractFaults faults, Path directory, Consumer<String> progress) {
+    this.cluster = cluster;
     this.faults = faults;
+    this.directory = directory;
+    this.progress = progress;
   }
 
-  /// Runs a round, adds its result to `findings`, and writes the history of each violation to
-  /// `violations.txt` in `directory`.
-  static void run(
-      TestCluster cluster,
-      Findings findings,
-      Path directory,
-      SplittableRandom random,
-      Consumer<String> progress)
-      throws IOException, InterruptedException {
-    Report report;
-    try (ContractFaults faults = new ContractFaults(cluster, random.split(), progress);
-        TcpClient client = cluster.local().connect();
-        Drivers drivers = new Drivers(cluster.local().credentials(), faults.deadline())) {
-      List<Member> members = client.catalog(faults.deadline().toNanos()).members();
-      ContractRound round =
-          new ContractRound(members, drivers.open(members, Drivers.INTERFACES), faults, progress);
-      report =
-          Contract.run(round.plan(random.nextLong(), directory.getFileName() + "-", LOAD), round);
-    } catch (CancellationException _) {
-      throw new InterruptedException();
+  Report run(SplittableRandom random) throws IOException, InterruptedException {
+    Duration deadline = faults.deadline();
+    Credentials credentials = cluster.local().credentials();
+    try (TcpClient client = cluster.local().connect();
+        Drivers drivers = new Drivers(credentials, deadline, directory.resolve("backups"))) {
+      if (!new ScratchTables(client, "", deadline.toNanos()).dropAll()) {
+        throw new IOException("cannot drop the tables of the previous round");
+      }
+      List<Member> members = client.catalog(deadline.toNanos()).members();
+      Clients all =
+          new Clients(
+              members,
+              drivers.open(members, Drivers.INTERFACES),
+              credentials == null
+                  ? List.of()
+                  : drivers.openAsUser(members, directory.resolve(Request.USER)),
+              progress);
+      Clients redis = new Clients(members, redisDrivers(drivers, members), List.of(), _ -> {});
+      Plan plan =
+          all.plan(
+              random.nextLong(),
+              directory.getFileName() + "-",
+              LOAD,
+              EnumSet.allOf(Request.Verb.class));
+      Plan redisPlan =
+          new Plan(
+              random.nextLong(),
+              RedisDriver.PREFIX,
+              1,
+              2,
+              LOAD.toNanos(),
+              REDIS_PAUSE_NANOS,
+              Map.of("strategy", "consensus", "partitions", "" + random.nextInt(1, 3)),
+              Set.of(Request.Verb.MIGRATE));
+      all.runAll(List.of(() -> test(plan, all), () -> test(redisPlan, redis)));
     }
-    Files.write(
-        directory.resolve("violations.txt"),
-        report.violations().stream().map(ReportFormat::text).toList());
-    record(report, findings);
+    return Report.sum(reports);
   }
 
-  private static void record(Report report, Findings findings) {
-    findings.count("calls", report.calls());
-    for (Guarantee each : Guarantee.values()) {
-      findings.count(
-          Text.format("checks of guarantee %02d, %s", each.number(), each.label()),
-          report.exercised().getOrDefault(each, 0L));
+  private List<Driver> redisDrivers(Drivers drivers, List<Member> members) throws IOException {
+    Login login =
+        cluster.local().credentials() == null
+            ? null
+            : Login.of(
+                drivers.createUser(
+                    members.getFirst(),
+                    "redis",
+                    directory.resolve("redis"),
+                    "--write=" + RedisDriver.TABLE));
+    List<Driver> all = new ArrayList<>();
+    for (Driver java : drivers.open(members, List.of("java"))) {
+      LocalNode node = cluster.local().node(java.node());
+      Endpoint endpoint =
+          new Endpoint(node.member().host(), node.member().httpPort(), node.redisPort());
+      all.add(new RedisDriver(java, endpoint, login, faults.deadline()));
     }
-    for (Violation violation : report.violations()) {
-      findings.violation(
-          violation.guarantees().getFirst().label(),
-          violation.message() + " in table " + violation.table());
+    return all;
+  }
+
+  private void test(Plan plan, Clients clients) {
+    try {
+      Instant origin = Instant.now();
+      Generator.Recording recording = new Generator(plan, clients).run();
+      for (TableHistory table : recording.tables()) {
+        save(table, origin);
+        reports.add(ContractChecker.check(table, recording.environment()));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      created.forceTermination();
     }
   }
 
-  @Override
-  public void startFaults() {
-    faults.start();
+  private void save(TableHistory table, Instant origin) throws IOException {
+    List<String> lines = new ArrayList<>(List.of("Times are seconds since " + origin));
+    for (Exchange call : table.calls()) {
+      if (call.keys().isEmpty()) {
+        lines.add(HistoryText.of(call, ""));
+      }
+      call.keys().forEach(key -> lines.add(HistoryText.of(call, key) + " (key " + key + ")"));
+    }
+    Files.write(directory.resolve(table.name() + ".history"), lines);
   }
 
-  @Override
-  public List<Fault> endFaults() {
-    return faults.end();
+  private final class Clients extends ClusterTarget {
+    private final List<Driver> users;
+
+    Clients(
+        List<Member> members, List<Driver> drivers, List<Driver> users, Consumer<String> progress) {
+      super(members, drivers, RATE, progress);
+      this.users = users;
+    }
+
+    @Override
+    public List<Driver> userDrivers() {
+      return users;
+    }
+
+    @Override
+    public void startFaults() {
+      created.arriveAndAwaitAdvance();
+      faults.start();
+    }
+
+    @Override
+    public List<Fault> endFaults() {
+      return faults.end();
+    }
   }
 }

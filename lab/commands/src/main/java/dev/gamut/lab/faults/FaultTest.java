@@ -65,7 +65,7 @@ final class FaultTest {
 
   /// @param dataMebibytes the size of the [Attachments]
   /// @param isSecure whether the cluster uses TLS and access control
-  /// @param isContract whether each round is a [ContractRound] instead
+  /// @param isContract whether to run [ContractRounds] instead
   record Options(List<Action> actions, int dataMebibytes, boolean isSecure, boolean isContract) {}
 
   private final Path directory;
@@ -110,9 +110,15 @@ final class FaultTest {
   void run(Duration duration, long seed, int firstPort) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + duration.toNanos();
     SplittableRandom random = new SplittableRandom(seed);
+    if (options.isContract()) {
+      rounds =
+          new ContractRounds(directory, options.isSecure(), findings, progress)
+              .run(duration, random, firstPort);
+      return;
+    }
     Path nodes = directory.resolve("cluster");
     try (TestCluster cluster =
-            new TestCluster(nodes, firstPort, REDIS_DATABASES, duration.isPositive());
+            new TestCluster(nodes, firstPort, REDIS_DATABASES, duration.isPositive(), false);
         Clients clients =
             new Clients(
                 cluster.addresses(),
@@ -135,22 +141,19 @@ final class FaultTest {
     Path files = Files.createDirectory(directory.resolve("round-" + rounds));
     Duration taskTimeout = Cli.timeoutFor(options.dataMebibytes());
     try {
-      if (options.isContract()) {
-        ContractRound.run(cluster, findings, files, random, progress);
-      } else {
-        new Round(cluster, clients, workloads(clients), findings, files, taskTimeout, progress)
-            .run(options.actions(), random);
-      }
+
+      new Round(cluster, clients, workloads(clients), findings, files, taskTimeout, progress)
+          .run(options.actions(), random);
     } catch (IOException | HistoryFormatException | RuntimeException e) {
       findings.failure("round-failed", "round " + rounds, e);
     }
     if (findings.violationCount() == 0) {
       Folders.delete(files);
-      String work = options.isContract() ? "calls" : "writes acknowledged";
+
       progress.accept(
           Text.format(
-              "round %d passed; %,d %s so far; a node used up to %s",
-              rounds, findings.countOf(work), work, resources.endRound()));
+              "round %d passed; %,d writes acknowledged so far; a node used up to %s",
+              rounds, findings.countOf("writes acknowledged"), resources.endRound()));
     }
   }
 }

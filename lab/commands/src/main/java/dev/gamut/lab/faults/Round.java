@@ -1,7 +1,6 @@
 package dev.gamut.lab.faults;
 
 import dev.gamut.checker.history.HistoryFormatException;
-import dev.gamut.cli.local.LocalNode;
 import dev.gamut.lab.faults.client.Clients;
 import dev.gamut.lab.faults.workload.Contents;
 import dev.gamut.lab.faults.workload.Findings;
@@ -129,7 +128,7 @@ public final class Round {
     try (Load load = new Load(users, findings, random)) {
       load.requireProgress(PROGRESS_TIMEOUT);
       new Schedule(this::perform, findings).run(actions, random);
-      requireNodesRunning();
+      cluster.requireNodesRunning();
       load.requireProgress(PROGRESS_TIMEOUT);
       load.stop();
     } finally {
@@ -165,18 +164,9 @@ public final class Round {
       faults++;
       Thread.sleep(faults * CALM_STEP_MILLIS + random.nextInt(CALM_JITTER_MILLIS));
       cli.awaitLongTasks();
-      requireNodesRunning();
+      cluster.requireNodesRunning();
     }
     action.perform(this, random);
-  }
-
-  /// A node stops when one of its invariants is violated. The next fault would restart it.
-  private void requireNodesRunning() throws IOException {
-    for (LocalNode node : cluster.local().nodes()) {
-      if (node.state() != LocalNode.State.RUNNING) {
-        throw new IOException(node.name() + " is not running; see " + node.log());
-      }
-    }
   }
 
   /// Scans are not snapshots, and a write with an unknown outcome can still be applied during one.

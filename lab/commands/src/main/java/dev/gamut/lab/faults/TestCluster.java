@@ -31,13 +31,19 @@ public final class TestCluster implements AutoCloseable {
   ///
   /// @param isLongRun whether the nodes use the JVM options of production, and the first node is
   ///   never restarted, so that a leak accumulates
-  TestCluster(Path directory, int firstPort, List<String> redisDatabases, boolean isLongRun)
+  /// @param isSecure whether the nodes start with TLS and access control, without [#secure]
+  TestCluster(
+      Path directory,
+      int firstPort,
+      List<String> redisDatabases,
+      boolean isLongRun,
+      boolean isSecure)
       throws IOException, InterruptedException {
     this.firstPort = firstPort;
     sparesFirstNode = isLongRun;
     scratch =
         ScratchCluster.startSites(
-            directory, SITES, firstPort, MEMORY_MEBIBYTES, redisDatabases, !isLongRun);
+            directory, SITES, firstPort, MEMORY_MEBIBYTES, redisDatabases, !isLongRun, isSecure);
   }
 
   public LocalCluster local() {
@@ -90,6 +96,15 @@ public final class TestCluster implements AutoCloseable {
   Endpoint nextEndpoint() {
     List<Endpoint> current = endpoints;
     return current.get(Math.floorMod(turn.getAndIncrement(), current.size()));
+  }
+
+  /// A node stops when one of its invariants is violated. The next fault would restart it.
+  void requireNodesRunning() throws IOException {
+    for (LocalNode node : local().nodes()) {
+      if (node.state() != LocalNode.State.RUNNING) {
+        throw new IOException(node.name() + " is not running; see " + node.log());
+      }
+    }
   }
 
   List<String> addresses() {

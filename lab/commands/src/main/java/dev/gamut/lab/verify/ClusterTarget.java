@@ -6,9 +6,9 @@ import dev.gamut.contract.driver.Request.Verb;
 import dev.gamut.contract.driver.Target;
 import dev.gamut.model.Member;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
@@ -49,22 +49,14 @@ public class ClusterTarget implements Target {
     intervalNanos = SECOND / rate;
   }
 
-  /// Returns a plan with every strategy, conflict policy and command, at about this target's rate.
-  public Plan plan(long seed, String prefix, Duration load) {
+  /// Returns a plan with every strategy and conflict policy, at about this target's rate.
+  public Plan plan(long seed, String prefix, Duration load, Set<Verb> commands) {
     int tables = 11;
     int workers = 2;
     int callsPerChain = 4;
     long pauseNanos =
         Math.min(intervalNanos * tables * workers * callsPerChain, load.toNanos() / 4);
-    return new Plan(
-        seed,
-        prefix,
-        tables,
-        workers,
-        load.toNanos(),
-        pauseNanos,
-        Map.of(),
-        EnumSet.allOf(Verb.class));
+    return new Plan(seed, prefix, tables, workers, load.toNanos(), pauseNanos, Map.of(), commands);
   }
 
   /// Makes every pause and every later call throw a [CancellationException]. Calls in flight

@@ -6,21 +6,19 @@ import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Table;
 import dev.gamut.wire.CatalogChange;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// The tables of one run of `gamut verify`, which share a random prefix.
-final class ScratchTables {
+/// The tables of one contract test, which share a prefix.
+public final class ScratchTables {
   private static final int DROP_ATTEMPTS = 3;
 
-  private final String prefix =
-      "verify-" + HexFormat.of().toHexDigits(new SecureRandom().nextLong(), 12) + "-";
+  private final String prefix;
   private final TcpClient client;
   private final long timeoutNanos;
 
-  ScratchTables(TcpClient client, long timeoutNanos) {
+  public ScratchTables(TcpClient client, String prefix, long timeoutNanos) {
+    this.prefix = prefix;
     this.client = client;
     this.timeoutNanos = timeoutNanos;
   }
@@ -31,7 +29,7 @@ final class ScratchTables {
 
   /// Drops every table with the prefix, and returns whether the catalog confirms that none is left.
   /// The drops are forced, because no client uses these names again.
-  boolean dropAll() throws InterruptedException {
+  public boolean dropAll() throws InterruptedException {
     try {
       List<String> names = list();
       for (int attempt = 0; attempt < DROP_ATTEMPTS && !names.isEmpty(); attempt++) {

@@ -12,14 +12,17 @@ import dev.gamut.contract.check.Report;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Read;
+import dev.gamut.contract.driver.Request.Verb;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
 import dev.gamut.lab.verify.driver.Drivers;
 import dev.gamut.model.Member;
 import dev.gamut.wire.NodeStatus;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -32,6 +35,10 @@ import java.util.function.Consumer;
 final class Verification {
   /// How long a process that is being stopped waits for the calls in flight and the cleanup.
   private static final Duration CLEANUP_TIME = Duration.ofMinutes(3);
+
+  /// A verification takes no backups and changes no users.
+  private static final Set<Verb> COMMANDS =
+      EnumSet.complementOf(EnumSet.of(Verb.RESTORE, Verb.GRANT, Verb.REVOKE));
 
   record Options(long seed, Duration load, int rate, List<String> interfaces, Duration deadline) {}
 
@@ -58,7 +65,8 @@ final class Verification {
     this.client = client;
     this.options = options;
     this.progress = progress;
-    tables = new ScratchTables(client, options.deadline().toNanos());
+    String prefix = "verify-" + HexFormat.of().toHexDigits(new SecureRandom().nextLong(), 12) + "-";
+    tables = new ScratchTables(client, prefix, options.deadline().toNanos());
   }
 
   Outcome run(Drivers drivers) throws InterruptedException {
@@ -124,7 +132,8 @@ final class Verification {
 
   private Report check(ClusterTarget target) {
     try {
-      return Contract.run(target.plan(options.seed(), tables.prefix(), options.load()), target);
+      return Contract.run(
+          target.plan(options.seed(), tables.prefix(), options.load(), COMMANDS), target);
     } catch (CancellationException _) {
       throw CommandException.unknown("the verification was interrupted", "");
     } catch (IllegalStateException e) {

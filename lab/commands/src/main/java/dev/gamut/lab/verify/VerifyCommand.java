@@ -103,7 +103,7 @@ public final class VerifyCommand implements Callable<Integer> {
     Verification.Options options = options();
     ConnectionOptions connection = new ConnectionOptions(data, servers, credentials);
     try (TcpClient client = connection.open();
-        Drivers drivers = new Drivers(connection.credentials(), options.deadline())) {
+        Drivers drivers = new Drivers(connection.credentials(), options.deadline(), null)) {
       Verification.Outcome outcome =
           new Verification(client, options, output::progress).run(drivers);
       print(outcome, options.seed());

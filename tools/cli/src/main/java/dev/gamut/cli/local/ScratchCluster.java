@@ -81,7 +81,7 @@ public final class ScratchCluster implements AutoCloseable {
   public static ScratchCluster startSites(
       Path folder, List<String> sites, int firstPort, int memoryMebibytes)
       throws IOException, InterruptedException {
-    return startSites(folder, sites, firstPort, memoryMebibytes, List.of(), true);
+    return startSites(folder, sites, firstPort, memoryMebibytes, List.of(), true, false);
   }
 
   /// Starts one node in each site, and serves Redis clients from `firstPort + 10` upward.
@@ -89,13 +89,15 @@ public final class ScratchCluster implements AutoCloseable {
   /// @param redisDatabases the tables that `SELECT` chooses from; empty for no Redis ports
   /// @param isBrief whether the nodes run without the optimizing compiler. They then warm up with
   ///   less CPU time, but encrypt and copy data much more slowly.
+  /// @param isSecure whether the nodes use TLS and access control
   public static ScratchCluster startSites(
       Path folder,
       List<String> sites,
       int firstPort,
       int memoryMebibytes,
       List<String> redisDatabases,
-      boolean isBrief)
+      boolean isBrief,
+      boolean isSecure)
       throws IOException, InterruptedException {
     UpCommand.requireOurs(folder);
     NodeJvm jvm = isBrief ? NodeJvm.ofThisProcess().brief() : NodeJvm.ofThisProcess();
@@ -111,6 +113,9 @@ public final class ScratchCluster implements AutoCloseable {
       cluster = LocalCluster.create(folder, file, jvm);
     }
     new SiteLinksFile(List.of()).write(folder);
+    if (isSecure) {
+      new EncryptionChange(cluster, _ -> {}).prepare(false);
+    }
     if (!redisDatabases.isEmpty()) {
       cluster.prepare(new LocalRedis(null, redisDatabases), cluster.nodes());
     }

@@ -46,7 +46,7 @@ public final class Clients implements AutoCloseable {
     java = new JavaApi(gamut);
     http = new HttpApi(nodes, login);
     grpc = new GrpcApi(nodes, login);
-    redis = new RedisApi(nodes, redisDatabases, login);
+    redis = new RedisApi(nodes, redisDatabases, login, Api.SOCKET_TIMEOUT);
   }
 
   public Gamut gamut() {

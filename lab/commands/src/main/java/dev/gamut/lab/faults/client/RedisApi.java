@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -43,10 +44,13 @@ final class RedisApi implements Api {
   private final Supplier<Endpoint> nodes;
   private final List<String> databases;
   private final @Nullable Login login;
+  private final Duration timeout;
 
   /// @param nodes chooses the node for each attempt
   /// @param databases the tables that `SELECT` chooses from
-  RedisApi(Supplier<Endpoint> nodes, List<String> databases, @Nullable Login login) {
+  RedisApi(
+      Supplier<Endpoint> nodes, List<String> databases, @Nullable Login login, Duration timeout) {
+    this.timeout = timeout;
     this.nodes = nodes;
     this.login = login;
     this.databases = databases;
@@ -105,7 +109,7 @@ final class RedisApi implements Api {
     SocketFactory sockets =
         login == null ? SocketFactory.getDefault() : login.tls().getSocketFactory();
     try (Socket socket = sockets.createSocket(node.host(), node.redisPort())) {
-      socket.setSoTimeout((int) SOCKET_TIMEOUT.toMillis());
+      socket.setSoTimeout((int) timeout.toMillis());
       InputStream in = new BufferedInputStream(socket.getInputStream());
       Response response = Response.OK;
       for (int i = 0; i < commands.size() && response.isAcknowledged(); i++) {

@@ -24,47 +24,96 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /// The command line. Every call is a new client, which cannot reuse an operation ID or a lock.
-///
-/// @param connection the options with which every command reaches the node
-record CliDriver(String node, List<String> connection) implements Driver {
+final class CliDriver implements Driver {
   private static final String NO_LIMIT = "--limit=" + Integer.MAX_VALUE;
+
+  private final Driver java;
+  private final List<String> connection;
+  private final @Nullable CliSnapshots snapshots;
+
+  /// @param java the Java driver of the same node
+  /// @param connection the options with which every command reaches the node
+  /// @param backups the directory for backups, or null to run neither backups nor SQL
+  CliDriver(Driver java, List<String> connection, @Nullable Path backups) {
+    this.java = java;
+    this.connection = connection;
+    snapshots = backups == null ? null : new CliSnapshots(connection, backups.resolve(java.node()));
+  }
+
+  @Override
+  public String node() {
+    return java.node();
+  }
 
   @Override
   public String name() {
-    return "cli@" + node;
+    return "cli@" + node();
   }
 
   @Override
   public Result call(Request request) {
     try {
-      CliRun run =
-          switch (request) {
-            case Read read -> run(read(read));
-            case Write write when write.form() == Form.TRANSACTION -> transact(write);
-            case Write write -> run(write(write));
-            case Request.Command command -> run(command(command));
-            default -> throw CallFailure.unsupported();
-          };
-      Result result =
-          run.status() == Status.OK
-              ? success(request, run.lines())
-              : new CallFailure(run.status(), "exit " + run.exit() + ": " + run.error())
-                  .resultOf(request);
-      return result.inSession(run.session());
+      return switch (request) {
+        case Read read when read.path() == Request.Path.SNAPSHOT -> snapshots().read(read);
+        case Read read when read.path() == Request.Path.FEED -> watch(read);
+        case Read read when read.path() == Request.Path.LOST_VALUES -> lostValues(read.table());
+        case Read read -> result(read, run(read(read)));
+        case Write write when write.form() == Form.TRANSACTION -> result(write, transact(write));
+        case Write write -> result(write, run(write(write)));
+        case Request.Command command -> result(command, run(command(command)));
+        default -> Result.UNSUPPORTED;
+      };
     } catch (CallFailure failure) {
       return failure.resultOf(request);
     }
   }
 
-  private CliRun run(List<String> arguments) {
-    return CliRun.of(
-        Stream.of(arguments, connection, List.of("--output=json"))
-            .flatMap(List::stream)
-            .toArray(String[]::new));
+  private CliSnapshots snapshots() {
+    if (snapshots == null) {
+      throw CallFailure.unsupported();
+    }
+    return snapshots;
   }
 
-  private static Result success(Request request, List<JsonNode> lines) {
+  private CliRun run(List<String> arguments) {
+    return CliRun.of(arguments, connection);
+  }
+
+  /// `gamut watch` does not report that it has caught up, so Java continues from its position.
+  private Result watch(Read read) {
+    String from = read.argument().isEmpty() ? "start" : read.argument();
+    CliRun run =
+        run(List.of("watch", read.table(), "--from=" + from, "--limit=10", "--wait=500ms"));
+    String position = run.reported("position").orElseThrow(run::failure);
+    Result rest = java.call(new Read(read.table(), read.path(), List.of(), position, "", 0, null));
+    return rest.isOk()
+        ? Result.ok(
+            Stream.concat(run.lines().stream().map(Items::row), rest.items().stream()).toList(),
+            rest.token())
+        : rest;
+  }
+
+  private Result lostValues(String table) {
+    CliRun run = run(List.of("losses", table, "--limit=1000"));
+    if (run.status() == Status.REJECTED) {
+      run = run(List.of("conflicts", table, "--limit=1000"));
+    }
+    List<JsonNode> lines = run.requireSuccess();
+    return lines.stream().allMatch(line -> line.has("key"))
+        ? Result.ok(lines.stream().map(Items::lost).toList(), "")
+        : Result.of(Status.UNAVAILABLE, "the list is incomplete");
+  }
+
+  private static Result result(Request request, CliRun run) {
+    Result result =
+        run.status() == Status.OK ? success(request, run) : run.failure().resultOf(request);
+    return result.inSession(run.session());
+  }
+
+  private static Result success(Request request, CliRun run) {
+    List<JsonNode> lines = run.lines();
     return switch (request) {
+      case Request.Command _ -> run.confirmation();
       case Read read when read.path() == Request.Path.COUNT ->
           Result.ok(List.of(), Items.text(lines.getFirst(), "items"));
       case Read _ -> Result.ok(lines.stream().map(Items::row).toList(), "");
@@ -154,12 +203,15 @@ record CliDriver(String node, List<String> connection) implements Driver {
     }
   }
 
-  private static List<String> command(Request.Command command) {
+  private List<String> command(Request.Command command) {
     String table = command.table();
     Map<String, String> options = command.options();
     return switch (command.verb()) {
       case CREATE -> withOptions("create", table, options);
       case ALTER -> withOptions("alter", table, options);
+      case RESTORE -> snapshots().restore(command);
+      case GRANT -> List.of("user", "grant", Request.USER, "--write=" + table);
+      case REVOKE -> List.of("user", "revoke", Request.USER, "--read=" + table);
       case DROP -> List.of("table", "drop", table);
       case RENAME -> List.of("table", "rename", table, options.get("to"));
       case CREATE_INDEX ->

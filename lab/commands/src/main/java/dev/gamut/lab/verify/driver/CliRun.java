@@ -3,12 +3,15 @@ package dev.gamut.lab.verify.driver;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Main;
+import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
 import dev.gamut.model.Refusal;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
@@ -21,16 +24,20 @@ import tools.jackson.databind.json.JsonMapper;
 record CliRun(int exit, String out, String err, @Nullable Refusal refusal) {
   private static final String SESSION = "session ";
 
-  static CliRun of(String... arguments) {
+  static CliRun of(List<String> command, List<String> options) {
+    String[] arguments =
+        Stream.of(command, options, List.of("--output=json"))
+            .flatMap(List::stream)
+            .toArray(String[]::new);
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     CommandLine line = Main.commandLine(new PrintWriter(out), new PrintWriter(err), arguments);
     AtomicReference<@Nullable Refusal> refusal = new AtomicReference<>();
     CommandLine.IExecutionExceptionHandler reporter = line.getExecutionExceptionHandler();
     line.setExecutionExceptionHandler(
-        (failure, command, parsed) -> {
+        (failure, failed, parsed) -> {
           refusal.set(failure instanceof CommandException known ? known.refusal() : null);
-          return reporter.handleExecutionException(failure, command, parsed);
+          return reporter.handleExecutionException(failure, failed, parsed);
         });
     int exit = line.execute(arguments);
     return new CliRun(exit, out.toString(), err.toString(), refusal.get());
@@ -49,11 +56,37 @@ record CliRun(int exit, String out, String err, @Nullable Refusal refusal) {
   }
 
   String error() {
+    return reported("error").orElse(err.strip());
+  }
+
+  /// Returns the first field of a JSON object on standard error.
+  Optional<String> reported(String field) {
     return err.lines()
-        .filter(line -> line.startsWith("{\"error\""))
-        .map(line -> Items.text(JsonMapper.shared().readTree(line), "error"))
-        .findFirst()
-        .orElse(err.strip());
+        .filter(line -> line.startsWith("{\"" + field + "\""))
+        .map(line -> Items.text(JsonMapper.shared().readTree(line), field))
+        .findFirst();
+  }
+
+  CallFailure failure() {
+    return new CallFailure(status(), "exit " + exit + ": " + error());
+  }
+
+  /// Returns the output of a command that has succeeded.
+  List<JsonNode> requireSuccess() {
+    if (status() != Status.OK) {
+      throw failure();
+    }
+    return lines();
+  }
+
+  /// Returns the result of an administrative command that has succeeded.
+  Result confirmation() {
+    return Result.confirmed(
+        lines().stream()
+            .flatMap(line -> line.path("unreachableNodes").valueStream())
+            .map(JsonNode::asString)
+            .distinct()
+            .toList());
   }
 
   /// Interprets the exit code. A `get` that found nothing has succeeded.

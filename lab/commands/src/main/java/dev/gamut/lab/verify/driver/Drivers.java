@@ -3,6 +3,8 @@ package dev.gamut.lab.verify.driver;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;
 import dev.gamut.contract.driver.Driver;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Status;
 import dev.gamut.lab.faults.client.GrpcStubs;
 import dev.gamut.lab.faults.client.Login;
 import dev.gamut.model.Member;
@@ -10,9 +12,12 @@ import dev.gamut.simulation.contract.JavaDriver;
 import dev.gamut.world.Credentials;
 import java.io.IOException;
 import java.net.http.HttpClient;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the drivers for a running cluster, and owns their connections.
@@ -28,11 +33,16 @@ public final class Drivers implements AutoCloseable {
   private final Duration deadline;
   private final HttpClient http;
   private final GrpcStubs grpc;
-  private final List<Gamut> clients = new ArrayList<>();
+  private final @Nullable Path backups;
+  private final Map<Member, Gamut> clients = new HashMap<>();
+  private @Nullable Drivers user;
 
   /// @param credentials null for a cluster without TLS
   /// @param deadline the time limit of each request
-  public Drivers(@Nullable Credentials credentials, Duration deadline) throws IOException {
+  /// @param backups the directory for backups, or null to run neither backups nor SQL
+  public Drivers(@Nullable Credentials credentials, Duration deadline, @Nullable Path backups)
+      throws IOException {
+    this.backups = backups;
     this.credentials = credentials;
     this.deadline = deadline;
     login = credentials == null ? null : Login.of(credentials);
@@ -53,12 +63,37 @@ public final class Drivers implements AutoCloseable {
     String url = (login == null ? "http://" : "https://") + member.httpAddress();
     String token = login == null ? "" : login.token();
     return switch (name) {
-      case "java" -> new JavaDriver("java@" + node, node, connect(member), deadline);
+      case "java" ->
+          new JavaDriver(
+              "java@" + node, node, clients.computeIfAbsent(member, this::connect), deadline);
       case "http" -> new HttpDriver(node, () -> new HttpExchange(http, url, token, deadline));
       case "grpc" -> new GrpcDriver(node, () -> new GrpcExchange(grpc, url, deadline));
-      case "cli" -> new CliDriver(node, arguments(member));
+      case "cli" -> new CliDriver(open(member, "java"), arguments(member), backups);
       default -> throw new IllegalArgumentException("unknown interface " + name);
     };
+  }
+
+  /// Replaces a user of a secure cluster, and saves its credentials in a new directory.
+  public Credentials createUser(Member node, String name, Path directory, String... privileges)
+      throws IOException {
+    var _ = CliRun.of(List.of("user", "drop", name), arguments(node));
+    List<String> create = new ArrayList<>(List.of("user", "create", name, "--save=" + directory));
+    create.addAll(List.of(privileges));
+    CliRun run = CliRun.of(create, arguments(node));
+    if (run.status() != Status.OK) {
+      throw new IOException("cannot create user " + name + ": " + run.error());
+    }
+    return Credentials.in(directory.toString());
+  }
+
+  /// Creates [Request#USER] in a secure cluster, and returns its driver for each node.
+  public List<Driver> openAsUser(List<Member> members, Path directory) throws IOException {
+    Drivers own =
+        new Drivers(createUser(members.getFirst(), Request.USER, directory), deadline, null);
+    user = own;
+    return members.stream()
+        .<Driver>map(member -> new UserDriver(own.open(List.of(member), INTERFACES)))
+        .toList();
   }
 
   private Gamut connect(Member member) {
@@ -73,8 +108,7 @@ public final class Drivers implements AutoCloseable {
               ? options.withCredentials(login.directory())
               : options.withCredentials(login.directory(), login.token());
     }
-    clients.add(Gamut.connect(options));
-    return clients.getLast();
+    return Gamut.connect(options);
   }
 
   private List<String> arguments(Member member) {
@@ -95,7 +129,10 @@ public final class Drivers implements AutoCloseable {
 
   @Override
   public void close() {
-    clients.forEach(Gamut::close);
+    if (user != null) {
+      user.close();
+    }
+    clients.values().forEach(Gamut::close);
     http.shutdownNow();
     grpc.close();
   }

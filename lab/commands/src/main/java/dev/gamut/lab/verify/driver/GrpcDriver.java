@@ -51,8 +51,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// The gRPC API of one node. It has no receipts, no quorums for single requests, and no levels for
-/// scans.
+/// The gRPC API of one node. It has no quorums for single requests, and no levels for scans.
 final class GrpcDriver implements Driver {
   private final String node;
   private final Supplier<GrpcExchange> exchanges;
@@ -76,7 +75,8 @@ final class GrpcDriver implements Driver {
   @Override
   public Result call(Request request) {
     try (GrpcExchange grpc = exchanges.get()) {
-      return call(grpc, request).inSession(grpc.session());
+      return Items.withReceipt(call(grpc, request), grpc.received("gamut-receipt"))
+          .inSession(grpc.session());
     }
   }
 
@@ -89,7 +89,7 @@ final class GrpcDriver implements Driver {
             Result.ok(
                 List.of(),
                 grpc.stub().grantClient(GrantClientRequest.getDefaultInstance()).getClient());
-        case Request.Command command -> command(grpc.stub(), command);
+        case Request.Command command -> command(grpc, command);
         case Request.Acquire acquire -> acquire(grpc, acquire);
         case Request.Release release -> release(grpc, release);
       };
@@ -172,33 +172,25 @@ final class GrpcDriver implements Driver {
     return rows.stream().map(row -> item(row.getKey(), row.getItem())).toList();
   }
 
-  /// Opens a stream for each page, because one that has delivered changes reports that it has
-  /// caught up only after ten idle seconds.
   private static Result feed(GrpcExchange grpc, Read read) {
     WatchChangesRequest.Builder watch =
         WatchChangesRequest.newBuilder()
             .setTable(read.table())
             .setFrom(read.argument().isEmpty() ? "start" : read.argument());
     List<Item> items = new ArrayList<>();
-    for (int pages = 0; pages < Items.FEED_PAGES_MAX; pages++) {
-      WatchChangesResponse page = firstPage(grpc.stub().watchChanges(watch.build()));
+    Iterator<WatchChangesResponse> stream = grpc.stub().watchChanges(watch.build());
+    int pages = 0;
+    while (stream.hasNext()) {
+      WatchChangesResponse page = stream.next();
       page.getChangesList().forEach(change -> items.add(item(change.getKey(), change.getAfter())));
       if (page.getCaughtUp()) {
         return Result.ok(items, page.getPosition());
       }
-      watch.setFrom(page.getPosition());
-    }
-    return Items.BUSY_FEED;
-  }
-
-  private static WatchChangesResponse firstPage(Iterator<WatchChangesResponse> stream) {
-    while (stream.hasNext()) {
-      WatchChangesResponse page = stream.next();
-      if (page.getCaughtUp() || page.getChangesCount() > 0) {
-        return page;
+      if (page.getChangesCount() > 0 && ++pages == Items.FEED_PAGES_MAX) {
+        return Items.BUSY_FEED;
       }
     }
-    throw new CallFailure(Status.UNAVAILABLE, "the stream ended");
+    return Result.of(Status.UNAVAILABLE, "the stream ended");
   }
 
   private static List<Item> write(GrpcExchange grpc, Write write) {
@@ -255,7 +247,8 @@ final class GrpcDriver implements Driver {
     return items;
   }
 
-  private static Result command(GamutBlockingStub stub, Request.Command command) {
+  private static Result command(GrpcExchange grpc, Request.Command command) {
+    GamutBlockingStub stub = grpc.stub();
     String table = command.table();
     Map<String, String> options = command.options();
     Object _ =
@@ -276,7 +269,7 @@ final class GrpcDriver implements Driver {
           }
           default -> throw CallFailure.unsupported();
         };
-    return Result.ok(List.of(), "");
+    return Items.confirmed(grpc.received("gamut-unreachable-nodes"));
   }
 
   private Result acquire(GrpcExchange grpc, Request.Acquire acquire) {

@@ -60,6 +60,11 @@ final class GrpcExchange implements ClientInterceptor, AutoCloseable {
     return token.isEmpty() || !sent.containsKey(metadata(SESSION)) ? null : token;
   }
 
+  /// Returns a header of the latest response, or an empty string.
+  String received(String name) {
+    return value(headers.get(), name);
+  }
+
   /// Returns the stub for the next request.
   GamutBlockingStub stub() {
     join(session());

@@ -108,7 +108,14 @@ final class GrpcMessages {
       switch (mutation.action()) {
         case PUT -> transaction.addItemsBuilder().setPut(put(write.table(), mutation));
         case DELETE -> transaction.addItemsBuilder().setDelete(delete(write.table(), mutation));
-        case INCREMENT, CHECK, RESTORE -> throw CallFailure.unsupported();
+        case CHECK ->
+            transaction
+                .addItemsBuilder()
+                .getCheckBuilder()
+                .setTable(write.table())
+                .setKey(key(mutation.key()))
+                .setCondition(condition(mutation));
+        case INCREMENT, RESTORE -> throw CallFailure.unsupported();
       }
     }
     return transaction.build();

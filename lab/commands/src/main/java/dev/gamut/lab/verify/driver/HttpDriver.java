@@ -17,22 +17,26 @@ import dev.gamut.contract.driver.Request.Write;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Result.Item;
 import dev.gamut.contract.driver.Status;
+import java.io.BufferedReader;
+import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// The HTTP API of one node. It has no receipts, and no quorums for single requests.
+/// The HTTP API of one node. It has no quorums for single requests.
 final class HttpDriver implements Driver {
   private final String node;
   private final Supplier<HttpExchange> exchanges;
   private final Map<Request.Release, String> claims = new ConcurrentHashMap<>();
+  private final AtomicInteger polls = new AtomicInteger();
 
   HttpDriver(String node, Supplier<HttpExchange> exchanges) {
     this.node = node;
@@ -63,13 +67,13 @@ final class HttpDriver implements Driver {
             case Request.Acquire acquire -> acquire(http, acquire);
             case Request.Release release -> release(http, release);
           };
-      return result.inSession(http.session());
+      return Items.withReceipt(result, http.received("Gamut-Receipt")).inSession(http.session());
     } catch (CallFailure failure) {
       return failure.resultOf(request).inSession(http.session());
     }
   }
 
-  private static Result read(HttpExchange http, Read read) {
+  private Result read(HttpExchange http, Read read) {
     requireSupported(read.quorum() == 0);
     http.join(read.session());
     String table = "/tables/" + read.table();
@@ -83,7 +87,12 @@ final class HttpDriver implements Driver {
       case SCAN -> pages(http, table + "/items", "", read.level());
       case QUERY ->
           pages(http, table + "/indexes/" + read.argument() + "/items", "[1]", read.level());
-      case FEED -> feed(http, table, read.argument().isEmpty() ? "start" : read.argument());
+      case FEED -> {
+        String from = read.argument().isEmpty() ? "start" : read.argument();
+        yield polls.getAndIncrement() % 2 == 0
+            ? feed(http, table, from)
+            : stream(http, table, from);
+      }
       case LOST_VALUES -> lostValues(http, table);
       default -> Result.UNSUPPORTED;
     };
@@ -152,6 +161,30 @@ final class HttpDriver implements Driver {
     return Items.BUSY_FEED;
   }
 
+  /// Reads server-sent events up to an ID without data, which means that the feed has caught up.
+  private static Result stream(HttpExchange http, String table, String from) {
+    List<Item> items = new ArrayList<>();
+    try (BufferedReader lines = http.events(table + "/changes" + query("from", from))) {
+      String previous = "";
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        if (line.isEmpty() && previous.startsWith("id: ")) {
+          return Result.ok(items, previous.substring("id: ".length()));
+        }
+        if (previous.equals("event: error")) {
+          throw HttpExchange.failure(200, line.substring("data: ".length()));
+        }
+        if (previous.equals("event: change")) {
+          JsonNode change = HttpExchange.json(line.substring("data: ".length()));
+          items.add(Items.read(text(change, "key"), change.path("after")));
+        }
+        previous = line;
+      }
+      return Result.of(Status.UNAVAILABLE, "the stream ended");
+    } catch (IOException e) {
+      return Result.of(Status.UNAVAILABLE, "the stream did not catch up: " + e);
+    }
+  }
+
   private static Result lostValues(HttpExchange http, String table) {
     JsonNode list = http.json("GET", ledger(http, table) + "?limit=1000", "");
     if (list.path("hasMore").asBoolean(false)
@@ -159,7 +192,7 @@ final class HttpDriver implements Driver {
             .anyMatch(gap -> !list.path(gap).isEmpty())) {
       return Result.of(Status.UNAVAILABLE, "the list is incomplete");
     }
-    return Result.ok(list.path("values").valueStream().map(Items::row).toList(), "");
+    return Result.ok(list.path("values").valueStream().map(Items::lost).toList(), "");
   }
 
   private static String ledger(HttpExchange http, String table) {
@@ -241,7 +274,7 @@ final class HttpDriver implements Driver {
       }
       default -> throw CallFailure.unsupported();
     }
-    return Result.ok(List.of(), "");
+    return Items.confirmed(http.received("Gamut-Unreachable-Nodes"));
   }
 
   private static Object typed(String option, String value) {

@@ -2,17 +2,24 @@ package dev.gamut.lab.verify.driver;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.gamut.contract.driver.Status;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -27,6 +34,7 @@ final class HttpExchange {
   private final Map<String, String> headers = new TreeMap<>();
   private Duration timeout;
   private @Nullable String session;
+  private @Nullable HttpHeaders received;
 
   /// @param token empty if the requests need no bearer token
   HttpExchange(HttpClient http, String url, String token, Duration deadline) {
@@ -60,6 +68,11 @@ final class HttpExchange {
     return session;
   }
 
+  /// Returns a header of the latest response, or an empty string.
+  String received(String name) {
+    return received == null ? "" : received.firstValue(name).orElse("");
+  }
+
   /// Returns a query string from alternating names and values, without the empty values.
   static String query(String... parameters) {
     StringBuilder query = new StringBuilder();
@@ -84,28 +97,59 @@ final class HttpExchange {
 
   /// Returns the body, or a missing node if it is not a JSON object, as from a proxy.
   static JsonNode json(HttpResponse<String> response) {
-    return JsonMapper.shared().readTree(response.body().startsWith("{") ? response.body() : "");
+    return json(response.body());
+  }
+
+  static JsonNode json(String body) {
+    return JsonMapper.shared().readTree(body.startsWith("{") ? body : "");
   }
 
   static CallFailure failure(HttpResponse<String> response) {
-    JsonNode error = json(response);
-    return new CallFailure(
-        status(error), "HTTP " + response.statusCode() + ": " + Items.text(error, "reason"));
+    return failure(response.statusCode(), response.body());
+  }
+
+  static CallFailure failure(int code, String body) {
+    JsonNode error = json(body);
+    return new CallFailure(status(error), "HTTP " + code + ": " + Items.text(error, "reason"));
   }
 
   static Status status(JsonNode error) {
     return CallFailure.statusOf(Items.text(error, "outcome"), Items.text(error, "code"));
   }
 
+  /// Opens a stream of server-sent events. It fails after the timeout, unless it is closed earlier.
+  BufferedReader events(String path) throws IOException {
+    header("Accept", "text/event-stream");
+    HttpResponse<InputStream> response =
+        send("GET", path, "", HttpResponse.BodyHandlers.ofInputStream());
+    InputStream body = response.body();
+    CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(
+            new FutureTask<>(
+                () -> {
+                  body.close();
+                  return true;
+                }));
+    if (response.statusCode() != 200) {
+      throw failure(response.statusCode(), new String(body.readAllBytes(), StandardCharsets.UTF_8));
+    }
+    return new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
+  }
+
   HttpResponse<String> send(String method, String path, String body) {
+    return send(method, path, body, HttpResponse.BodyHandlers.ofString());
+  }
+
+  private <T> HttpResponse<T> send(
+      String method, String path, String body, HttpResponse.BodyHandler<T> handler) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(url + "/v1" + path))
             .timeout(timeout)
             .method(method, HttpRequest.BodyPublishers.ofString(body));
     headers.forEach(request::header);
     try {
-      HttpResponse<String> response =
-          http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+      HttpResponse<T> response = http.send(request.build(), handler);
+      received = response.headers();
       if (headers.containsKey("Gamut-Session")) {
         session = response.headers().firstValue("Gamut-Session").orElse(session);
         join(session);

@@ -12,6 +12,8 @@ import dev.gamut.contract.driver.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -25,6 +27,8 @@ final class Items {
 
   static final Result BUSY_FEED =
       Result.of(Status.OVERLOADED, "concurrent writes kept the feed busy");
+
+  private static final Pattern RECEIPT = Pattern.compile("(\\w+);node=(\\w+);replicas=(\\d+)");
 
   private Items() {}
 
@@ -40,6 +44,31 @@ final class Items {
   static Item written(String key, JsonNode json) {
     Value value = new Value(text(json, "number"), text(json, "version"));
     return new Item(key, Status.OK, List.of(value), "", receipt(json));
+  }
+
+  /// Returns an entry of the list of losses or the conflict log. A delete has only a version.
+  static Item lost(JsonNode json) {
+    Item row = row(json);
+    return row.values().isEmpty() ? written(row.key(), "", text(json, "version")) : row;
+  }
+
+  /// Adds the `Gamut-Receipt` header of a response to its item, if it has exactly one.
+  static Result withReceipt(Result result, String header) {
+    Matcher fields = RECEIPT.matcher(header);
+    if (result.items().size() != 1 || !fields.matches()) {
+      return result;
+    }
+    Item item = result.items().getFirst();
+    Result.Receipt receipt =
+        new Result.Receipt(fields.group(1), fields.group(2), Integer.parseInt(fields.group(3)));
+    return Result.ok(
+        List.of(new Item(item.key(), item.status(), item.values(), item.context(), receipt)),
+        result.token());
+  }
+
+  /// Returns the success of a command, given its `Gamut-Unreachable-Nodes` header.
+  static Result confirmed(String header) {
+    return Result.confirmed(header.isEmpty() ? List.of() : List.of(header.split(",", -1)));
   }
 
   static Item row(JsonNode json) {
@@ -85,7 +114,8 @@ final class Items {
     switch (mutation.action()) {
       case PUT -> entry.put("document", new Json.Raw(mutation.value()));
       case DELETE -> entry.put("delete", true);
-      case INCREMENT, CHECK, RESTORE -> throw CallFailure.unsupported();
+      case CHECK -> {}
+      case INCREMENT, RESTORE -> throw CallFailure.unsupported();
     }
     switch (mutation.guard()) {
       case NONE -> {}

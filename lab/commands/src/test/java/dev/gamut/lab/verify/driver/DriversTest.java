@@ -56,9 +56,9 @@ final class DriversTest {
 
   @BeforeAll
   void start(@TempDir Path directory) throws IOException, InterruptedException {
-    cluster = ScratchCluster.startSingle(directory);
+    cluster = ScratchCluster.startSingle(directory.resolve("cluster"));
     Duration deadline = Duration.ofSeconds(30);
-    drivers = new Drivers(null, deadline);
+    drivers = new Drivers(null, deadline, directory.resolve("backups"));
     try (TcpClient client = cluster.connect()) {
       members = client.catalog(deadline.toNanos()).members();
     }
@@ -97,6 +97,7 @@ final class DriversTest {
     succeed(put(TWO, Guard.NONE, ""));
     assertEquals(List.of(ONE, TWO), values(get()));
     assertNotNull(get().session());
+    assertNotNull(get().items().getFirst().receipt());
     succeed(put(ONE, Guard.CONTEXT, get().items().getFirst().context()));
     assertEquals(List.of(ONE), values(get()));
   }
@@ -134,6 +135,7 @@ final class DriversTest {
     assertEquals(all, values(read(Request.Path.QUERY, "i")));
     assertEquals(List.of(ONE), values(read(Request.Path.BATCH, "", "missing", "k1")));
     if (name.equals("cli")) {
+      assertEquals(all, values(read(Request.Path.FEED, "")));
       assertEquals(all, values(read(Request.Path.EXPORT, "")));
       assertEquals("" + puts.length, read(Request.Path.COUNT, "").token());
     } else {
@@ -156,10 +158,24 @@ final class DriversTest {
   }
 
   @Test
-  void httpFindsTheListOfLostValuesForEachStrategy() {
-    create("http", Map.of("strategy", "single-leader", "acknowledge", "async"));
+  void backupsAndQueriesListSiblingsAndARestoreBringsThemBack() {
+    create("cli", Map.of("strategy", "leaderless", "partitions", "1"));
+    succeed(put(ONE, Guard.NONE, ""));
+    succeed(put(TWO, Guard.NONE, ""));
+    Result backup = read(Request.Path.SNAPSHOT, "retain");
+    assertEquals(List.of(ONE, TWO), values(backup));
+    assertEquals(List.of(ONE, TWO), values(read(Request.Path.SNAPSHOT, "")));
+    succeed(write(Form.SINGLE, mutation("k", Action.DELETE, "")));
+    succeed(new Request.Command(table, Verb.RESTORE, Map.of("backup", backup.token())));
+    assertEquals(List.of(ONE, TWO), values(get()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"http", "cli"})
+  void eachStrategyHasItsListOfLostValues(String name) {
+    create(name, Map.of("strategy", "single-leader", "acknowledge", "async"));
     assertEquals(List.of(), values(read(Request.Path.LOST_VALUES, "")));
-    create("http", Map.of("strategy", "leaderless", "conflict", "last-writer-wins"));
+    create(name, Map.of("strategy", "leaderless", "conflict", "last-writer-wins"));
     assertEquals(List.of(), values(read(Request.Path.LOST_VALUES, "")));
   }
 
