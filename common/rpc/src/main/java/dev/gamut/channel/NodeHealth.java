@@ -65,7 +65,9 @@ final class NodeHealth {
   boolean isLost(long nowNanos) {
     long nanos = 3 * config.silentNanos();
     // Connecting takes several round trips, and their duration is unknown until it has succeeded.
-    long extra = !roundTrip.isKnown() && failures % 2 == 1 ? 2 * nanos : 2 * roundTrip.nanos();
+    // An estimate from before the failures can be too short, so some attempts ignore it.
+    boolean isPatient = roundTrip.isKnown() ? failures % 4 == 3 : failures % 2 == 1;
+    long extra = Math.max(isPatient ? 2 * nanos : 0, 2 * roundTrip.nanos());
     return isSilentFor(nanos, nowNanos)
         && isSilentFor(channels.withRoundTrips(nanos + extra, 2), nowNanos);
   }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// The channels of one client or node, by address, and the end of the turn, when each sends what
 /// has gathered for it.
@@ -25,6 +26,7 @@ public final class RequestChannels {
   private final Runnable flush = this::flush;
   private List<RequestChannel> dirty = new ArrayList<>();
   private List<RequestChannel> flushing = new ArrayList<>();
+  private LongSupplier roundTripNanosMin = () -> 0;
 
   /// The interfaces to the outside that channels need.
   ///
@@ -67,9 +69,15 @@ public final class RequestChannels {
     return config;
   }
 
+  /// Sets a lower bound for the longest round trip. A channel's own estimate rises only while it
+  /// carries single reads or writes.
+  public void expectRoundTrip(LongSupplier nanos) {
+    roundTripNanosMin = nanos;
+  }
+
   /// Extends a timeout by a number of round trips to the most distant node.
   public long withRoundTrips(long nanos, int count) {
-    long longest = 0;
+    long longest = roundTripNanosMin.getAsLong();
     for (RequestChannel channel : byAddress.values()) {
       longest = Math.max(longest, channel.roundTripNanos());
     }

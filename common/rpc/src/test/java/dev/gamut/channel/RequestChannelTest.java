@@ -335,6 +335,32 @@ final class RequestChannelTest {
   }
 
   @Test
+  void aNodeThatHasBecomeDistantIsEventuallyGivenEnoughTime() {
+    ask(CARTS, 1);
+    node.answer();
+    boolean isAwaited = false;
+    for (int attempt = 0; attempt < 4 && !isAwaited; attempt++) {
+      isAwaited = isAwaitedFor(4_000 * MILLI);
+    }
+    assertTrue(isAwaited);
+  }
+
+  @Test
+  void aRoundTripThatIsKnownOtherwiseOverridesAnOutdatedEstimate() {
+    ask(CARTS, 1);
+    node.answer();
+    channels.expectRoundTrip(() -> 800 * MILLI);
+    assertTrue(isAwaitedFor(4_000 * MILLI));
+  }
+
+  private boolean isAwaitedFor(long nanos) {
+    Ask asked = ask(CARTS, 1).getFirst();
+    loop.pass(nanos);
+    channel.suspect(loop.monotonicNanos());
+    return asked.end.isEmpty();
+  }
+
+  @Test
   void whatIsForgottenIsNotTold() {
     Ask asked = ask(CARTS, 1).getFirst();
     channel.forget(asked);

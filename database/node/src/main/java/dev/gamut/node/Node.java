@@ -111,6 +111,7 @@ public final class Node {
                 status -> breakers.changed("forwarding", status)),
             settings.requestBudgetBytes() / RequestForwarder.BUDGET_PARTS,
             shards.first().requests());
+    forwarder.expectRoundTrip(() -> shards.first().time().withRoundTrips(0, 1));
     this.router = new Router(context, registry, forwarder, this::metrics);
     this.clocks = new ClockMonitor(self, world.clock(), shards, catalog);
     this.housekeeping = new Housekeeping(settings, journal, shards, this::runMaintenance);

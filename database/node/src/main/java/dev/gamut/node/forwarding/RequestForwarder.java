@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +102,11 @@ public final class RequestForwarder {
 
   NodeId self() {
     return dependencies.self();
+  }
+
+  /// See [RequestChannels#expectRoundTrip].
+  public void expectRoundTrip(LongSupplier nanos) {
+    channels.expectRoundTrip(nanos);
   }
 
   /// How the nodes look that requests were passed on to.
