@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /// `gamut fault-test --contract`: runs [ContractRound]s on one cluster until the time is up. A
@@ -81,6 +82,9 @@ final class ContractRounds {
       cluster.requireNodesRunning();
     } catch (CancellationException _) {
       throw new InterruptedException();
+    } catch (CompletionException e) {
+      findings.failure(
+          "round-failed", "round " + rounds, e.getCause() instanceof Exception cause ? cause : e);
     } catch (IOException | RuntimeException e) {
       findings.failure("round-failed", "round " + rounds, e);
     }

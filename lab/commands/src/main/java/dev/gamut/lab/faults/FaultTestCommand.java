@@ -120,7 +120,8 @@ public final class FaultTestCommand implements Callable<Integer> {
       names = "--contract",
       description =
           "Instead of the bank and the shop, run the test of `gamut verify` between distant"
-              + " sites, while nodes are killed, paused and partitioned.")
+              + " sites, while nodes are killed, paused and partitioned. Continues after a"
+              + " violation.")
   private boolean contract;
 
   @Mixin private OutputOptions output = new OutputOptions();

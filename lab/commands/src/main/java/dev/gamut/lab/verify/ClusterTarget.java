@@ -37,6 +37,9 @@ public class ClusterTarget implements Target {
   private final Consumer<String> progress;
   private final CountDownLatch canceled = new CountDownLatch(1);
 
+  /// The first failure of any task, which the cancellations that follow it must not hide.
+  private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+
   /// When the rate will have made up for the calls so far.
   private final AtomicLong dueNanos = new AtomicLong(System.nanoTime());
 
@@ -114,7 +117,7 @@ public class ClusterTarget implements Target {
   /// Cancels the run if a task fails or this thread is interrupted.
   @Override
   public void runAll(List<Runnable> tasks) {
-    AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       for (Runnable task : tasks) {
         threads.execute(

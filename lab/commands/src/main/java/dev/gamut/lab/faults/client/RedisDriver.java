@@ -4,6 +4,7 @@ import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.history.Settings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,8 @@ public final class RedisDriver implements Driver {
       case Request.Read read when read.keys().isEmpty() -> Result.UNSUPPORTED;
       case Request.Read read when isPlainGet(read) -> get(read.keys().getFirst());
       case Request.Write write when isPlainPut(write) -> set(write.mutations().getFirst());
+      case Request.Command command when !new Settings(command.options()).isOrdered() ->
+          Result.UNSUPPORTED;
       default -> other.call(request);
     };
   }

@@ -82,8 +82,7 @@ final class CliDriver implements Driver {
   /// `gamut watch` does not report that it has caught up, so Java continues from its position.
   private Result watch(Read read) {
     String from = read.argument().isEmpty() ? "start" : read.argument();
-    CliRun run =
-        run(List.of("watch", read.table(), "--from=" + from, "--limit=10", "--wait=500ms"));
+    CliRun run = run(List.of("watch", read.table(), "--from=" + from, "--wait=200ms"));
     String position = run.reported("position").orElseThrow(run::failure);
     Result rest = java.call(new Read(read.table(), read.path(), List.of(), position, "", 0, null));
     return rest.isOk()

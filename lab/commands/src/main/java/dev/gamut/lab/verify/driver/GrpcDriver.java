@@ -279,6 +279,7 @@ final class GrpcDriver implements Driver {
             .acquireLock(
                 AcquireLockRequest.newBuilder()
                     .setLock(acquire.lock())
+                    .setOwner(name())
                     .setLeaseMillis(acquire.leaseMillis())
                     .setWaitMillis(acquire.waitMillis())
                     .build());

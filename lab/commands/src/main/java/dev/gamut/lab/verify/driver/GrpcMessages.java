@@ -16,6 +16,7 @@ import dev.gamut.api.v1.Table;
 import dev.gamut.api.v1.TransactRequest;
 import dev.gamut.api.v1.UpdateRequest;
 import dev.gamut.api.v1.Value;
+import dev.gamut.contract.driver.Request.Guard;
 import dev.gamut.contract.driver.Request.Mutation;
 import dev.gamut.contract.driver.Request.Write;
 import dev.gamut.contract.driver.Result;
@@ -105,6 +106,7 @@ final class GrpcMessages {
     TransactRequest.Builder transaction = TransactRequest.newBuilder();
     operationId(write).ifPresent(transaction::setOperationId);
     for (Mutation mutation : write.mutations()) {
+      CallFailure.requireSupported(mutation.guard() != Guard.FENCE);
       switch (mutation.action()) {
         case PUT -> transaction.addItemsBuilder().setPut(put(write.table(), mutation));
         case DELETE -> transaction.addItemsBuilder().setDelete(delete(write.table(), mutation));

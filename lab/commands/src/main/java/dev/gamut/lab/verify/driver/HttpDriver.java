@@ -286,7 +286,14 @@ final class HttpDriver implements Driver {
 
   private Result acquire(HttpExchange http, Request.Acquire acquire) {
     http.extendTimeout(acquire.waitMillis());
-    Object terms = Map.of("leaseMillis", acquire.leaseMillis(), "waitMillis", acquire.waitMillis());
+    Object terms =
+        Map.of(
+            "owner",
+            name(),
+            "leaseMillis",
+            acquire.leaseMillis(),
+            "waitMillis",
+            acquire.waitMillis());
     JsonNode grant = http.json("POST", "/locks/" + acquire.lock(), Json.write(terms));
     String token = text(grant, "fencingToken");
     claims.put(new Request.Release(acquire.lock(), token), text(grant, "claim"));

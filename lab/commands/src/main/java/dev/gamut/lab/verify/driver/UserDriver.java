@@ -26,9 +26,14 @@ final class UserDriver implements Driver {
     return interfaces.getFirst().node();
   }
 
-  /// Falls back to the first interface, which can express every request.
+  /// Falls back to the first interface, which can express every request. It also handles client
+  /// IDs, whose format differs between interfaces.
   @Override
   public Result call(Request request) {
+    if (request instanceof Request.NewClient
+        || (request instanceof Request.Write write && write.attempt() != null)) {
+      return interfaces.getFirst().call(request);
+    }
     Result result = interfaces.get(turn.getAndIncrement() % interfaces.size()).call(request);
     return result.status() == Status.UNSUPPORTED ? interfaces.getFirst().call(request) : result;
   }
