@@ -333,6 +333,26 @@ final class SeedsTest {
   }
 
   @Test
+  void aNodeThatLearnsLateOfItsOutdatedDirectoryRestartsInPlace() throws IOException {
+    try (SeededNodes nodes = new SeededNodes(folder)) {
+      nodes.startAll(3, Map.of());
+      nodes.stop(2);
+      Path original = Files.move(nodes.data(2), folder.resolve("original"));
+      nodes.start(2, Map.of());
+      nodes.awaitMode(2, "serving");
+      nodes.wipe(2);
+      nodes.stop(1);
+      nodes.stop(0);
+      Files.move(original, nodes.data(2));
+      nodes.start(2, Map.of());
+      nodes.await(() -> nodes.probe(2, "/health").contains("serving"));
+      nodes.startAll(2, Map.of());
+      nodes.awaitMode(2, "serving");
+      assertEquals("200 {\"mode\":\"serving\"}", nodes.probe(2, "/health"));
+    }
+  }
+
+  @Test
   void aSingleNodeKeepsItsClusterUntilItHasGrown() throws IOException {
     try (SeededNodes nodes = new SeededNodes(folder)) {
       nodes.startAll(1, SINGLE);

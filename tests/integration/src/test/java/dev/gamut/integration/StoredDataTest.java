@@ -15,6 +15,7 @@ import dev.gamut.client.Table;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.IndexSpec;
+import dev.gamut.model.InstanceFlag;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Right;
@@ -105,6 +106,9 @@ final class StoredDataTest {
       User ann = requireNonNull(users.get("ann"));
       assertEquals(Map.of("carts", Right.WRITE, "stock", Right.READ), ann.rights());
       assertEquals(Bytes.EMPTY, ann.digest());
+      while (!Files.readString(folder.resolve("n1/identity")).startsWith("gamut data 3")) {
+        assertInstanceOf(Reply.CatalogIs.class, gamut.call(new Call.GetUsers(10_000_000_000L)));
+      }
     }
     assertEquals("gamut data 3", Files.readAllLines(folder.resolve("n1/identity")).getFirst());
   }
@@ -144,6 +148,21 @@ final class StoredDataTest {
             requireNonNull(gamut.catalog().table(name)).partitions().getFirst();
         assertTrue(partition.hasJoined(partition.replicas().getFirst()), name);
       }
+    }
+  }
+
+  /// Two nodes with catalog format 12, disk reports, and a counter reset that only n1 has.
+  @Test
+  void dataFormatThree(@TempDir Path folder) throws IOException {
+    unpack("data-8.zip", folder);
+    List<String> identity = Files.readAllLines(folder.resolve("n1/identity"));
+    assertEquals("gamut data 3", identity.getFirst());
+    try (EmbeddedCluster cluster = Gamut.embedded(EmbeddedConfig.onDisk(folder).withNodes(2))) {
+      Gamut gamut = cluster.client();
+      assertEquals("2", gamut.table("stock").get("tv").text().orElseThrow());
+      assertEquals(identity.getLast(), "instance " + InstanceFlag.instanceOf(gamut.catalog()));
+      cluster.stop(2);
+      assertEquals(2, gamut.table("likes").counter("post").get());
     }
   }
 

@@ -20,6 +20,7 @@ import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -65,11 +66,29 @@ final class PeerAdmissionTest {
     assertWriteSurvivesReturnOf(snapshot);
   }
 
+  @Test
+  void aDiskThatLostEveryWriteDoesNotVote() {
+    cluster.replaceDisk(node(3), StorageImage.EMPTY); // Marks the disk as unreliable.
+    startWithTable();
+    node(3).disk().fails(FaultKind.WRITE_LOST, 1);
+    put("reported");
+    world.runFor(SECOND);
+    assertWriteSurvives(
+        () -> {
+          node(3).crash();
+          node(3).disk().fails(FaultKind.WRITE_LOST, 0);
+        });
+  }
+
   private void assertWriteSurvivesReturnOf(StorageImage outdated) {
+    assertWriteSurvives(() -> restore(3, outdated));
+  }
+
+  private void assertWriteSurvives(Runnable revertThirdNode) {
     node(2).crash();
     put("paid");
     node(1).crash();
-    restore(3, outdated);
+    revertThirdNode.run();
     node(3).restart();
     world.runFor(SECOND);
     node(2).restart();
