@@ -332,6 +332,7 @@ final class ReplicaRegistry {
           boolean isSlow = shards.first().monotonicNanos() - askedNanos > ANSWER_NANOS;
           slowAnswers = isNewest && isSlow ? slowAnswers + 1 : 0;
           if (isNewest && (!isSlow || slowAnswers == SLOW_ANSWERS_MAX)) {
+            slowAnswers = 0;
             newestVersion = version;
             follow(node.catalog().get());
           } else if (following == null) {

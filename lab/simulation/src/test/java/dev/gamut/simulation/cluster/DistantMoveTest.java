@@ -1,0 +1,43 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableSpec;
+import dev.gamut.wire.CatalogChange;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// A replica that remains after its move knows no leader, and rejects the requests of its node.
+final class DistantMoveTest {
+  @Test
+  void aNodeFarFromTheCatalogLeaderDropsEachReplicaThatMovesAway() {
+    ConvertingCluster cluster = new ConvertingCluster(4);
+    cluster.create(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
+    cluster.setRoundTrip(SECOND / 5);
+    List<String> events = new ArrayList<>();
+    cluster.world.onNote(events::add);
+
+    for (int i = 0; i < 4; i++) {
+      PartitionDescriptor partition = cluster.table("t").partitions().getFirst();
+      NodeId free =
+          cluster.cluster.machines().stream()
+              .map(node -> requireNonNull(node.id()))
+              .filter(node -> !partition.replicas().contains(node))
+              .findFirst()
+              .orElseThrow();
+      events.clear();
+      cluster.change(
+          new CatalogChange.MoveReplica(
+              partition.id(), partition.replicas().getLast(), free, false));
+      assertTrue(
+          cluster.holdsWithin(
+              () -> events.stream().anyMatch(event -> event.contains("replica-dropped")), 20),
+          "move " + i);
+    }
+  }
+}
