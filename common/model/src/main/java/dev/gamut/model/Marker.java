@@ -24,10 +24,12 @@ public sealed interface Marker {
   /// Supersedes the values that a session had seen, but the coordinator had not. These dots cannot
   /// be part of the write's context, because Paxos treats every dot in a context as applied.
   ///
+  /// @param dots can instead be the [NameDots] of a context
   /// @param spared the name of a retried put, whose other attempts `dots` may include; else none
   record SessionPast(Frontier dots, WriteName spared) implements Marker {
     boolean supersedes(Item.Sibling sibling) {
-      return dots.covers(sibling.dot()) && (spared.isNone() || !spared.equals(sibling.name()));
+      return (dots.covers(sibling.dot()) || NameDots.covers(dots, sibling.name()))
+          && (spared.isNone() || !spared.equals(sibling.name()));
     }
   }
 

@@ -22,6 +22,7 @@ import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
@@ -305,5 +306,19 @@ final class ConvergentWritesTest {
     assertEquals(
         Level.Kind.EVENTUAL,
         requireNonNull(assertInstanceOf(Reply.Written.class, reply).receipt()).level());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SIBLINGS", "ADD_WINS"})
+  void aContextReplacesTheRetryOfAPutOnTheOtherSideOfAPartition(ConflictPolicy policy) {
+    create(policy);
+    isolateDistantNode();
+    world.runFor(5 * SECOND);
+    write(DISTANT, undatedPut(1));
+    Item read = requireNonNull(assertInstanceOf(Reply.Read.class, call(DISTANT, get())).item());
+    write(NEAR, new Call.Delete("t", KEY, new Condition.Seen(Context.of(read)), PLAIN));
+    write(NEAR, undatedPut(1));
+    assertEquals(null, assertInstanceOf(Reply.Read.class, call(NEAR, get())).item());
+    assertConvergesTo(null);
   }
 }

@@ -9,6 +9,7 @@ import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.Level;
+import dev.gamut.model.NameDots;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
@@ -203,8 +204,7 @@ final class LeaderlessCalls {
         machine.rules().counts()
             || (table.strategy().isOfSites() && !envelope.attempts().isOfSite());
     return needsAll
-        ? descriptor.participants().stream()
-            .anyMatch(node -> !node.equals(host.self()) && host.isUnreachable(node))
+        ? Contexts.hasUnreachableNode(descriptor, host)
         : !rounds.reaches(terms.replicaCount() + 1 - Math.min(copies, terms.majority()));
   }
 
@@ -299,7 +299,7 @@ final class LeaderlessCalls {
               Condition.Fenced _ ->
               throw new IllegalStateException("decided by Paxos: " + call);
         };
-    if (context != null && !isOurs(context)) {
+    if (context != null && !Contexts.isOf(context, table, descriptor)) {
       call.refuse(
           Result.Reason.BAD_REQUEST,
           "the context belongs to another key or table: pass the context that a read of"
@@ -329,18 +329,6 @@ final class LeaderlessCalls {
     return machine.rules().conflict() == ConflictPolicy.ADD_WINS
         && !draft.value().isTombstone()
         && call.request().envelope().attempts().ageNanos() > 0;
-  }
-
-  /// A context of elsewhere would supersede what nobody saw: origins are granted once. Items that
-  /// were copied from another table have dots of its origins.
-  private boolean isOurs(Context context) {
-    for (int i = 0; i < context.seen().originCount(); i++) {
-      long origin = context.seen().origin(i);
-      if (!descriptor.isOrigin(origin) && !TableCopy.mayHaveInherited(table, origin)) {
-        return false;
-      }
-    }
-    return true;
   }
 
   private long note(NodeCall call, Level.Kind level, int copies) {
@@ -399,6 +387,9 @@ final class LeaderlessCalls {
       case LeaderlessEffect.Read(_, Item item, List<NodeId> asking, List<NodeId> answered) -> {
         reportRead(item, done.copies());
         Item shown = machine.rules().shown(item.at(expiry.now()));
+        if (Contexts.needNames(machine.rules(), descriptor, host)) {
+          shown = shown.fill(NameDots.of(item, common.get()));
+        }
         call.answer(
             shown.siblings().isEmpty() ? new Result.Missing() : new Result.Found(shown),
             receipts.ofRead(call, done.level(), asking, answered, item));

@@ -8,6 +8,7 @@ import dev.gamut.model.CounterTotal;
 import dev.gamut.model.Item;
 import dev.gamut.model.Marker;
 import dev.gamut.model.Markers;
+import dev.gamut.model.NameDots;
 import dev.gamut.model.WriteName;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -68,7 +69,9 @@ public record Marking(boolean isRetry, Frontier past, Frontier common, List<Mark
   }
 
   /// Adds the session's past and the markers to a put, delete or reset.
-  Write mark(Write write, Item held, boolean isCounter) {
+  ///
+  /// @param names the [NameDots] of the write's context
+  Write mark(Write write, Frontier names, Item held, boolean isCounter) {
     Item.Sibling sibling = write.sibling();
     boolean isPut = !sibling.value().isTombstone() && !sibling.name().isNone();
     Frontier seen = held.seen();
@@ -80,6 +83,9 @@ public record Marking(boolean isRetry, Frontier past, Frontier common, List<Mark
     if (!seen.coversAll(past)) {
       markers.add(
           isPut && isRetry ? new Marker.SessionPast(past, sibling.name()) : joinedPast(held));
+    }
+    if (!names.isEmpty() && !seen.coversAll(write.context()) && !isFull(held)) {
+      markers.add(new Marker.SessionPast(names, sibling.name()));
     }
     if (isPut && isRetry && !isFull(held)) {
       markers.add(Marker.Attempt.of(sibling));

@@ -11,6 +11,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.LostValue;
 import dev.gamut.model.Marker;
 import dev.gamut.model.Markers;
+import dev.gamut.model.NameDots;
 import dev.gamut.model.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,8 +145,13 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
           case LAST_WRITER_WINS -> held.seen();
           case ADD_WINS -> supersededWhereAddsWin(mint, held);
         };
-    Write write = new Write(mint.encodedKey(), mint.sibling(), superseded);
-    write = marking == null ? write : marking.mark(write, held, counts());
+    Frontier names = NameDots.among(superseded);
+    Write write =
+        new Write(
+            mint.encodedKey(),
+            mint.sibling(),
+            names.isEmpty() ? superseded : superseded.minus(names));
+    write = marking == null ? write : marking.mark(write, names, held, counts());
     Item after = settle(held.merge(write.item()));
     boolean tooMany = after.live().size() > Math.max(siblingsMax, held.live().size());
     boolean tooLarge =

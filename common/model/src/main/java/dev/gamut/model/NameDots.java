@@ -1,0 +1,53 @@
+package dev.gamut.model;
+
+import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
+
+/// Represents operation IDs as dots of reserved origins, so that a [Context] can list them without
+/// a change to the format that clients read. Internal.
+///
+/// A put that is retried across a network partition has a different dot on each side. A context
+/// from one side identifies it on the other only by its operation ID.
+public final class NameDots {
+  /// Exceeds every client ID and every origin of a replica.
+  private static final long FIRST_ORIGIN = 1L << 56;
+
+  private NameDots() {}
+
+  /// Returns whether an origin represents a client.
+  public static boolean isReserved(long origin) {
+    return origin >= FIRST_ORIGIN;
+  }
+
+  /// Returns the dots for the operation IDs of an item's values, except the values in `common`.
+  public static Frontier of(Item item, Frontier common) {
+    Frontier names = Frontier.EMPTY;
+    for (Item.Sibling value : item.live()) {
+      if (isRepresentable(value.name()) && !common.covers(value.dot())) {
+        names = names.with(new Dot(FIRST_ORIGIN + value.name().client(), value.name().sequence()));
+      }
+    }
+    return names;
+  }
+
+  /// Returns those of the given dots that represent operation IDs.
+  public static Frontier among(Frontier dots) {
+    Frontier names = Frontier.EMPTY;
+    for (int i = dots.originCount() - 1; i >= 0 && isReserved(dots.origin(i)); i--) {
+      long origin = dots.origin(i);
+      names = names.join(dots.meet(Frontier.ofRange(origin, 1, dots.last(origin))));
+    }
+    return names;
+  }
+
+  static boolean covers(Frontier dots, WriteName name) {
+    return isRepresentable(name) && dots.covers(FIRST_ORIGIN + name.client(), name.sequence());
+  }
+
+  private static boolean isRepresentable(WriteName name) {
+    return name.client() > 0
+        && name.client() < FIRST_ORIGIN
+        && name.sequence() > 0
+        && name.sequence() < FIRST_ORIGIN;
+  }
+}
