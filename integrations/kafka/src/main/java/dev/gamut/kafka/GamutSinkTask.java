@@ -93,7 +93,7 @@ public final class GamutSinkTask extends SinkTask {
   @Override
   public void open(Collection<TopicPartition> partitions) {
     pending.assign(partitions);
-    requireNonNull(fences).forget(partitions);
+    requireNonNull(fences).assign(partitions, requireNonNull(config)::table);
   }
 
   @Override

@@ -5,13 +5,18 @@ import dev.gamut.client.GamutException;
 import dev.gamut.client.HeldLock;
 import dev.gamut.client.WriteOptions;
 import dev.gamut.connector.Upserts;
+import dev.gamut.model.TableSpec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,8 +42,27 @@ final class SinkFences {
     return fences.computeIfAbsent(partition, this::acquire);
   }
 
-  void forget(Collection<TopicPartition> partitions) {
+  /// Replaces the tokens of newly assigned partitions before Kafka delivers their records. A task
+  /// that stalled with records but no token would later obtain a higher one than its successor.
+  /// During an outage of Gamut, the first write obtains the token instead.
+  ///
+  /// @param tables returns the table of a topic
+  void assign(Collection<TopicPartition> partitions, UnaryOperator<String> tables) {
     partitions.forEach(fences::remove);
+    try {
+      Set<String> unordered =
+          gamut.tables().stream()
+              .filter(table -> !table.strategy().ordersWrites())
+              .map(TableSpec::name)
+              .collect(Collectors.toSet());
+      for (TopicPartition partition : partitions) {
+        if (!unordered.contains(tables.apply(partition.topic()))) {
+          fences.put(partition, acquire(partition));
+        }
+      }
+    } catch (GamutException | ConnectException e) {
+      LOG.warn("cannot obtain fencing tokens yet: {}", e.getMessage());
+    }
   }
 
   private WriteOptions acquire(TopicPartition partition) {
