@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
 /// @param failedStep where the last of them stopped
 /// @param acceptsLoss whether to proceed although a former leader has not reported its writes
 /// @param keepReportsMillis how long the replaced table must stay for its loss reports
+/// @param isLimitChosen whether the operator has set the limit; recorded from catalog format 12 on
 public record Cutover(
     long budgetMillis,
     long limitMillis,
     long failedAttempts,
     Step failedStep,
     boolean acceptsLoss,
-    long keepReportsMillis) {
+    long keepReportsMillis,
+    boolean isLimitChosen) {
   static final String OPTION = "cutover";
 
   /// The budget of the first attempt, and the lowest limit.
@@ -36,7 +38,8 @@ public record Cutover(
 
   /// The state when a conversion begins.
   public static final Cutover INITIAL =
-      new Cutover(BUDGET_MIN.toMillis(), LIMIT_DEFAULT.toMillis(), 0, Step.UNKNOWN, false, 0);
+      new Cutover(
+          BUDGET_MIN.toMillis(), LIMIT_DEFAULT.toMillis(), 0, Step.UNKNOWN, false, 0, false);
 
   /// The steps of an attempt. The ordinals are part of the wire format and of the catalog.
   public enum Step {
@@ -80,7 +83,8 @@ public record Cutover(
         Long.parseLong(fields[2]),
         step(Long.parseLong(fields[3])),
         fields[4].equals("1"),
-        Long.parseLong(fields[5]));
+        Long.parseLong(fields[5]),
+        fields.length > 6);
   }
 
   /// Returns how long an attempt may lock a table.
@@ -106,7 +110,7 @@ public record Cutover(
             failedStep.ordinal(),
             acceptsLoss ? 1 : 0,
             keepReportsMillis);
-    return table.with(table.settings().with(OPTION, value));
+    return table.with(table.settings().with(OPTION, isLimitChosen ? value + "/1" : value));
   }
 
   /// Returns the state after another attempt was aborted.
@@ -117,24 +121,37 @@ public record Cutover(
         failedAttempts + 1,
         Step.UNKNOWN,
         acceptsLoss,
-        keepReportsMillis);
+        keepReportsMillis,
+        isLimitChosen);
   }
 
   /// Returns the state with the ordinal of the step at which the last attempt stopped.
   public Cutover failedAt(long ordinal) {
     return new Cutover(
-        budgetMillis, limitMillis, failedAttempts, step(ordinal), acceptsLoss, keepReportsMillis);
+        budgetMillis,
+        limitMillis,
+        failedAttempts,
+        step(ordinal),
+        acceptsLoss,
+        keepReportsMillis,
+        isLimitChosen);
   }
 
   /// Returns the state with a budget of at least `millis`, as far as the limit allows.
   public Cutover withBudgetAtLeast(long millis) {
     long budget = Math.clamp(millis, budgetMillis, limitMillis);
     return new Cutover(
-        budget, limitMillis, failedAttempts, failedStep, acceptsLoss, keepReportsMillis);
+        budget,
+        limitMillis,
+        failedAttempts,
+        failedStep,
+        acceptsLoss,
+        keepReportsMillis,
+        isLimitChosen);
   }
 
   /// Returns the state with another limit, clamped to the permitted range.
-  public Cutover withLimit(long millis) {
+  public Cutover withLimit(long millis, boolean isChosen) {
     long limit = Math.clamp(millis, BUDGET_MIN.toMillis(), LIMIT_MAX.toMillis());
     return new Cutover(
         Math.min(budgetMillis, limit),
@@ -142,18 +159,31 @@ public record Cutover(
         failedAttempts,
         failedStep,
         acceptsLoss,
-        keepReportsMillis);
+        keepReportsMillis,
+        isChosen);
+  }
+
+  /// Returns the state with a limit of at least `millis`, unless the operator has set one.
+  public Cutover withDefaultLimit(long millis) {
+    return isLimitChosen || millis <= limitMillis ? this : withLimit(millis, false);
   }
 
   /// Returns the state in which former leaders are not waited for.
   public Cutover acceptingLoss() {
     return new Cutover(
-        budgetMillis, limitMillis, failedAttempts, failedStep, true, keepReportsMillis);
+        budgetMillis,
+        limitMillis,
+        failedAttempts,
+        failedStep,
+        true,
+        keepReportsMillis,
+        isLimitChosen);
   }
 
   /// Returns the state in which the replaced table stays for at least `millis`.
   public Cutover keepingReports(long millis) {
     long kept = Math.clamp(millis, keepReportsMillis, KEEP_REPORTS_MILLIS_MAX);
-    return new Cutover(budgetMillis, limitMillis, failedAttempts, failedStep, acceptsLoss, kept);
+    return new Cutover(
+        budgetMillis, limitMillis, failedAttempts, failedStep, acceptsLoss, kept, isLimitChosen);
   }
 }

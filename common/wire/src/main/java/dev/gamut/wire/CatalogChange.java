@@ -322,7 +322,9 @@ public sealed interface CatalogChange extends Operation
     /// Keeps the replaced table for at least the argument, in milliseconds, for its loss reports.
     KEEP_REPORTS,
     /// Releases the expired lock of a [PrepareNameChange]. The table needs no cutover.
-    UNLOCK_NAME;
+    UNLOCK_NAME,
+    /// Raises the default limit of the cutover budget to the argument, in milliseconds.
+    RAISE_LIMIT;
 
     /// Whether release 0.4.0 knows it.
     public boolean isOfFirstCopies() {

@@ -51,7 +51,7 @@ final class MemberLiveness {
     return admission;
   }
 
-  private boolean isSilentFor(NodeId node, long nanos) {
+  boolean isSilentFor(NodeId node, long nanos) {
     return !node.equals(self) && detector.isSilentFor(node, nanos);
   }
 

@@ -62,6 +62,7 @@ final class Router {
   private final RequestForwarder forwarder;
   private final Consumer<Consumer<NodeMetrics>> metrics;
   private final ReplicaLimit replicaLimit;
+  private final NameChangeProbe probe;
 
   /// @param metrics answers with how the node is
   Router(
@@ -74,6 +75,9 @@ final class Router {
     this.registry = registry;
     this.forwarder = forwarder;
     this.metrics = metrics;
+    this.probe =
+        new NameChangeProbe(
+            shards.first(), catalog, registry.liveness(), call -> hand(call, shards.first()));
     this.replicaLimit = new ReplicaLimit(node.settings().replicasMax(), catalog);
   }
 
@@ -108,6 +112,9 @@ final class Router {
     Request request = call.request();
     Backpressure backpressure = shard.load().backpressure();
     backpressure.countRequest();
+    if (probe.start(call)) {
+      return;
+    }
     Replica replica =
         backpressure.appliesTo(request)
             ? shard.replicas().get(request.envelope().partition())

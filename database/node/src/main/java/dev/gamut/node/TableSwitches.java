@@ -1,5 +1,6 @@
 package dev.gamut.node;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
@@ -38,6 +39,9 @@ import java.util.function.Consumer;
 final class TableSwitches {
   private static final long ANSWER_NANOS = 1_000_000_000;
   private static final long PAUSE_NANOS = 50_000_000;
+
+  /// The round trips that the default limit of a cutover must allow.
+  private static final int LIMIT_ROUND_TRIPS = 30;
 
   private final Shard first;
   private final CatalogProposals proposals;
@@ -88,6 +92,7 @@ final class TableSwitches {
       }
     }
     for (Table table : latest.tables().values()) {
+      allowForDistance(table);
       if (TableCopy.isReplaced(table.spec())) {
         lookAfter(table);
       }
@@ -99,6 +104,16 @@ final class TableSwitches {
     emptied.retainAll(latest.tables().values().stream().map(Table::id).toList());
     seen.retainAll(there);
     left.keySet().retainAll(there);
+  }
+
+  private void allowForDistance(Table table) {
+    Cutover cutover = Cutover.of(table.spec());
+    long millis = first.time().withRoundTrips(0, LIMIT_ROUND_TRIPS) / 1_000_000_000 * 1_000;
+    if (cutover != null
+        && catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+        && !cutover.withDefaultLimit(millis).equals(cutover)) {
+      proposals.make(new CatalogChange.ProceedCopy(table.id(), CopyStep.RAISE_LIMIT, millis));
+    }
   }
 
   /// Schedules the release of a lock for a change of a table's name, whose client may have stopped.

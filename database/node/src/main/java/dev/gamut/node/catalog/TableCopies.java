@@ -1,5 +1,6 @@
 package dev.gamut.node.catalog;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Cutover;
@@ -134,7 +135,11 @@ final class TableCopies {
           isOfAttempt
               ? with(catalog, version, table, TableCopy.givenUp(changed(spec, Cutover::failed)))
               : catalog;
-      case LIMIT_BUDGET -> change(catalog, version, table, state -> state.withLimit(attempt));
+      case LIMIT_BUDGET -> {
+        boolean isRecorded = catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6);
+        yield change(catalog, version, table, state -> state.withLimit(attempt, isRecorded));
+      }
+      case RAISE_LIMIT -> change(catalog, version, table, state -> state.withDefaultLimit(attempt));
       case EXTEND_BUDGET ->
           change(catalog, version, table, state -> state.withBudgetAtLeast(attempt));
       case REPORT_FAILURE -> change(catalog, version, table, state -> state.failedAt(attempt));

@@ -169,7 +169,6 @@ final class DistantSitesTest {
     }
     Table before = cluster.table("consensus");
     change(new CatalogChange.CopyTable(before.spec().byRange("k")));
-    change(new CatalogChange.ProceedCopy(before.id(), CatalogChange.CopyStep.LIMIT_BUDGET, 60_000));
     await("the migration", () -> !cluster.table("consensus").id().equals(before.id()));
     change(new CatalogChange.RenameTable("async", "renamed"));
     call(new Call.DropTable("sync", timeout));

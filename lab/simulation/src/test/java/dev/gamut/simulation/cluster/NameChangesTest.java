@@ -7,26 +7,45 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.channel.ChannelConfig;
+import dev.gamut.channel.ChannelRequest;
+import dev.gamut.channel.RequestChannels;
 import dev.gamut.client.core.AdminCall;
+import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
+import dev.gamut.model.CopyRules;
 import dev.gamut.model.Key;
 import dev.gamut.model.Member;
 import dev.gamut.model.OperationId;
+import dev.gamut.model.Priority;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.TableLineage;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TableSwap;
+import dev.gamut.resilience.CircuitBreaker;
 import dev.gamut.simulation.event.LinkProfile;
+import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.Envelope;
+import dev.gamut.wire.MessageBatch;
+import dev.gamut.wire.Request;
+import dev.gamut.wire.Response;
 import dev.gamut.wire.RestoreStep;
+import dev.gamut.wire.Result;
+import dev.gamut.world.Loop;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -161,10 +180,11 @@ final class NameChangesTest {
     assertEquals("v", cluster.read("t", "k"));
   }
 
-  @Test
-  void distantNodesAreWaitedFor() {
+  @ParameterizedTest
+  @ValueSource(ints = {8, 18})
+  void distantNodesAreWaitedFor(int tenths) {
     cluster.create(TABLE);
-    cluster.setRoundTrip(SECOND * 8 / 10);
+    cluster.setRoundTrip(SECOND * tenths / 10);
     cluster.world.runFor(10 * SECOND);
     assertEquals(List.of(), unreachableBy(prepare("rename"), false));
   }
@@ -202,5 +222,112 @@ final class NameChangesTest {
 
     assertNull(cluster.read("t", "k"));
     assertTrue(cluster.world.nowNanos() - startNanos >= 3 * SECOND);
+  }
+
+  @Test
+  void aFeedPositionIsGoneAfterMoreRenamesThanItsTableRecords() {
+    cluster.create(TABLE);
+    ChangePosition position = ChangePosition.of(cluster.table("t").id());
+    for (String name = "t"; name.length() < 7; name += "t") {
+      cluster.change(new CatalogChange.RenameTable(name, name + "t"));
+    }
+    cluster.create(TABLE);
+    assertTrue(
+        TableLineage.of(cluster.catalog(), cluster.table("t")).isGone(position, cluster.catalog()));
+  }
+
+  @Test
+  void aMigrationIsRejectedIfAnotherTableHasTakenTheName() {
+    cluster.create(TABLE);
+    TableSpec planned =
+        CopyRules.plannedFor(cluster.table("t"), TABLE.withPartitions(2), cluster.catalog());
+    cluster.change(prepare("rename"));
+    cluster.create(TABLE);
+    assertInstanceOf(Reply.Failed.class, cluster.tryChange(new CatalogChange.CopyTable(planned)));
+  }
+
+  @Test
+  void aLockedTableOpensNoSnapshot() {
+    cluster.create(TABLE);
+    cluster.change(new CatalogChange.PrepareNameChange(prepare("drop"), 30_000));
+    cluster.world.runFor(SECOND);
+    Reply reply = cluster.call(new BackupCall.OpenViews(List.of("t"), 1, 3 * SECOND));
+    assertEquals(1, assertInstanceOf(Reply.Views.class, reply).gaps().size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aReleasedClientDropsATableOnlyIfNoQuorumIsCutOff(int count) {
+    cluster.create(TABLE);
+    var _ = isolate(count);
+    SimulatedProcess process = requireNonNull(cluster.client.machine().process());
+    Loop loop = process.loops().getFirst();
+    var world =
+        new RequestChannels.Dependencies(
+            loop, process.clock(), process.dialer(), process.entropy());
+    var config =
+        new ChannelConfig(1 << 20, 5 * SECOND, SECOND, SECOND, CircuitBreaker.Config.defaults());
+    List<Result> results = new ArrayList<>();
+    loop.post(
+        () -> {
+          RequestChannels channels = new RequestChannels(world, config, _ -> {});
+          cluster
+              .cluster
+              .addresses()
+              .forEach(node -> channels.at(node).enqueue(new ReleasedDrop(results)));
+        });
+    cluster.world.runFor(3 * SECOND);
+    assertEquals(5, results.size());
+    assertEquals(
+        count == 1, results.stream().anyMatch(Result.Changed.class::isInstance), results::toString);
+  }
+
+  /// A drop as release 0.5.0 sends it: without a probe, and without a catalog format.
+  private static final class ReleasedDrop extends ChannelRequest {
+    private final List<Result> results;
+
+    ReleasedDrop(List<Result> results) {
+      this.results = results;
+    }
+
+    @Override
+    protected long size() {
+      return 100;
+    }
+
+    @Override
+    protected boolean isQuick() {
+      return false;
+    }
+
+    @Override
+    protected TableId table() {
+      return TableId.CATALOG;
+    }
+
+    @Override
+    protected void write(MessageBatch out, long requestId, long nowNanos) {
+      OperationId id = new OperationId(9, 1, 1, HybridTime.ofMillis(1L << 44));
+      Envelope envelope =
+          Envelope.own(Priority.INTERACTIVE, SECOND, PartitionId.CATALOG, 0, id, false);
+      out.add(
+          new Request(envelope.forwarded(requestId, 2 * SECOND), new CatalogChange.DropTable("t"))
+              ::write);
+    }
+
+    @Override
+    protected void answered(Response response) {
+      results.add(response.result());
+    }
+
+    @Override
+    protected void lost(String why) {
+      throw new AssertionError(why);
+    }
+
+    @Override
+    protected void unsent(String why) {
+      throw new AssertionError(why);
+    }
   }
 }

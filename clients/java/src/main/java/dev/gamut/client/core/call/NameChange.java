@@ -3,7 +3,6 @@ package dev.gamut.client.core.call;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.ClusterVersion;
-import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Failure;
@@ -14,15 +13,11 @@ import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.NameSafety;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableId;
-import dev.gamut.model.TableRestore;
-import dev.gamut.model.TableSwap;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.PrepareNameChange;
-import dev.gamut.wire.RestoreStep;
+import dev.gamut.wire.NameChanges;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Drops, renames or replaces tables so that no quorum continues to serve them by their old names.
@@ -41,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 final class NameChange {
   /// A lock lasts for this many attempt timeouts and durations of a catalog change.
   private static final int LOCK_STEPS = 5;
+
+  private static final long DEFAULT_TIMEOUT_NANOS = 15_000_000_000L;
+  private static final int ROUND_TRIPS = 20;
 
   private final OperationDispatcher dispatcher;
   private final CatalogCalls calls;
@@ -68,20 +66,24 @@ final class NameChange {
 
   void start() {
     if (canLock()) {
-      prepare(asked, 0, this::lock);
+      prepare(extended(), 0, this::lock);
     } else {
-      requireQuorums(asked, catalog().version(), () -> commit(asked));
+      requireQuorums(extended(), catalog().version(), () -> commit(extended()));
     }
   }
 
   private void lock() {
     if (serving.stream().noneMatch(table -> NameSafety.isLockable(table.spec()))) {
-      commit(asked);
+      commit(extended());
       return;
     }
     long now = dispatcher.now();
-    long wanted = LOCK_STEPS * (dispatcher.config().attemptTimeoutNanos() + changeNanos);
-    long nanos = Math.min(wanted, asked.deadlineNanos() - now);
+    long wanted =
+        LOCK_STEPS
+            * dispatcher
+                .channels()
+                .withRoundTrips(dispatcher.config().attemptTimeoutNanos() + changeNanos, 1);
+    long nanos = Math.min(wanted, deadlineNanos() - now);
     long millis = Math.clamp(nanos / 1_000_000, 1L, PrepareNameChange.LOCK_MILLIS_MAX);
     Asked locked = asked.with(now + millis * 1_000_000, asked.done());
     prepare(
@@ -114,7 +116,7 @@ final class NameChange {
         version,
         now + (step.deadlineNanos() - now) / 2,
         () -> {
-          serving = losingNames(catalog()).filter(catalog().userTables()::contains).toList();
+          serving = NameChanges.losingNames(change, catalog());
           Table exposed = exposed();
           if (catalog().version() < version) {
             fail("no node sent its catalog in time");
@@ -142,7 +144,7 @@ final class NameChange {
         version ->
             await(
                 version,
-                asked.deadlineNanos(),
+                deadlineNanos(),
                 () -> asked.answer(new Reply.Confirmed(version, unreachable, exposed() == null))));
   }
 
@@ -163,28 +165,15 @@ final class NameChange {
         .orElse(null);
   }
 
-  private Stream<Table> losingNames(Catalog catalog) {
-    Stream<String> names =
-        switch (change) {
-          case CatalogChange.DropTable(String name) -> Stream.of(name);
-          case CatalogChange.RenameTable rename -> Stream.of(rename.from());
-          case CatalogChange.OfRestore(RestoreStep.Publish step) -> targets(catalog, step.tables());
-          case CatalogChange.OfRestore(RestoreStep.Swap step) -> targets(catalog, step.tables());
-          case CatalogChange.OfRestore(RestoreStep.Undo step) ->
-              TableSwap.numbered(catalog, step.number()).stream()
-                  .filter(swap -> !swap.isUndone(catalog))
-                  .flatMap(swap -> Stream.of(swap.name(), swap.kept()));
-          default -> throw Invariant.unreachable("no table loses its name by " + change);
-        };
-    return names.flatMap(name -> Stream.ofNullable(catalog.table(name)));
+  /// A caller that allows the default time also gets the round trips to distant nodes.
+  private long deadlineNanos() {
+    return asked.call().timeoutNanos() < DEFAULT_TIMEOUT_NANOS
+        ? asked.deadlineNanos()
+        : dispatcher.channels().withRoundTrips(asked.deadlineNanos(), ROUND_TRIPS);
   }
 
-  private static Stream<String> targets(Catalog catalog, List<TableId> staged) {
-    return staged.stream()
-        .flatMap(id -> Stream.ofNullable(catalog.table(id)))
-        .map(Table::spec)
-        .filter(TableRestore::isStaged)
-        .map(TableRestore::target);
+  private Asked extended() {
+    return asked.with(deadlineNanos(), asked.done());
   }
 
   private Catalog catalog() {

@@ -18,6 +18,7 @@ import dev.gamut.model.SessionNeed;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.wire.Attempts;
+import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.OperationKind;
@@ -98,14 +99,17 @@ final class OperationAttempt extends ChannelRequest {
   private Envelope envelope(long requestId, long nowNanos) {
     SessionView session = pending.terms.session();
     PartitionId partition = route == null ? PartitionId.CATALOG : route.partition();
-    boolean readsCatalog = pending.operation.kind() == OperationKind.GET_CATALOG;
+    // Nodes recognize clients of release 0.5.0 by the absence of the format.
+    boolean statesFormat =
+        pending.operation.kind() == OperationKind.GET_CATALOG
+            || (pending.operation instanceof CatalogChange change && change.removesName());
     return new Envelope(
         requestId,
         pending.dispatcher.config().principal(),
         pending.operation.isUrgent() ? Priority.CONTROL : pending.dispatcher.config().priority(),
         Math.max(0, pending.deadlineNanos - nowNanos),
         pending.operationId(this),
-        readsCatalog ? Catalog.LAST_FORMAT : pending.use().code(),
+        statesFormat ? Catalog.LAST_FORMAT : pending.use().code(),
         pending.terms.level(),
         session == null ? Bytes.EMPTY : need(session, partition),
         partition,

@@ -1,0 +1,75 @@
+package dev.gamut.node;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.base.Text;
+import dev.gamut.model.Member;
+import dev.gamut.model.NameSafety;
+import dev.gamut.model.Table;
+import dev.gamut.node.shard.AppliedCatalog;
+import dev.gamut.node.shard.Shard;
+import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.Envelope;
+import dev.gamut.wire.NameChanges;
+import dev.gamut.wire.Result;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Delays a drop, rename or restore by a client up to release 0.5.0, which does not probe the nodes
+/// itself. The change proceeds once the nodes that have been silent since its arrival could form no
+/// quorum of its tables. Runs on the first loop.
+///
+/// @param proceed passes the request to the catalog's replica
+record NameChangeProbe(
+    Shard first, AppliedCatalog catalog, MemberLiveness liveness, Consumer<NodeCall> proceed) {
+  private static final long POLL_NANOS = 50_000_000;
+
+  /// Less than the time after which a client sends the request again.
+  private static final long WAIT_NANOS = 500_000_000;
+
+  /// Starts a probe, or returns false if the request needs none.
+  boolean start(NodeCall call) {
+    Envelope envelope = call.request().envelope();
+    if (!(call.request().operation() instanceof CatalogChange change)
+        || !change.removesName()
+        || envelope.use() != 0
+        || !envelope.partition().equals(PartitionId.CATALOG)) {
+      return false;
+    }
+    // Messages that arrive within a round trip may have been sent before the request.
+    poll(call, change, first.time().withRoundTrips(first.monotonicNanos() + POLL_NANOS, 1));
+    return true;
+  }
+
+  private void poll(NodeCall call, CatalogChange change, long sinceNanos) {
+    long now = first.monotonicNanos();
+    List<NodeId> silent =
+        catalog.get().members().stream()
+            .filter(member -> member.state() != Member.State.LOST)
+            .map(Member::id)
+            .filter(node -> liveness.isSilentFor(node, now - sinceNanos))
+            .toList();
+    Optional<Table> exposed =
+        NameChanges.losingNames(change, catalog.get()).stream()
+            .filter(table -> NameSafety.canFormQuorum(table, silent))
+            .findFirst();
+    if (exposed.isEmpty()) {
+      proceed.accept(call);
+    } else if (now < sinceNanos + WAIT_NANOS && now + 2 * POLL_NANOS < call.deadlineNanos()) {
+      var _ = first.loop().schedule(now + POLL_NANOS, () -> poll(call, change, sinceNanos));
+    } else if (now < sinceNanos + WAIT_NANOS) {
+      call.answer(Refusals.TOO_LATE, null);
+    } else {
+      call.refuseForNow(
+          Result.Reason.QUORUM_NOT_REACHED,
+          Text.format(
+              "the unreachable nodes %s could continue to serve table %s under that name;"
+                  + " retry when they are reachable, or run the current `gamut` command with"
+                  + " --force",
+              silent, exposed.get().name()));
+    }
+  }
+}

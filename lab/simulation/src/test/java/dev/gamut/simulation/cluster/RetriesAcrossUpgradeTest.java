@@ -1,0 +1,112 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Condition;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.PartitionBy;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableId;
+import dev.gamut.model.TableRestore;
+import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.event.FaultMix;
+import dev.gamut.simulation.workload.RunParameters;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.RestoreStep;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Writes without an age, under a client id from before the cluster version was raised.
+final class RetriesAcrossUpgradeTest {
+  private static final TableSpec TABLE = TableSpec.consensus("t").withPartitions(1).withReplicas(3);
+
+  private final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
+  private final SimulatedCluster cluster =
+      new SimulatedCluster(
+          world,
+          new RunParameters(
+              3,
+              2,
+              1,
+              1,
+              1,
+              1,
+              1,
+              3,
+              StrategyKind.CONSENSUS,
+              PartitionBy.HASH,
+              Quorums.NONE,
+              false,
+              true),
+          (_, _, _) -> {});
+  private final ProgramClient client =
+      new ProgramClient(world, "client", ClientConfig.of(cluster.addresses()), _ -> {});
+
+  private void change(CatalogChange change) {
+    assertInstanceOf(Reply.Changed.class, client.await(new Call.Change(change, TIMEOUT_NANOS)));
+  }
+
+  private Catalog catalog() {
+    return ((Reply.CatalogIs) client.await(new Call.GetCatalog(TIMEOUT_NANOS))).catalog();
+  }
+
+  private void replace() {
+    change(new CatalogChange.OfRestore(new RestoreStep.Stage(TABLE, null, "backup")));
+    TableId staged = requireNonNull(TableRestore.stagedFor(catalog(), "t")).id();
+    change(new CatalogChange.OfRestore(new RestoreStep.Publish(List.of(staged), true)));
+  }
+
+  private void upgrade() {
+    for (SimulatedMachine node : cluster.machines()) {
+      cluster.startup.install(requireNonNull(node.id()), ClusterVersion.V0_6);
+      node.kill();
+      node.restart();
+      world.runFor(5 * SECOND);
+    }
+    assertEquals(ClusterVersion.V0_6, catalog().clusterVersion());
+  }
+
+  private Outcome put(Reply.Granted id, long number) {
+    Call put = ConvertingCluster.put("t", "k", "v", new Condition.Always());
+    Reply reply =
+        client.await(new Call.Named(put, new OperationId(id.client(), number, 1, id.expires())));
+    return assertInstanceOf(Reply.Written.class, reply, reply::toString).outcome();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplacedTableAcceptsOnlyNewWrites(boolean isReplacedFirst) {
+    cluster
+        .machines()
+        .forEach(node -> cluster.startup.install(requireNonNull(node.id()), ClusterVersion.V0_5));
+    cluster.start();
+    world.runFor(5 * SECOND);
+    change(new CatalogChange.CreateTable(TABLE));
+    var id = (Reply.Granted) client.await(new Call.GrantClient(3_600_000, TIMEOUT_NANOS));
+    assertInstanceOf(Outcome.Applied.class, put(id, 1));
+    if (isReplacedFirst) {
+      replace();
+      assertInstanceOf(Outcome.Applied.class, put(id, 2));
+      upgrade();
+    } else {
+      upgrade();
+      replace();
+    }
+    assertInstanceOf(Outcome.Unknown.class, put(id, 1));
+    assertInstanceOf(Outcome.Applied.class, put(id, 3));
+  }
+}
