@@ -49,7 +49,7 @@ final class Caller {
           Path.FEED);
   private static final long CLIENT_ID_NANOS = 20_000_000_000L;
   private static final int INCREMENTS_MAX = 26;
-  private static final int SNAPSHOT_WRITES_MAX = 32;
+  private static final int SNAPSHOT_ROUNDS = 12;
   private static final long SNAPSHOT_PAUSE_NANOS_MAX = 500_000_000;
 
   private record Sent(Driver driver, Exchange call, Slot slot) {}
@@ -129,8 +129,7 @@ final class Caller {
       return;
     }
     long pause =
-        Math.clamp(
-            (trial.end() - trial.start()) / SNAPSHOT_WRITES_MAX, 1, SNAPSHOT_PAUSE_NANOS_MAX);
+        Math.clamp((trial.end() - trial.start()) / SNAPSHOT_ROUNDS, 1, SNAPSHOT_PAUSE_NANOS_MAX);
     AtomicBoolean isDone = new AtomicBoolean();
     table.target.runAll(
         List.of(
@@ -139,8 +138,8 @@ final class Caller {
               isDone.set(true);
             },
             () -> {
-              for (int i = 0; i < SNAPSHOT_WRITES_MAX && !isDone.get(); i++) {
-                writeNearby(slots.get(i % slots.size()), nearest);
+              for (int i = 0; i < SNAPSHOT_ROUNDS && !isDone.get(); i++) {
+                slots.forEach(slot -> writeNearby(slot, nearest));
                 table.target.sleep(draws.between(1, pause));
               }
             }));
@@ -150,7 +149,7 @@ final class Caller {
     driver = nearest.getOrDefault(slot, driver);
     Request write =
         new Request.Write(
-            name(), Form.SINGLE, List.of(mutation(slot, Guard.NONE, "")), 0, token, null);
+            name(), Form.SINGLE, List.of(newValue(slot, Guard.NONE, "")), 0, token, null);
     Result.Receipt receipt = callInSession(write, null).item(slot.key()).receipt();
     drivers.stream()
         .filter(each -> receipt != null && each.node().equals(receipt.node()))
@@ -338,8 +337,17 @@ final class Caller {
   }
 
   private Request.Mutation mutation(Slot slot, Guard guard, String argument) {
+    if (slot.writes().get() > 0 && draws.chance(0.3)) {
+      slot.writes().incrementAndGet();
+      return new Request.Mutation(slot.key(), Action.DELETE, "", guard, argument, 0);
+    }
+    return newValue(slot, guard, argument);
+  }
+
+  /// Returns a put or an increment, or a reset if the counter has no unique amount left.
+  private Request.Mutation newValue(Slot slot, Guard guard, String argument) {
     int number = slot.writes().getAndIncrement();
-    if (number >= INCREMENTS_MAX || (number > 0 && draws.chance(0.3))) {
+    if (number >= INCREMENTS_MAX) {
       return new Request.Mutation(slot.key(), Action.DELETE, "", guard, argument, 0);
     }
     if (slot.isCounter()) {

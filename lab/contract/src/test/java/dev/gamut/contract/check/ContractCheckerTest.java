@@ -1,5 +1,8 @@
 package dev.gamut.contract.check;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Action;
 import dev.gamut.contract.driver.Request.Guard;
@@ -8,6 +11,7 @@ import dev.gamut.contract.driver.Request.Verb;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.history.Exchange;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -254,10 +258,7 @@ final class ContractCheckerTest {
 
   @Test
   void onlyTheMinorityMayFailAfterTenSeconds() {
-    ordered.add(
-        new Request.Command("t", Verb.DESCRIBE, Map.of()),
-        Result.ok(List.of(ordered.item("n1", "n2", "n3")), ""),
-        null);
+    ordered.describe("n1", "n2", "n3");
     ordered.cutFrom("n2", "n3");
     ordered.time += 11_000;
     ordered.status = Status.UNAVAILABLE;
@@ -265,5 +266,120 @@ final class ContractCheckerTest {
     ordered.node = "n2";
     ordered.status = Status.UNAVAILABLE;
     ordered.assertViolatedBy(Guarantee.AVAILABILITY, () -> ordered.put("b"));
+  }
+
+  @Test
+  void aMoveDoesNotSuspendAvailability() {
+    ordered.command(Verb.MOVE, Map.of());
+    ordered.describe("n1", "n2", "n3");
+    ordered.cutFrom("n2");
+    ordered.status = Status.UNAVAILABLE;
+    ordered.assertViolatedBy(Guarantee.AVAILABILITY, () -> ordered.get(""));
+  }
+
+  @Test
+  void onlyAnUnsupportedRequestMayBeRejected() {
+    ordered.status = Status.REJECTED;
+    ordered.get("atomic");
+    ordered.status = Status.REJECTED;
+    ordered.assertViolatedBy(Guarantee.AVAILABILITY, () -> ordered.get("causal"));
+  }
+
+  @Test
+  void anUnsupportedRequestMustBeRejected() {
+    siblings.assertViolatedBy(
+        Guarantee.HONEST_SUCCESS,
+        () -> siblings.write(Action.PUT, "a", Guard.FENCE, "lock:1", null));
+  }
+
+  @Test
+  void aSloppyTableCannotReportARegularRead() {
+    Script script = new Script("strategy=leaderless", "sloppy=true");
+    script.receipt = new Result.Receipt("regular", "n1", 2);
+    script.assertViolatedBy(Guarantee.HONEST_SUCCESS, () -> script.get(""));
+  }
+
+  @Test
+  void aRevokedPrivilegeNoLongerApplies() {
+    ordered.driver = "user@n1";
+    ordered.command(Verb.GRANT, Map.of());
+    ordered.get("");
+    ordered.command(Verb.REVOKE, Map.of());
+    ordered.assertViolatedBy(Guarantee.SETTINGS, () -> ordered.get(""));
+  }
+
+  @Test
+  void aRetryIsNotAppliedToARestoredTable() {
+    ordered.put("a");
+    Exchange backup = ordered.readAll(Path.SNAPSHOT, "id", ordered.item("a"));
+    ordered.attempt = new Request.Attempt("x", 1, -1);
+    ordered.put("b");
+    ordered.add(new Request.Command("t", Verb.RESTORE, Map.of()), Result.of(Status.OK, ""), backup);
+    ordered.attempt = new Request.Attempt("x", 1, -1);
+    ordered.put("b");
+    ordered.get("", "a");
+    ordered.assertViolatedBy(Guarantee.NAMES, () -> ordered.get("", "b"));
+  }
+
+  @Test
+  void aMigrationToOneValuePerKeyKeepsTheLatestSibling() {
+    siblings.put("a");
+    siblings.time += 2_000;
+    siblings.put("b");
+    siblings.get("", "a", "b");
+    siblings.command(Verb.MIGRATE, Map.of("strategy", "consensus"));
+    siblings.get("causal", "b");
+    siblings.assertViolatedBy(Guarantee.MAINTENANCE, () -> siblings.get("causal", "a"));
+  }
+
+  @Test
+  void writeSkewIsNotSerializable() {
+    List<Result.Item> items = new ArrayList<>();
+    for (String key : List.of("k1", "k2")) {
+      ordered.key = key;
+      ordered.put("a");
+      items.add(ordered.item("a"));
+    }
+    Exchange read = ordered.readAll(Path.SCAN, "", items.toArray(Result.Item[]::new));
+    ordered.duration = 10;
+    putIfUnchanged("k1", "k2", read);
+    ordered.time -= 5;
+    ordered.assertViolatedBy(Guarantee.TRANSACTIONS, () -> putIfUnchanged("k2", "k1", read));
+  }
+
+  private void putIfUnchanged(String written, String checked, Exchange read) {
+    List<Request.Mutation> parts =
+        List.of(
+            new Request.Mutation(written, Action.PUT, "b", Guard.VERSION, "", 0),
+            new Request.Mutation(checked, Action.CHECK, "", Guard.VERSION, "", 0));
+    ordered.add(
+        new Request.Write("t", Request.Form.TRANSACTION, parts, 0, null, null),
+        Result.of(Status.OK, ""),
+        read);
+  }
+
+  @Test
+  void aListedWaiterIsNotOvertaken() {
+    Request acquire = new Request.Acquire("lock", 1, 1);
+    ordered.duration = 100;
+    ordered.add(acquire, Result.ok(List.of(), "2"), null);
+    ordered.time = 10;
+    ordered.duration = 1;
+    ordered.key = ordered.driver;
+    ordered.add(
+        new Request.Command("", Verb.LIST_WAITERS, Map.of()),
+        Result.ok(List.of(ordered.item()), ""),
+        null);
+    ordered.assertViolatedBy(
+        Guarantee.LOCKS, () -> ordered.add(acquire, Result.ok(List.of(), "1"), null));
+  }
+
+  @Test
+  void aReportListsWhatWasNotExercised() {
+    ordered.put("a");
+    ordered.get("", "a");
+    List<String> missing = ordered.check().unexercised();
+    assertTrue(missing.containsAll(List.of("locks", "ordered.scan")), missing::toString);
+    assertFalse(missing.contains("ordered.get"));
   }
 }

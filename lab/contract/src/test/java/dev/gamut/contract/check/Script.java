@@ -28,6 +28,7 @@ final class Script {
 
   String key = "k";
   String node = "n1";
+  String driver = "test";
   long session;
   long time;
   long duration = 1;
@@ -50,7 +51,7 @@ final class Script {
   Exchange add(Request request, Result result, @Nullable Exchange basis) {
     calls.add(
         new Exchange(
-            "test",
+            driver,
             node,
             session,
             request,
@@ -84,6 +85,14 @@ final class Script {
     add(new Request.Command("t", verb, options), Result.of(status, ""), null);
   }
 
+  /// Records the nodes of the table's only partition.
+  void describe(String... nodes) {
+    add(
+        new Request.Command("t", Request.Verb.DESCRIBE, Map.of()),
+        Result.ok(List.of(item(nodes)), ""),
+        null);
+  }
+
   Result.Item item(String... values) {
     return new Result.Item(
         key,
@@ -100,8 +109,8 @@ final class Script {
         null);
   }
 
-  void readAll(Path path, String token, Result.Item... items) {
-    add(
+  Exchange readAll(Path path, String token, Result.Item... items) {
+    return add(
         new Request.Read("t", path, List.of(), "", "", 0, null),
         Result.ok(List.of(items), token),
         null);

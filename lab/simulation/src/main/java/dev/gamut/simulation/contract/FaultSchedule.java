@@ -8,6 +8,7 @@ import dev.gamut.simulation.nemesis.DamagePolicy;
 import dev.gamut.simulation.nemesis.Nemesis;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.simulation.world.SimulatedStore;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.simulation.world.StorageImage;
 import java.util.ArrayList;
@@ -240,6 +241,10 @@ final class FaultSchedule {
   private void stop(SimulatedMachine node, long nanos) {
     if (!node.isRunning()) {
       return;
+    }
+    if (random.chance(0.5)) {
+      // Otherwise it loses a random suffix, which rarely includes an early change of the catalog.
+      Objects.requireNonNull(node.process()).stores().forEach(SimulatedStore::loseUnflushed);
     }
     if (random.chance(0.5)) {
       node.crash();

@@ -45,6 +45,14 @@ public final class SimulatedStore implements Store {
         loop, new MemoryStore.Options(MemoryStore.Flushing.WHEN_TOLD, Long.MAX_VALUE));
   }
 
+  /// Loses every batch that was not flushed. The process must end immediately afterward.
+  public void loseUnflushed() {
+    if (!closed) {
+      closed = true;
+      memory.crashKeeping(0);
+    }
+  }
+
   /// The process has ended.
   void crash() {
     if (!closed) {

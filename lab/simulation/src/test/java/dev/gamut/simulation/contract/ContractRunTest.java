@@ -1,12 +1,9 @@
 package dev.gamut.simulation.contract;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.contract.check.Guarantee;
 import dev.gamut.contract.check.Report;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -27,15 +24,7 @@ final class ContractRunTest {
     }
 
     assertEquals("", violations.toString(), "replay with gamut simulate contract --seed N");
-    Report total = Report.sum(reports);
-    assertEquals(EnumSet.allOf(Guarantee.class), total.exercised().keySet());
-    for (String policy :
-        List.of("ordered", "siblings", "last-writer-wins", "add-wins", "counter")) {
-      for (String path : List.of("get", "batch", "scan", "export", "snapshot", "feed")) {
-        assertTrue(
-            total.counts().containsKey("checks." + policy + "." + path), policy + " " + path);
-      }
-    }
+    assertEquals(List.of(), Report.sum(reports).unexercised());
   }
 
   @Test
