@@ -6,11 +6,13 @@ import static java.util.Objects.requireNonNullElse;
 import dev.gamut.base.Invariant;
 import dev.gamut.client.AsyncTable;
 import dev.gamut.client.GamutException;
+import dev.gamut.client.ReadOptions;
 import dev.gamut.client.Table;
 import dev.gamut.client.WriteOptions;
 import dev.gamut.client.WriteResult;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
@@ -120,8 +122,10 @@ public final class Upserts {
               });
     }
     Map<Integer, CompletableFuture<WriteResult>> round = send(writes, pending.values(), spec);
-    // A write that waited for the cutover of a migration may have needed a context, or no fence.
-    if (policy(spec) == ConflictPolicy.LAST_WRITER_WINS && !acceptsSameWrites(spec, table.spec())) {
+    // A write that waited for the cutover of a migration may have needed a context, no fence, or
+    // another quorum.
+    if ((policy(spec) == ConflictPolicy.LAST_WRITER_WINS || readQuorum(spec) > 0)
+        && !acceptsSameWrites(spec, table.spec())) {
       return null;
     }
     String trouble = null;
@@ -146,7 +150,19 @@ public final class Upserts {
 
   private boolean acceptsSameWrites(TableSpec one, TableSpec other) {
     return policy(one) == policy(other)
+        && readQuorum(one) == readQuorum(other)
         && one.strategy().ordersWrites() == other.strategy().ordersWrites();
+  }
+
+  /// Returns the quorum that the read before a write must specify, because the table's default
+  /// level can be weaker; 0 for none. Clients that specify one prevent some migrations.
+  private static int readQuorum(TableSpec spec) {
+    boolean mayBeWeaker =
+        !spec.settings().defaultLevel().equals(Level.OF_TABLE)
+            || spec.settings().whenOverloaded().readsAreEventual();
+    return mayBeWeaker && spec.strategy().hasQuorums() && !spec.quorums().conditionalOnly()
+        ? spec.quorums().read()
+        : 0;
   }
 
   private ConflictPolicy policy(TableSpec spec) {
@@ -164,6 +180,7 @@ public final class Upserts {
       List<Write> writes, Collection<ArrayDeque<Integer>> pending, TableSpec spec)
       throws InterruptedException {
     ConflictPolicy policy = policy(spec);
+    ReadOptions read = ReadOptions.DEFAULT.quorum(readQuorum(spec));
     Semaphore window = new Semaphore(IN_FLIGHT_MAX);
     Map<Integer, CompletableFuture<WriteResult>> round = new LinkedHashMap<>();
     long bytes = 0;
@@ -176,7 +193,7 @@ public final class Upserts {
               ? send(
                   write,
                   spec.strategy().ordersWrites() ? write.fence().get() : WriteOptions.DEFAULT)
-              : inTime(async -> async.get(write.key()))
+              : inTime(async -> async.get(write.key(), read))
                   .thenCompose(old -> send(write, WriteOptions.seen(old.context())));
       round.put(queue.element(), sent.whenComplete((result, failure) -> window.release()));
       bytes += write.value().bytes().length();

@@ -1,16 +1,21 @@
 package dev.gamut.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.client.ClientOptions;
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Gamut;
+import dev.gamut.client.ReadOptions;
 import dev.gamut.client.Table;
 import dev.gamut.client.WriteOptions;
+import dev.gamut.connector.Upserts;
 import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import java.math.BigDecimal;
@@ -60,6 +65,26 @@ final class SinkTest {
   @AfterAll
   static void stop() {
     CLUSTER.close();
+  }
+
+  @Test
+  void aDeleteRemovesAValueThatTheDefaultLevelWouldMiss() throws Exception {
+    EmbeddedConfig config = EmbeddedConfig.inMemory().withNodes(3).withSites("a", "b", "c");
+    try (EmbeddedCluster sites = Gamut.embedded(config);
+        Gamut lagging = Gamut.connect(ClientOptions.of(sites.addresses().getFirst()).inSite("a"));
+        Gamut current = Gamut.connect(ClientOptions.of(sites.addresses().getLast()).inSite("c"))) {
+      Table table =
+          current.openTable(TableSpec.leaderless("t").withPartitions(1).with(Level.eventual()));
+      assertFalse(lagging.table("t").get("k").isPresent());
+      sites.cut("a", "b");
+      sites.cut("a", "c");
+      assertTrue(table.put("k", "v").isApplied());
+      new Upserts(lagging.table("t"), false, () -> Long.MAX_VALUE)
+          .apply(
+              List.of(new Upserts.Write(Key.of("k"), Value.TOMBSTONE)),
+              (index, error) -> assertTrue(error.isEmpty()));
+      assertFalse(table.get("k", ReadOptions.DEFAULT.at(Level.regular())).isPresent());
+    }
   }
 
   private void add(@Nullable Object key, @Nullable Object value) {

@@ -49,10 +49,8 @@ final class CallerSession {
 
   /// A read that names no session keeps the level that it would have without one.
   private ReadTerms in(ReadTerms terms) {
-    return isNamed
-        ? terms.in(session)
-        : new ReadTerms(
-            terms.level(), terms.receiptWanted(), terms.quorum(), terms.timeoutNanos(), session);
+    ReadTerms inSession = terms.in(session);
+    return isNamed ? inSession : inSession.with(terms.level(), terms.timeoutNanos());
   }
 
   private WriteTerms in(WriteTerms terms) {

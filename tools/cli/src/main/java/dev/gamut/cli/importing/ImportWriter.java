@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// if it is something else. They are read from as many replicas as see every acknowledged write,
 /// whatever the table's read quorum; those of which so many do not answer, from that quorum.
 final class ImportWriter implements ImportRun.Target {
-  /// For how long a read from more replicas than the table asks for is waited for.
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  /// A read from more replicas than the table requires gets this fraction of the timeout.
+  private static final int PATIENCE_PARTS = 5;
 
   /// A key holds what it is to hold.
   static final Reply UNCHANGED = new Reply.Written(new Outcome.Applied(Version.NONE), null);
@@ -64,16 +63,14 @@ final class ImportWriter implements ImportRun.Target {
               .toList());
     }
     List<Key> keys = wanted.stream().map(Wanted::key).toList();
-    return read(keys).thenCompose(found -> replace(wanted, found));
-  }
-
-  private CompletableFuture<List<Reply>> read(List<Key> keys) {
     int quorum = readQuorum(table);
-    if (quorum == 0) {
-      return read(keys, 0, timeoutNanos);
-    }
-    return read(keys, quorum, Math.min(PATIENCE_NANOS, timeoutNanos))
-        .thenCompose(found -> readMissed(keys, found));
+    boolean seesAll = !MergedReads.areNeededFor(table);
+    return read(keys, quorum, quorum == 0 ? timeoutNanos : timeoutNanos / PATIENCE_PARTS)
+        .thenCompose(
+            found ->
+                quorum == 0 || found.stream().allMatch(Reply.Read.class::isInstance)
+                    ? replace(wanted, found, seesAll)
+                    : readMissed(keys, found).thenCompose(all -> replace(wanted, all, false)));
   }
 
   private CompletableFuture<List<Reply>> readMissed(List<Key> keys, List<Reply> found) {
@@ -82,9 +79,7 @@ final class ImportWriter implements ImportRun.Target {
             .filter(i -> !(found.get(i) instanceof Reply.Read))
             .boxed()
             .toList();
-    if (missed.isEmpty()) {
-      return CompletableFuture.completedFuture(found);
-    }
+
     return read(missed.stream().map(keys::get).toList(), 0, timeoutNanos)
         .thenApply(
             again -> {
@@ -96,9 +91,13 @@ final class ImportWriter implements ImportRun.Target {
             });
   }
 
+  /// @param quorum 0 for the table's read quorum, even if its default level is weaker
   private CompletableFuture<List<Reply>> read(List<Key> keys, int quorum, long nanos) {
+    int readers = Math.max(quorum, table.quorums().read());
     ReadTerms terms =
-        new ReadTerms(Level.OF_TABLE, false, quorum, nanos).withIntent(Intent.INTERNAL);
+        table.quorums().conditionalOnly()
+            ? ReadTerms.allAcknowledged(nanos)
+            : new ReadTerms(Level.OF_TABLE, false, readers, nanos).withIntent(Intent.INTERNAL);
     return client
         .submit(new TableBoundCall(id, new Call.GetMany(table.name(), keys, terms)))
         .thenApply(reply -> each(reply, keys.size()));
@@ -129,7 +128,10 @@ final class ImportWriter implements ImportRun.Target {
         : Collections.nCopies(count, reply);
   }
 
-  private CompletableFuture<List<Reply>> replace(List<Wanted> wanted, List<Reply> found) {
+  /// @param sawAll whether the read saw every acknowledged write. Otherwise, an equal value may
+  ///   have been replaced elsewhere, and must be written again
+  private CompletableFuture<List<Reply>> replace(
+      List<Wanted> wanted, List<Reply> found, boolean sawAll) {
     long now = System.currentTimeMillis();
     List<Call.Entry> entries = new ArrayList<>();
     List<@Nullable Reply> known = new ArrayList<>();
@@ -137,7 +139,7 @@ final class ImportWriter implements ImportRun.Target {
       Wanted one = wanted.get(i);
       if (!(found.get(i) instanceof Reply.Read(Item item, _))) {
         known.add(found.get(i));
-      } else if (holds(item, one, now)) {
+      } else if (sawAll && holds(item, one, now)) {
         known.add(UNCHANGED);
       } else {
         known.add(null);

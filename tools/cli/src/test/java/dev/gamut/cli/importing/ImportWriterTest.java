@@ -93,6 +93,44 @@ final class ImportWriterTest {
     }
   }
 
+  @Test
+  void aValueThatOnlyALaggingReplicaStillHasIsWrittenAgain() throws Exception {
+    String file = Files.writeString(folder.resolve("a.jsonl"), "{\"id\":\"k\"}\n").toString();
+    EmbeddedConfig config = EmbeddedConfig.inMemory().withNodes(3).withSites("a", "b", "c");
+    try (EmbeddedCluster cluster = Gamut.embedded(config)) {
+      String to = cluster.addresses().getFirst();
+      List<String> tables = List.of("leaderless", "multi-leader");
+      for (String table : tables) {
+        run(
+            to,
+            "table",
+            "create",
+            table,
+            "--strategy",
+            table,
+            "--partitions",
+            "1",
+            "--default-level",
+            "eventual");
+        run(to, "import", table, file, "--site", "a");
+        while (Run.gamut("get", table, "k", "--site", "b", "--server", to).exit() != 0) {
+          Thread.onSpinWait();
+        }
+      }
+      cluster.cut("a", "b");
+      cluster.cut("a", "c");
+      List<String> imported = new ArrayList<>();
+      for (String table : tables) {
+        run(to, "delete", table, "k", "--site", "b");
+        run(to, "import", table, file, "--site", "a");
+        if (run(to, "export", table).contains("\"k\"")) {
+          imported.add(table);
+        }
+      }
+      assertEquals(tables, imported);
+    }
+  }
+
   private static String run(String to, String... arguments) {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(List.of("--server", to));
