@@ -2,6 +2,7 @@ package dev.gamut.client;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.gamut.base.Version;
+import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Item;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.TableSpec;
@@ -85,8 +86,19 @@ record TableAttempt(Table table, TableSpec spec) {
 
   /// Returns whether plain writes need fewer replicas than the majority that decides conditions.
   boolean writesWithoutMajority() {
-    return keepsSiblings()
-        && (spec.quorums().write() < spec.replicaCount() / 2 + 1 || spec.quorums().sloppy());
+    return keepsSiblings() && (spec.quorums().write() < majority() || spec.quorums().sloppy());
+  }
+
+  /// Returns whether a linearizable read needs more replicas than a conditional write.
+  boolean readsBeyondMajority() {
+    return spec.strategy().hasQuorums()
+        && !takesOnlyConditions()
+        && !spec.quorums().sloppy()
+        && GuaranteedCopies.regularReaders(spec) > majority();
+  }
+
+  int majority() {
+    return spec.replicaCount() / 2 + 1;
   }
 
   /// Returns options for a read by the table's read quorum, even if its default level is weaker.

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// Each call runs as a [TableAttempt], and so starts again if the table is converted.
 @CheckReturnValue
 final class UpdateLoop {
-  /// How long an update that can be made without a majority waits for its first read from one.
-  private static final long DECISION_NANOS_MAX = 1_000_000_000;
+  /// The longest wait for replicas that an update can do without.
+  private static final Duration OPTIONAL_WAIT_MAX = Duration.ofSeconds(4);
 
   private final Table table;
   private final Key key;
@@ -41,6 +41,9 @@ final class UpdateLoop {
 
   /// The last merge of siblings that this call has written; null before the first.
   private @Nullable Value merged;
+
+  /// Whether a linearizable read has failed that needs more than a majority of the replicas.
+  private boolean lacksReplicas;
 
   UpdateLoop(Table table, Key key) {
     this.table = table;
@@ -80,10 +83,10 @@ final class UpdateLoop {
     if (replacement.isMajorityAway()) {
       return updateSeen(attempt, merge, change);
     }
-    Duration first = Duration.ofNanos(Math.min(DECISION_NANOS_MAX, left().toNanos() / 2));
+
     ReadResult found;
     try {
-      found = attempt.table().get(key, ReadOptions.DEFAULT.at(Level.linearizable()).within(first));
+      found = readLatest(attempt, optionalWait());
     } catch (GamutException.UnavailableException e) {
       replacement.majorityIsAway();
       return updateSeen(attempt, merge, change);
@@ -116,7 +119,7 @@ final class UpdateLoop {
       TableAttempt attempt,
       @Nullable BinaryOperator<Value> merge,
       Function<Optional<Value>, Optional<Value>> change) {
-    return decide(attempt, read(attempt, Level.linearizable()), merge, change);
+    return decide(attempt, readLatest(attempt, left()), merge, change);
   }
 
   private Optional<Value> decide(
@@ -124,7 +127,7 @@ final class UpdateLoop {
       ReadResult first,
       @Nullable BinaryOperator<Value> merge,
       Function<Optional<Value>, Optional<Value>> change) {
-    for (ReadResult found = first; ; found = read(attempt, Level.linearizable())) {
+    for (ReadResult found = first; ; found = readLatest(attempt, left())) {
       if (found.siblings().size() > 1 && (merge != null || !differ(found.siblings()))) {
         mergeOnce(attempt, found, merge);
         continue;
@@ -221,7 +224,7 @@ final class UpdateLoop {
                 + " merge function with merging()");
       }
       pause();
-      seen = read(attempt, Level.linearizable());
+      seen = readLatest(attempt, left());
       // What was there at the last try may be gone, and must not come back.
       next = wanted;
       for (Item.Sibling other : seen.siblings()) {
@@ -274,9 +277,33 @@ final class UpdateLoop {
     return different;
   }
 
-  private ReadResult read(TableAttempt attempt, Level level) {
+  /// Reads the value that a conditional write will find. Like that write, it proceeds with a
+  /// majority if the further replicas that a linearizable read needs are unreachable.
+  private ReadResult readLatest(TableAttempt attempt, Duration timeout) {
     beganNanos = table.scheduler().nanoTime();
-    return attempt.table().get(key, ReadOptions.DEFAULT.at(level).within(left()));
+    ReadOptions linearizable = ReadOptions.DEFAULT.at(Level.linearizable());
+    if (!attempt.readsBeyondMajority()) {
+      return attempt.table().get(key, linearizable.within(timeout));
+    }
+    if (!lacksReplicas) {
+      try {
+        return attempt.table().get(key, linearizable.within(optionalWait()));
+      } catch (GamutException.UnavailableException e) {
+        lacksReplicas = true;
+        beganNanos = table.scheduler().nanoTime();
+      }
+    }
+    ReadOptions majority =
+        ReadOptions.DEFAULT.quorum(attempt.majority()).within(shorter(timeout, left()));
+    return attempt.table().withIntent(Intent.INTERNAL, null).get(key, majority);
+  }
+
+  private Duration optionalWait() {
+    return shorter(OPTIONAL_WAIT_MAX, left().dividedBy(3).plusNanos(1));
+  }
+
+  private static Duration shorter(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? one : other;
   }
 
   private ReadResult read(TableAttempt attempt) {
