@@ -60,13 +60,15 @@ final class Quorums {
             .distinct()
             .filter(this::isUsed)
             .toList();
-    // Reads rely on a higher W only once all replicas have synchronized.
-    return timeline
-        .settings(placements.getFirst().start() - Environment.CONVERGENCE_NANOS, call.end())
-        .stream()
+    return recentSettings().stream()
         .allMatch(
             table ->
                 replicaSets.stream().allMatch(replicas -> hasQuorum(replicas.values(), table)));
+  }
+
+  private List<Settings> recentSettings() {
+    return timeline.settings(
+        placements.getFirst().start() - Environment.CONVERGENCE_NANOS, call.end());
   }
 
   /// After scaling, the voters are not known, but tolerate the loss of any one node.
@@ -179,8 +181,14 @@ final class Quorums {
         .reduce(usesReadQuorum ? Math.max(read.quorum(), table.readQuorum()) : 1, Math::max);
   }
 
-  private static int needed(String level, Settings table) {
-    int overlapping = Math.max(table.readQuorum(), table.replicas() - table.writeQuorum() + 1);
+  private int needed(String level, Settings table) {
+    // Reads rely on a higher W only once all replicas have synchronized.
+    int copies =
+        recentSettings().stream()
+            .filter(each -> !table.isOrdered() && each.replicas() == table.replicas())
+            .mapToInt(Settings::writeQuorum)
+            .reduce(table.writeQuorum(), Math::min);
+    int overlapping = Math.max(table.readQuorum(), table.replicas() - copies + 1);
     return switch (level) {
       case "eventual" -> 1;
       case "session" -> table.policy().equals("ordered") ? table.majority() : 1;

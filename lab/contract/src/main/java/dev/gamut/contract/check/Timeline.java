@@ -219,7 +219,16 @@ final class Timeline {
                 .filter(fault -> fault.fromNanos() < call.end())
                 .mapToInt(fault -> fault.nodes().size())
                 .sum();
-    return mayBe(call, each -> !each.isOrdered() && replaced >= each.replicas());
+    // During a fault, a read quorum must not wait for the other replicas (30).
+    boolean hasFault = !environment.affecting(call).isEmpty();
+    return mayBe(
+        call,
+        each ->
+            !each.isOrdered()
+                && replaced
+                    >= (!hasFault
+                        ? each.replicas()
+                        : Demand.isStrong(each.strategyLevel()) ? each.readQuorum() : 1));
   }
 
   /// Returns whether a write may have requested less than the table's quorum.

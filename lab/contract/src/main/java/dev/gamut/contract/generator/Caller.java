@@ -49,7 +49,7 @@ final class Caller {
           Path.FEED);
   private static final long CLIENT_ID_NANOS = 20_000_000_000L;
   private static final int INCREMENTS_MAX = 26;
-  private static final int SNAPSHOT_ROUNDS = 12;
+  private static final int SNAPSHOT_ROUNDS = 16;
   private static final long SNAPSHOT_PAUSE_NANOS_MAX = 500_000_000;
 
   private record Sent(Driver driver, Exchange call, Slot slot) {}
@@ -140,7 +140,7 @@ final class Caller {
             () -> {
               for (int i = 0; i < SNAPSHOT_ROUNDS && !isDone.get(); i++) {
                 slots.forEach(slot -> writeNearby(slot, nearest));
-                table.target.sleep(draws.between(1, pause));
+                table.target.sleep(draws.between(1, 2 * pause));
               }
             }));
   }

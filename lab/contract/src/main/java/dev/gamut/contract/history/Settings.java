@@ -27,6 +27,7 @@ public record Settings(Map<String, String> options) {
                   "writeQuorum"));
     }
     all.putAll(changes);
+    all.values().removeIf("false"::equals);
     return new Settings(all);
   }
 
