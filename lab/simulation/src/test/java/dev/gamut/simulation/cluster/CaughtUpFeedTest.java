@@ -14,12 +14,14 @@ import dev.gamut.client.core.call.ChangeReader;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
+import dev.gamut.wire.CatalogChange;
 import dev.gamut.world.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -133,5 +135,30 @@ final class CaughtUpFeedTest {
             .with(new Quorums(1, 1, false, ConflictPolicy.SIBLINGS)));
     cluster.world.network().partition(List.of(near, client.machine()), far);
     assertTrue(assertInstanceOf(Reply.Changes.class, poll(reader::nextOrNone)).isCaughtUp());
+  }
+
+  @Test
+  void aReaderDoesNotStartAtTheShortFeedOfAnIsolatedRebuiltReplica() {
+    cluster.create(
+        TableSpec.leaderless("t")
+            .withReplicas(3)
+            .withPartitions(1)
+            .withChanges(Duration.ofHours(1)));
+    assertTrue(
+        NodeClient.isApplied(
+            cluster.call(ConvertingCluster.put("t", "k", "v", new Condition.Always()))));
+    PartitionDescriptor partition = cluster.table("t").partitions().getFirst();
+    NodeId node = requireNonNull(near.id());
+    cluster.change(
+        new CatalogChange.RebuildReplica(partition.id(), node, partition.originOf(node), false));
+    cluster.world.runFor(10 * SECOND);
+
+    NetworkPartition cut = cluster.world.network().partition(List.of(near, client.machine()), far);
+    for (int i = 0; i < 4; i++) {
+      assertInstanceOf(Reply.Failed.class, poll(reader::nextOrNone));
+    }
+    cluster.world.network().mend(cut);
+    cluster.world.runFor(10 * SECOND);
+    assertEquals(Set.of("k"), readAll());
   }
 }

@@ -60,6 +60,9 @@ final class ChangesRun {
   /// Why some replica did not say whether it has it; empty when all did.
   private String doubt = "";
 
+  /// The number of replicas that have reported where their feed starts.
+  private int starts;
+
   private ChangesRun(
       OperationDispatcher dispatcher,
       ClientCore.Asked asked,
@@ -156,6 +159,7 @@ final class ChangesRun {
           // Those that have left would never answer.
           newerCatalog.find(asked, unused -> askAll(changes));
         } else {
+          starts++;
           gone = older(gone, changes);
           askOthers(gone);
         }
@@ -203,11 +207,25 @@ final class ChangesRun {
     if (next != null) {
       long now = dispatcher.now();
       ask(spec(now + Math.max(0, asked.deadlineNanos() - now) / (left + 1)).at(next));
+    } else if (mayMissOldestStart()) {
+      asked.answer(
+          Reply.Failed.of(
+              Failure.Reason.UNAVAILABLE,
+              "an unreachable replica may retain older changes: " + doubt));
     } else {
       // From the start means: with the oldest that there are.
       boolean isGone = !call.after().equals(ReadChanges.FROM_START);
       asked.answer(new Reply.PartitionChanges(oldest.records(), oldest.next(), isGone, doubt));
     }
+  }
+
+  /// The feed of a replacement replica starts late. A reader that cannot confirm the end of the
+  /// feed anyway therefore waits for the others.
+  private boolean mayMissOldestStart() {
+    return call.after().equals(ReadChanges.FROM_START)
+        && !doubt.isEmpty()
+        && !partition.peers().former().isEmpty()
+        && starts < ConfirmedRead.quorum(table.table().spec(), partition);
   }
 
   /// The replica that was read before; null where it does not matter, for one that is gone, and for
