@@ -25,6 +25,7 @@ import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
@@ -39,6 +40,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -95,6 +97,39 @@ final class IsolatedSiteTest {
     follow(ChangePosition.START);
     follow(ChangePosition.NOW);
     assertEquals("", String.join("\n", failures));
+  }
+
+  @Test
+  void anUnsplitConsensusTableServesEventualReads() {
+    cluster.create(TableSpec.consensus("t").withPartitions(4).byRange().withReplicas(3));
+    cluster.world.runFor(SECOND);
+    isolate(cluster.machine(node));
+    cluster.world.runFor(10 * SECOND);
+    call(new Call.Get("t", KEY, new ReadTerms(Level.eventual(), false, LIMIT_NANOS)));
+    assertEquals(List.of(), failures);
+  }
+
+  @Test
+  @Tag("slow")
+  void aClientKeepsWritingOneKeyBeyondTheLifetimeOfItsId() {
+    cluster.create(TableSpec.local("local").withPartitions(1));
+    cluster.create(TableSpec.multiLeader("t").withPartitions(1).withReplicas(1));
+    cluster.world.runFor(SECOND);
+    node = cluster.table("local").partitions().getFirst().replicas().getFirst();
+    isolate(cluster.machine(node));
+    cluster.world.runFor(10 * SECOND);
+    ProgramClient client = newClient();
+    long endNanos =
+        cluster.world.nowNanos()
+            + ClientConfig.of(List.of("n1:1")).clientLifetimeMillis() * 1_100_000;
+    Call delete = new Call.Delete("t", KEY, ALWAYS, WriteTerms.within(LIMIT_NANOS));
+    while (cluster.world.nowNanos() < endNanos) {
+      for (Call write : List.of(put("local"), put("t"), delete)) {
+        Reply reply = client.await(write);
+        assertTrue(NodeClient.isApplied(reply), reply::toString);
+      }
+      cluster.world.runFor(2 * SECOND);
+    }
   }
 
   @Test

@@ -1,5 +1,7 @@
 package dev.gamut.client.core.call;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.CopyCall;
@@ -10,6 +12,7 @@ import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.Table;
 import dev.gamut.wire.CatalogChange;
 import java.util.Collections;
@@ -21,12 +24,14 @@ import org.jspecify.annotations.Nullable;
 /// before: into one partition, as nothing is known of the keys to come.
 final class UnsplitTables {
   private final ClientCore core;
+  private final CatalogRefresh refresh;
   private final CatalogCalls changes;
   private final OperationDispatcher dispatcher;
 
   UnsplitTables(ClientCore core, CatalogCalls changes, OperationDispatcher dispatcher) {
     this.changes = changes;
     this.core = core;
+    this.refresh = new CatalogRefresh(dispatcher);
     this.dispatcher = dispatcher;
   }
 
@@ -65,7 +70,22 @@ final class UnsplitTables {
   }
 
   private void readUncut(ClientCore.Asked asked, Table table, Reply nothing) {
-    preSplit(asked, table, null, nothing);
+    if (!(asked.call() instanceof Call.ItemRead read)
+        || read.terms().level().rungs().getFirst().kind() != Level.Kind.EVENTUAL) {
+      preSplit(asked, table, null, nothing);
+      return;
+    }
+    // An eventual read needs no majority, so the catalog of any node suffices.
+    refresh.find(
+        asked,
+        unused -> {
+          var current = asked.in(requireNonNull(dispatcher.catalog().view()));
+          if (current == null || current.table().isCut()) {
+            core.startAnew(asked);
+          } else {
+            asked.answer(nothing);
+          }
+        });
   }
 
   /// @param splitAt null to ask only whether it still has no partitions
