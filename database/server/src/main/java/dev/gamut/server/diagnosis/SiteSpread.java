@@ -64,7 +64,8 @@ public final class SiteSpread {
     }
     return List.of(
         Text.format(
-            "table %s can lose its majority with one site: that is avoided only with at most %d of its %d replicas in each site. Use 3 replicas, or add %s",
+            "table %s can lose its majority with one site: that is avoided only with at most %d of"
+                + " its %d replicas in each site. Use 3 replicas, or add %s",
             table.name(),
             perSite,
             count,

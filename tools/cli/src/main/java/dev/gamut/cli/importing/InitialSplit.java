@@ -75,7 +75,8 @@ record InitialSplit(TcpClient client, Table table, long timeoutNanos, OutputOpti
         || !(client.ask(split) instanceof Reply.Changed)) {
       output.progress(
           Text.format(
-              "%s cannot be split now. Once all nodes are reachable, run: gamut table alter %s --partitions %d",
+              "%s cannot be split now. Once all nodes are reachable, run:"
+                  + " gamut table alter %s --partitions %d",
               table.name(), table.name(), partitions()));
       return false;
     }

@@ -189,11 +189,9 @@ final class AlterCommand extends DataCommand.OfTable {
           client, catalog, table, usable(() -> change.ofCopy(table.spec(), catalog.members())));
     }
     List<String> warnings =
-        new ArrayList<>(
-            table == null ? List.of() : implied(table, usable(() -> change.of(table.spec()))));
-    if (table != null && change.options().containsKey("replicas")) {
-      warnings.addAll(SiteSpread.warnings(catalog, change.of(table.spec())));
-    }
+        table == null
+            ? new ArrayList<>()
+            : warnings(catalog, table, usable(() -> change.of(table.spec())));
     if (dryRun) {
       validate(client, catalog, change);
       output.sayDone(tableName + " would get " + change, change.fields(), warnings);
@@ -219,6 +217,12 @@ final class AlterCommand extends DataCommand.OfTable {
     String goesOn = isDone ? "" : ". " + CatalogWait.GOES_ON;
     output.sayDone(tableName + ": " + change + goesOn, fields, warnings);
     return isDone ? ExitCode.DONE : ExitCode.UNKNOWN;
+  }
+
+  private List<String> warnings(Catalog catalog, Table table, TableSpec wanted) {
+    List<String> warnings = new ArrayList<>(implied(table, wanted));
+    warnings.addAll(SiteSpread.warnings(catalog, wanted));
+    return warnings;
   }
 
   private boolean isSynchronized(TcpClient client) throws InterruptedException {
@@ -344,8 +348,7 @@ final class AlterCommand extends DataCommand.OfTable {
     ReplacementPlan plan = ReplacementPlan.of(run, catalog, table, asked);
     plan.lines().forEach(run::tell);
     Map<String, Object> fields = plan.toMap();
-    List<String> warnings = new ArrayList<>(implied(table, plan.wanted()));
-    warnings.addAll(SiteSpread.warnings(catalog, plan.wanted()));
+    List<String> warnings = warnings(catalog, table, plan.wanted());
     warnings.forEach(warning -> run.tell("after the migration, " + warning));
     if (!warnings.isEmpty()) {
       fields.put("warnings", warnings);
