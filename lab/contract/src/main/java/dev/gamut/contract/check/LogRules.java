@@ -176,7 +176,7 @@ final class LogRules {
         findings.require(
             listed(log, key).contains(put),
             Guarantee.LAST_WRITER_WINS,
-            "a value lost to an earlier write or across a network partition, but is not in the conflict log",
+            "a value lost to an earlier write or across a network partition, but is not logged",
             key,
             log,
             put.call,

@@ -67,7 +67,13 @@ final class RejectionRules {
     return switch (status) {
       case OK, UNAVAILABLE, UNKNOWN, UNSUPPORTED, OVERLOADED -> true;
       case NO_TABLE -> !timeline.exists(call) || mayBeForbidden(call);
-      case FORBIDDEN -> mayBeForbidden(call);
+      // Privileges do not follow a table that gets another name during the call.
+      case FORBIDDEN ->
+          mayBeForbidden(call)
+              || (isOfUser(call)
+                  && call.keys().isEmpty()
+                  && timeline.ranDuring(
+                      call.start(), call.end(), Request.Verb.RENAME, Request.Verb.RESTORE));
       case REJECTED ->
           !isValid(call)
               || (timeline.hasOverflowed(call) && !timeline.mustBe(call, Settings::isOrdered));
