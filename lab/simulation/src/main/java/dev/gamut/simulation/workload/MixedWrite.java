@@ -52,7 +52,7 @@ record MixedWrite(
         dice >= 20 && dice < 40 ? null : log.newContent(group, padding, ttlMillis(entropy));
     Value value = after == null ? null : after.value();
     if (entropy.chance(0.08)) {
-      return new MixedWrite(item, unsatisfied(log, last, usage, entropy), value, null, null, false);
+      return new MixedWrite(item, unsatisfied(log, last, entropy), value, null, null, false);
     }
     Condition condition = entropy.chance(0.5) ? new Condition.Always() : satisfied(last, entropy);
     boolean mustApply = condition instanceof Condition.Always || !last.mayExpire();
@@ -81,13 +81,12 @@ record MixedWrite(
         : new Condition.Present();
   }
 
-  /// A cutover may run an aborted transaction again, so its conditions must stay unsatisfied.
-  private static Condition unsatisfied(ItemLog log, State last, Usage usage, RandomSource entropy) {
+  private static Condition unsatisfied(ItemLog log, State last, RandomSource entropy) {
     Version earlier = log.states(last.item).get(Math.max(0, last.index - 1)).version;
     if (earlier != null && entropy.chance(0.5)) {
       return new Condition.VersionIs(earlier);
     }
-    if (usage == Usage.IN_TRANSACTION || last.mayExpire()) {
+    if (last.mayExpire()) {
       return new Condition.ValueIs(Value.text("never written"));
     }
     return last.content == null ? new Condition.Present() : new Condition.Absent();

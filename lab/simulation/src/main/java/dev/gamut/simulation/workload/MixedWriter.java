@@ -179,11 +179,6 @@ final class MixedWriter extends LogicalProcess {
       switch (replies.get(i)) {
         case Reply.Written(Outcome.Unknown(Outcome.Cause cause), _) ->
             granted = cause.isFinal() ? null : granted;
-        // A transaction that a cutover aborted may commit when it is retried.
-        case Reply.Written(Outcome.Aborted aborted, _)
-            when items.isConverted
-                && request.outcomes().isEmpty()
-                && request.writes().stream().allMatch(write -> write.state() != null) -> {}
         case Reply.Written(Outcome outcome, _) -> decide(request, i, outcome);
         case Reply.Failed(Failure why) ->
             Invariant.check(
@@ -200,8 +195,8 @@ final class MixedWriter extends LogicalProcess {
     boolean isApplied = outcome.written() != null;
     Outcome first = request.outcomes().putIfAbsent(operation, outcome);
     if (first != null) {
-      // The version that a transaction reports may change when partitions are merged.
-      boolean isExact = !isTransaction || (isApplied && !items.isConverted);
+      // An abort can have another reason when it is reported again.
+      boolean isExact = !isTransaction || isApplied;
       Invariant.check(
           isExact ? first.equals(outcome) : isApplied == (first.written() != null),
           "a retry receives the first response: %s now has the outcome %s",

@@ -192,11 +192,10 @@ final class TravellingTables {
       return reply;
     }
 
-    /// Sends an earlier write again, which must change nothing. How old it is, is compared with a
-    /// time of day.
+    /// Sends an earlier write again, which must change nothing.
     final void repeat() {
       Sent earlier = sent;
-      if (earlier != null && entropy.chance(0.2) && !world.mix().hasWrongClocks()) {
+      if (earlier != null && entropy.chance(0.2)) {
         sent = null;
         AttemptAge age = AttemptAge.repeated(load.nowNanos() - earlier.nanos());
         Reply reply = await(new Call.Named(earlier.write(), earlier.id(), age));
