@@ -193,7 +193,7 @@ final class SinkTest {
     GamutSinkTask former = new GamutSinkTask(clockNanos::get);
     start(former, "fenced");
     try {
-      former.put(records.subList(0, 1));
+      former.open(partition);
       put("fenced", "json", "none");
       assertThrows(RetriableException.class, () -> former.put(records.subList(1, 2)));
       assertEquals("3", table.get("a").text().orElseThrow());
