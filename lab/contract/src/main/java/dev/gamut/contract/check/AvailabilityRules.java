@@ -32,7 +32,7 @@ final class AvailabilityRules {
     if (usesTable && !rejections.isValid(call)) {
       return;
     }
-    List<Fault> faults = timeline.environment.affecting(call);
+    List<Fault> faults = faults(call);
     if (usesTable
         && faults.stream()
             .anyMatch(
@@ -70,6 +70,23 @@ final class AvailabilityRules {
     }
   }
 
+  /// A replica whose disk may have had the only copy of a write is not rebuilt without force (26).
+  private List<Fault> faults(Exchange call) {
+    List<Fault> recent = timeline.environment.affecting(call);
+    return timeline.environment.faults().stream()
+        .filter(
+            fault ->
+                recent.contains(fault)
+                    || (fault.kind() == Fault.Kind.DISK_LOSS
+                        && fault.fromNanos() < call.end()
+                        && timeline
+                            .settings(
+                                fault.fromNanos() - Environment.CONVERGENCE_NANOS, fault.toNanos())
+                            .stream()
+                            .anyMatch(table -> table.writeQuorum() == 1)))
+        .toList();
+  }
+
   private static String kind(Exchange call) {
     return switch (call.request()) {
       case Request.Read read -> Text.label(read.path());
@@ -101,7 +118,8 @@ final class AvailabilityRules {
         && call.firstFailure().status() == Status.UNKNOWN
         && (faults.stream()
                 .anyMatch(fault -> fault.fromNanos() > call.start() - Environment.RECOVERY_NANOS)
-            || (timeline.ranDuring(call.start(), call.end(), Request.Verb.REBUILD)
+            || (timeline.ranDuring(
+                    call.start() - Environment.RECOVERY_NANOS, call.end(), Request.Verb.REBUILD)
                 && (isConditional(write)
                     || timeline.mayBe(call, table -> table.policy().equals("counter")))));
   }

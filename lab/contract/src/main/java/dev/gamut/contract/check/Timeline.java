@@ -106,7 +106,20 @@ final class Timeline {
             ? !mayBe(call, Settings::isSloppy) && levels(call).stream().allMatch(Demand::isStrong)
             : !isBelowQuorum(call);
     return governs(command, call)
-        || (needsQuorum && command.result().isOk() && command.end() < call.start());
+        || (needsQuorum
+            && command.result().isOk()
+            && command.end() < call.start()
+            && !mayHaveReconnected(command, call));
+  }
+
+  /// Returns whether a node that a command listed as unreachable may reach a quorum again.
+  boolean mayHaveReconnected(Exchange command, Exchange call) {
+    return !command.result().items().isEmpty()
+        && environment.affecting(command).stream()
+            .anyMatch(
+                fault ->
+                    fault.kind() == Fault.Kind.OTHER
+                        || (command.start() < fault.toNanos() && fault.toNanos() < call.end()));
   }
 
   /// Returns whether a state holds throughout a call: a command that starts it governs the call,

@@ -147,7 +147,9 @@ final class Views {
         view.must.putIfAbsent(write, Guarantee.NAMES);
       } else if (write.kind == Access.Kind.DROP) {
         if (timeline.governs(write.call, access.attempts.getFirst())
-            || (write.end < demand.horizon() && demand.scope() != Demand.Scope.CONDITIONAL)) {
+            || (write.end < demand.horizon()
+                && demand.scope() != Demand.Scope.CONDITIONAL
+                && !timeline.mayHaveReconnected(write.call, access.call))) {
           view.must.put(write, Guarantee.NAMES);
         }
       } else if (write.end < demand.horizon()
