@@ -8,8 +8,10 @@ import dev.gamut.client.snapshot.SnapshotCalls;
 import dev.gamut.model.Catalog;
 import java.io.IOException;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Gives snapshots the connection of an application, and reports failures as [GamutException]s.
@@ -73,6 +75,17 @@ record ClientSnapshotCalls(Gamut gamut) implements SnapshotCalls {
     if (reply instanceof Reply.Views opened) {
       var unused = submit(new BackupCall.CloseViews(opened.views(), timeoutNanos()));
     }
+  }
+
+  @Override
+  public long randomId() {
+    UUID random = gamut.scheduler().randomUuid();
+    return random.getMostSignificantBits() ^ random.getLeastSignificantBits();
+  }
+
+  @Override
+  public void sleep(long millis) throws InterruptedException {
+    gamut.scheduler().sleep(TimeUnit.MILLISECONDS.toNanos(millis));
   }
 
   @Override

@@ -16,7 +16,6 @@ import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -123,7 +122,7 @@ public final class ClusterSnapshot implements AutoCloseable {
       throws InterruptedException {
     List<Reply.MemberStatus> members = client.members();
     requireSupported(members);
-    long cut = new SecureRandom().nextLong() | 1;
+    long cut = client.randomId() | 1;
     Reply reply = client.ask(new BackupCall.OpenViews(names, cut, isBackup, openNanos));
     if (!(reply instanceof Reply.Views opened)) {
       throw client.failure(reply);

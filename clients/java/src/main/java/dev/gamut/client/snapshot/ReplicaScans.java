@@ -114,7 +114,7 @@ public final class ReplicaScans implements AutoCloseable {
               !unsettled.isEmpty() && 2 * unread.size() < partition.replicas().size();
           if (failures <= (maySettle ? RETRIES_FOR_NODE : retries(reply, unread))) {
             skipped = givenUp.stream().filter(down::contains).toList();
-            Thread.sleep(ClusterSnapshot.PAUSE_MILLIS);
+            client.sleep(ClusterSnapshot.PAUSE_MILLIS);
             continue;
           }
           giveUp(table, partition, reply, unread, unsettled);

@@ -4,6 +4,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -16,6 +17,16 @@ public interface SnapshotCalls extends AutoCloseable {
 
   /// Returns the time limit for one call.
   long timeoutNanos();
+
+  /// Returns a random number that identifies a new snapshot.
+  default long randomId() {
+    return new SecureRandom().nextLong();
+  }
+
+  /// Waits before a retry.
+  default void sleep(long millis) throws InterruptedException {
+    Thread.sleep(millis);
+  }
 
   Catalog catalog() throws InterruptedException;
 

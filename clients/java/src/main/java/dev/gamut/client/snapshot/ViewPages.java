@@ -45,7 +45,7 @@ public final class ViewPages implements RowPages {
         from = page.resume();
         return page;
       } else if (failures <= ClusterSnapshot.retries(client, reply)) {
-        Thread.sleep(ClusterSnapshot.PAUSE_MILLIS);
+        client.sleep(ClusterSnapshot.PAUSE_MILLIS);
       } else if (isDropped(client.catalog())) {
         omissions.add(table, null, ClusterSnapshot.DROPPED);
         from = null;
