@@ -33,6 +33,10 @@ final class RaftState {
   /// How far the commit index goes on before it is written by itself.
   private static final long COMMITS_PER_WRITE = 64;
 
+  /// How long the commit index can remain unwritten. A replica that restarts without a leader
+  /// serves `eventual` reads only up to the written index.
+  private static final long COMMIT_DELAY_NANOS = 10_000_000_000L;
+
   final NodeId self;
   final RaftConfig config;
 
@@ -113,6 +117,9 @@ final class RaftState {
   private boolean hardStateDirty;
 
   private long emittedCommit;
+
+  /// When the commit index must be written at the latest; [Long#MAX_VALUE] if it has not advanced.
+  private long commitDueNanos = Long.MAX_VALUE;
 
   /// What the node was told last.
   private RaftEffect.@Nullable RoleChanged announced;
@@ -227,6 +234,7 @@ final class RaftState {
       state = new HardState(term, vote, commit, members.haveChanged() ? members : null);
       hardStateDirty = false;
       emittedCommit = commit;
+      commitDueNanos = Long.MAX_VALUE;
     }
     long sequence = durability.next(log.lastIndex());
     if (state != null) {
@@ -242,10 +250,14 @@ final class RaftState {
   }
 
   private boolean isDirty() {
-    return hardStateDirty || (config.persistsCommit() && commit > emittedCommit && !installing);
+    boolean isCommitDue = config.persistsCommit() || nowNanos() >= commitDueNanos;
+    return hardStateDirty || (isCommitDue && commit > emittedCommit && !installing);
   }
 
   void persistIfDirty() {
+    if (commit > emittedCommit) {
+      commitDueNanos = Math.min(commitDueNanos, nowNanos() + COMMIT_DELAY_NANOS);
+    }
     if (isDirty()) {
       persist(Entries.NONE);
     }

@@ -48,6 +48,9 @@ import org.jspecify.annotations.Nullable;
 final class GlobalQuery extends TimedTask {
   private static final long PAUSE_NANOS = 10_000_000;
 
+  /// How long a query without a level waits for a leader, which covers a failover.
+  private static final long LEADER_WAIT_NANOS = 3_000_000_000L;
+
   /// Documents are read so many at once.
   private static final int COUNT = 64;
 
@@ -140,9 +143,26 @@ final class GlobalQuery extends TimedTask {
     if (reply instanceof Reply.Failed(Failure why)
         && why.reason() == Failure.Reason.NO_SUCH_TABLE) {
       beginAgain.accept(asked);
+    } else if (hasFallback()
+        && dispatcher.now() < asked.deadlineNanos()
+        && reply instanceof Reply.Failed(Failure why)
+        && why.reason() == Failure.Reason.UNAVAILABLE) {
+      ReadTerms eventual = terms.with(Level.eventual(), terms.timeoutNanos());
+      start(
+          new Calls(dispatcher, client, beginAgain),
+          asked,
+          table,
+          index,
+          new Call.Query(query.table(), query.range(), query.page(), eventual));
     } else {
       asked.answer(reply);
     }
+  }
+
+  /// A query without a level prefers the leaders, whose results are more recent. It guarantees only
+  /// `eventual`, so it falls back to any replica.
+  private boolean hasFallback() {
+    return terms.level().equals(Level.OF_TABLE);
   }
 
   private boolean needsAllWrites() {
@@ -191,7 +211,12 @@ final class GlobalQuery extends TimedTask {
   }
 
   private ReadTerms within(Level level) {
-    return new ReadTerms(level, false, Math.max(1, asked.deadlineNanos() - dispatcher.now()));
+    long nanos = asked.deadlineNanos() - dispatcher.now();
+    if (hasFallback()) {
+      long leaderNanos = dispatcher.channels().withRoundTrips(LEADER_WAIT_NANOS, 6);
+      nanos = Math.min(nanos, Math.min(terms.timeoutNanos() / 2, leaderNanos));
+    }
+    return new ReadTerms(level, false, Math.max(1, nanos));
   }
 
   /// Of the index's own table.

@@ -1,0 +1,175 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
+import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.IndexRange;
+import dev.gamut.model.IndexSpec;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.PartitionBy;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
+import dev.gamut.simulation.event.LinkProfile;
+import dev.gamut.simulation.workload.RunParameters;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.wire.CatalogChange;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Requests that need few replicas are served correctly while the others are unreachable.
+final class PartialOutageTest {
+  private static final long LIMIT_NANOS = 5 * SECOND;
+  private static final Condition ALWAYS = new Condition.Always();
+
+  private final ConvertingCluster cluster =
+      new ConvertingCluster(
+          new RunParameters(
+              3,
+              1,
+              1,
+              1,
+              1,
+              1,
+              1,
+              1,
+              StrategyKind.MULTI_LEADER,
+              PartitionBy.HASH,
+              Quorums.majorities(1),
+              false,
+              true));
+
+  @Test
+  void aReplicaThatRestartsInIsolationStillHasItsConvergedWrites() {
+    cluster.create(TableSpec.consensus("t").withPartitions(3).withReplicas(3));
+    for (int i = 0; i < 9; i++) {
+      write(cluster.client, put("k" + i, ALWAYS));
+    }
+    cluster.world.runFor(15 * SECOND);
+    NodeId node = new NodeId(1);
+    ProgramClient client = isolatedClient(node);
+    cluster.stop(node);
+    cluster.machine(node).restart();
+    cluster.world.runFor(10 * SECOND);
+    assertEquals(9, scan(client));
+  }
+
+  @Test
+  void aGlobalIndexIsQueriedWithoutALeaderByDefault() {
+    cluster.create(
+        TableSpec.consensus("t")
+            .withPartitions(1)
+            .withReplicas(3)
+            .withChanges(Duration.ofHours(1)));
+    cluster.change(new CatalogChange.CreateIndex("t", IndexSpec.global("names", "name")));
+    write(cluster.client, put("k", ALWAYS));
+    cluster.world.runFor(15 * SECOND);
+    ProgramClient client = isolatedClient(new NodeId(1));
+    cluster.world.runFor(10 * SECOND);
+    expect(Reply.Failed.class, client, query(Level.linearizable()));
+    assertEquals(1, expect(Reply.Queried.class, client, query(Level.OF_TABLE)).rows().size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void theSiteOfAHandoffNodeWritesConditionallyToADistantReplica(int replica) {
+    PartitionDescriptor partition = createSloppy();
+    ProgramClient client = clientOf(partition.participants().getLast());
+    SimulatedMachine distant = cluster.machine(partition.replicas().get(replica));
+    for (SimulatedMachine other : cluster.world.machines()) {
+      if (other != distant) {
+        cluster
+            .world
+            .network()
+            .between(distant, other, new LinkProfile(SECOND * 2 / 5, 0, 1L << 30, 1L << 26));
+      }
+    }
+    cluster.world.runFor(10 * SECOND);
+    Reply.Granted id =
+        expect(Reply.Granted.class, client, new Call.GrantClient(600_000, LIMIT_NANOS));
+    for (int i = 1; i <= 3; i++) {
+      write(
+          client,
+          new Call.Named(
+              put("k" + i, new Condition.Absent()),
+              new OperationId(id.client(), i, 1, id.expires())));
+    }
+  }
+
+  private PartitionDescriptor createSloppy() {
+    cluster.create(
+        TableSpec.leaderless("t")
+            .withReplicas(2)
+            .withPartitions(1)
+            .with(new Quorums(1, 1, true, ConflictPolicy.SIBLINGS)));
+    return cluster.table("t").partitions().getFirst();
+  }
+
+  private ProgramClient clientOf(NodeId node) {
+    String address = cluster.cluster.addresses().get(node.value() - 1);
+    return new ProgramClient(
+        cluster.world, "app", ClientConfig.of(List.of(address)).withSite(address), _ -> {});
+  }
+
+  private ProgramClient isolatedClient(NodeId node) {
+    ProgramClient client = clientOf(node);
+    List<SimulatedMachine> site = List.of(cluster.machine(node), client.machine());
+    cluster
+        .world
+        .network()
+        .partition(
+            site, cluster.world.machines().stream().filter(each -> !site.contains(each)).toList());
+    return client;
+  }
+
+  private static Call put(String key, Condition condition) {
+    return new Call.Put(
+        "t", Key.of(key), Value.document("{\"name\":\"x\"}"), condition, 2 * LIMIT_NANOS);
+  }
+
+  private static Call query(Level level) {
+    return new Call.Query(
+        "t",
+        IndexRange.equalTo("names", List.of("x")),
+        new PageRequest(10, 1_000, null),
+        new ReadTerms(level, false, LIMIT_NANOS));
+  }
+
+  private static int scan(ProgramClient client) {
+    Call scan =
+        new Call.Scan(
+            "t",
+            new ScanRange.All(),
+            new PageRequest(20, 4_000, null),
+            new ReadTerms(Level.eventual(), false, LIMIT_NANOS));
+    return expect(Reply.Page.class, client, scan).rows().size();
+  }
+
+  private static void write(ProgramClient client, Call call) {
+    Reply reply = client.await(call);
+    assertTrue(NodeClient.isApplied(reply), reply::toString);
+  }
+
+  private static <R extends Reply> R expect(Class<R> kind, ProgramClient client, Call call) {
+    Reply reply = client.await(call);
+    return assertInstanceOf(kind, reply, reply::toString);
+  }
+}
