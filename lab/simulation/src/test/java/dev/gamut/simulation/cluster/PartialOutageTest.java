@@ -3,6 +3,7 @@ package dev.gamut.simulation.cluster;
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
@@ -12,6 +13,7 @@ import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.IndexRange;
@@ -20,7 +22,6 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionBy;
-import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
@@ -32,12 +33,11 @@ import dev.gamut.wire.CatalogChange;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Requests that need few replicas are served correctly while the others are unreachable.
 final class PartialOutageTest {
   private static final long LIMIT_NANOS = 5 * SECOND;
+  private static final long ROUND_TRIP_NANOS = 400_000_000;
   private static final Condition ALWAYS = new Condition.Always();
 
   private final ConvertingCluster cluster =
@@ -88,39 +88,70 @@ final class PartialOutageTest {
     assertEquals(1, expect(Reply.Queried.class, client, query(Level.OF_TABLE)).rows().size());
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1})
-  void theSiteOfAHandoffNodeWritesConditionallyToADistantReplica(int replica) {
-    PartitionDescriptor partition = createSloppy();
-    ProgramClient client = clientOf(partition.participants().getLast());
-    SimulatedMachine distant = cluster.machine(partition.replicas().get(replica));
-    for (SimulatedMachine other : cluster.world.machines()) {
-      if (other != distant) {
-        cluster
-            .world
-            .network()
-            .between(distant, other, new LinkProfile(SECOND * 2 / 5, 0, 1L << 30, 1L << 26));
-      }
+  @Test
+  void aHandoffNodeDoesNotStandInForReplicasThatAreMerelyDistant() {
+    ProgramClient client = clientOfHandoffNode();
+    Call get = new Call.Get("t", Key.of("k"), ReadTerms.within(LIMIT_NANOS));
+    for (int i = 0; i < 3; i++) {
+      assertNotNull(expect(Reply.Read.class, client, get).item());
     }
+    write(client, new Call.Delete("t", Key.of("k"), ALWAYS, WriteTerms.within(LIMIT_NANOS)));
     cluster.world.runFor(10 * SECOND);
+    assertEquals(0, scan(client));
+
+    cluster.table("t").partitions().getFirst().replicas().forEach(cluster::stop);
+    cluster.world.runFor(10 * SECOND);
+    write(client, put("k", ALWAYS));
+    assertNotNull(expect(Reply.Read.class, client, get).item());
+  }
+
+  @Test
+  void anAddThroughAHandoffNodeReplacesAConvergedValue() {
+    ProgramClient client = clientOfHandoffNode();
+    write(
+        client,
+        new Call.Put("t", Key.of("k"), Value.text("brief").withTtl(1_000), ALWAYS, LIMIT_NANOS));
+    cluster.world.runFor(10 * SECOND);
+    assertEquals(0, scan(client));
+  }
+
+  @Test
+  void aHandoffNodeRedirectsAConditionalWriteBeforeItsClientRetries() {
+    ProgramClient client = clientOfHandoffNode();
     Reply.Granted id =
         expect(Reply.Granted.class, client, new Call.GrantClient(600_000, LIMIT_NANOS));
     for (int i = 1; i <= 3; i++) {
+      long start = cluster.world.nowNanos();
       write(
           client,
           new Call.Named(
               put("k" + i, new Condition.Absent()),
               new OperationId(id.client(), i, 1, id.expires())));
+      long trips = (cluster.world.nowNanos() - start) / ROUND_TRIP_NANOS;
+      assertTrue(trips <= 7, trips + " round trips");
     }
   }
 
-  private PartitionDescriptor createSloppy() {
+  /// Creates a sloppy table with the converged item `k`, whose replicas are far from the client.
+  private ProgramClient clientOfHandoffNode() {
     cluster.create(
         TableSpec.leaderless("t")
             .withReplicas(2)
             .withPartitions(1)
-            .with(new Quorums(1, 1, true, ConflictPolicy.SIBLINGS)));
-    return cluster.table("t").partitions().getFirst();
+            .with(new Quorums(1, 1, true, ConflictPolicy.ADD_WINS)));
+    write(cluster.client, put("k", ALWAYS));
+    NodeId handoff = cluster.table("t").partitions().getFirst().participants().getLast();
+    ProgramClient client = clientOf(handoff);
+    cluster.setRoundTrip(ROUND_TRIP_NANOS);
+    cluster
+        .world
+        .network()
+        .between(
+            client.machine(),
+            cluster.machine(handoff),
+            new LinkProfile(100_000, 0, 1L << 30, 1L << 26));
+    cluster.world.runFor(30 * SECOND);
+    return client;
   }
 
   private ProgramClient clientOf(NodeId node) {

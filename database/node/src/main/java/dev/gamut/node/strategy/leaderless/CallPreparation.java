@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Defers a call while this replica asks the other nodes of the partition for what the call depends
 /// on: its earlier attempts ([UndatedWrites]), and then its session's past ([SessionPastReads]).
 final class CallPreparation {
+  private final LeaderlessStateMachine machine;
   private final PaxosHost replica;
   private final PartitionPolls polls;
   private final UndatedWrites undated;
@@ -26,6 +27,7 @@ final class CallPreparation {
       Leaderless core,
       PaxosHost replica,
       Consumer<NodeCall> dispatch) {
+    this.machine = machine;
     this.replica = replica;
     this.dispatch = dispatch;
     this.polls = new PartitionPolls(host);
@@ -35,7 +37,10 @@ final class CallPreparation {
 
   /// Returns whether a call must wait, and if so, starts its preparation.
   boolean defers(NodeCall call) {
+    // A handoff node only redirects these calls. A delay would make the client retry them first.
+    boolean isRedirected = !machine.rules().replica() && replica.terms().isDecided(call);
     return !call.equals(prepared)
+        && !isRedirected
         && (undated.check(call, replica.terms().descriptor(), isRetry -> checked(call, isRetry))
             || pastReads.start(call));
   }

@@ -221,9 +221,13 @@ final class LeaderlessCalls {
             ReplicaPages.readableBy(call, table), (Operation.Read) call.request().operation());
         yield null;
       }
+      case Operation.Put(var encodedKey, Condition.Always(), Value value, _)
+          when isAddOnHandoffNode(call) ->
+          admitWithView(call, new Draft(encodedKey, value));
       case Operation.Put(var encodedKey, Condition condition, Value value, _) ->
           admitWrite(call, condition, new Draft(encodedKey, value));
-      case Operation.Delete(var encodedKey, Condition.Always()) -> admitDelete(call, encodedKey);
+      case Operation.Delete(var encodedKey, Condition.Always()) ->
+          admitWithView(call, new Draft(encodedKey, Value.TOMBSTONE));
       case Operation.Delete(var encodedKey, Condition condition) ->
           admitWrite(call, condition, new Draft(encodedKey, Value.TOMBSTONE));
       case Operation.Update _ when !rounds.reaches(terms.writeQuorum(call)) -> {
@@ -256,8 +260,14 @@ final class LeaderlessCalls {
     };
   }
 
-  private @Nullable LeaderlessEvent admitDelete(NodeCall call, Bytes encodedKey) {
-    Draft draft = new Draft(encodedKey, Value.TOMBSTONE);
+  /// An add replaces the values that its coordinator has, so a handoff node must read them first.
+  private boolean isAddOnHandoffNode(NodeCall call) {
+    return !machine.rules().replica()
+        && machine.rules().conflict() == ConflictPolicy.ADD_WINS
+        && call.request().envelope().attempts().ageNanos() == 0;
+  }
+
+  private @Nullable LeaderlessEvent admitWithView(NodeCall call, Draft draft) {
     if (call instanceof DeleteViews.ViewedDelete viewed) {
       return viewed.isRetried()
           ? recall(viewed.afterLookup(), true, false)
@@ -267,7 +277,7 @@ final class LeaderlessCalls {
     if (readers == null) {
       return put(call, draft, null);
     }
-    new DeleteViews(host, rounds, firstTime).read(call, encodedKey, readers);
+    new DeleteViews(host, rounds, firstTime).read(call, draft.encodedKey(), readers);
     return null;
   }
 
@@ -384,21 +394,28 @@ final class LeaderlessCalls {
       case LeaderlessEffect.WriteRefused(_, LeaderlessEffect.Reason reason) ->
           call.answer(ConditionEvaluator.refused(call, reason), null);
 
-      case LeaderlessEffect.Read(_, Item item, List<NodeId> asking, List<NodeId> answered) -> {
-        reportRead(item, done.copies());
-        Item shown = machine.rules().shown(item.at(expiry.now()));
-        if (Contexts.needNames(machine.rules(), descriptor, host)) {
-          shown = shown.fill(NameDots.of(item, common.get()));
-        }
-        call.answer(
-            shown.siblings().isEmpty() ? new Result.Missing() : new Result.Found(shown),
-            receipts.ofRead(call, done.level(), asking, answered, item));
-      }
+      case LeaderlessEffect.Read read -> respond(done, read);
       case LeaderlessEffect.ReadFailed(_, _, List<NodeId> answered) ->
           quorumMissing(call, TOO_FEW_READERS, answered);
       case LeaderlessEffect.NotWrittenBack(_, List<NodeId> holding, long aheadMillis) ->
           quorumMissing(call, ConditionEvaluator.notWrittenBack(aheadMillis), holding);
     }
+  }
+
+  private void respond(Asked done, LeaderlessEffect.Read read) {
+    NodeCall call = done.call();
+    if (scans.missesReplica(read.answered())) {
+      scans.sendHome(call);
+      return;
+    }
+    reportRead(read.item(), done.copies());
+    Item shown = machine.rules().shown(read.item().at(expiry.now()));
+    if (Contexts.needNames(machine.rules(), descriptor, host)) {
+      shown = shown.fill(NameDots.of(read.item(), common.get()));
+    }
+    call.answer(
+        shown.siblings().isEmpty() ? new Result.Missing() : new Result.Found(shown),
+        receipts.ofRead(call, done.level(), read.asked(), read.answered(), read.item()));
   }
 
   private void reportRead(Item item, int copies) {

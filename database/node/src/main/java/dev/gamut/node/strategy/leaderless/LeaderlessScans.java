@@ -18,6 +18,7 @@ import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -61,9 +62,23 @@ final class LeaderlessScans {
             new AppliedStateReader.Applied(() -> 0, state::isClosed, state.shown()));
   }
 
+  /// Returns whether only handoff nodes have served a read, although a replica is reachable. They
+  /// lack all converged writes, so they must not stand in for a replica that is merely distant.
+  boolean missesReplica(List<NodeId> responded) {
+    return !descriptor.replicas().contains(host.self())
+        && responded.stream().noneMatch(descriptor.replicas()::contains)
+        && reachableReplica().isPresent();
+  }
+
+  private Optional<NodeId> reachableReplica() {
+    return descriptor.replicas().stream()
+        .filter(node -> !host.isUnreachable(node) && !descriptor.isRebuilding(node))
+        .findFirst();
+  }
+
   /// Handoff nodes decide nothing.
   void sendHome(NodeCall call) {
-    NodeId home = descriptor.replicas().getFirst();
+    NodeId home = reachableReplica().orElse(descriptor.replicas().getFirst());
     sendTo(
         home,
         "this node is only a fallback for the partition; send the request to one of its"
