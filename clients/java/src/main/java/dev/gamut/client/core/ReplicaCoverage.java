@@ -1,6 +1,7 @@
 package dev.gamut.client.core;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
@@ -26,7 +27,9 @@ public record ReplicaCoverage(TableSpec spec, PartitionDescriptor partition) {
         partition.replicas().stream()
             .filter(node -> unread.contains(node) || !settled.contains(node))
             .count();
-    return spec.strategy().isOfSites() || others < partition.countInSite(spec) / 2 + 1;
+    return spec.strategy().isOfSites()
+        || spec.quorums().conflict() == ConflictPolicy.COUNTER
+        || others < partition.countInSite(spec) / 2 + 1;
   }
 
   /// Returns whether the unread nodes of each site are too few to have acknowledged a write alone.
