@@ -20,6 +20,7 @@ import dev.gamut.model.FollowedTables;
 import dev.gamut.model.InstanceMark;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TrackedPosition;
 import dev.gamut.model.UndoMark;
@@ -99,7 +100,7 @@ public final class Snapshot implements AutoCloseable {
       ClientSnapshotCalls.requireComplete(name, reader.missing(name));
       TableSpec spec = spec(name);
       // Without a view, the position must be fixed before any row is read.
-      if (spec.strategy().hasQuorums() && spec.changesMillis() > 0) {
+      if (spec.strategy().hasQuorums() && withOwnFeed(spec).changesMillis() > 0) {
         ChangePosition position = currentPosition(table(name));
         if (!position.table().equals(table(name).id())) {
           return false;
@@ -108,6 +109,11 @@ public final class Snapshot implements AutoCloseable {
       }
     }
     return true;
+  }
+
+  /// A migration enables a temporary feed, which some replicas of a convergent table can lack.
+  private static TableSpec withOwnFeed(TableSpec spec) {
+    return spec.strategy().hasQuorums() ? TableCopy.forNew(spec) : spec;
   }
 
   private ChangePosition currentPosition(dev.gamut.model.Table table) {
@@ -178,7 +184,7 @@ public final class Snapshot implements AutoCloseable {
   /// @throws GamutException.SnapshotLostException if the snapshot no longer exists
   public ChangePosition position(String table) {
     dev.gamut.model.Table found = table(table);
-    String fault = FollowedTables.fault(found.spec());
+    String fault = FollowedTables.fault(withOwnFeed(found.spec()));
     if (fault != null) {
       throw new GamutException.BadRequestException(fault);
     }

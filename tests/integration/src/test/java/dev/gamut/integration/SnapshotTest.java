@@ -1,6 +1,7 @@
 package dev.gamut.integration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -223,6 +224,19 @@ final class SnapshotTest {
           () -> read(GAMUT, snapshot.splits("dropped")));
     }
     assertThrows(GamutException.SnapshotLostException.class, () -> read(GAMUT, closed));
+  }
+
+  @Test
+  void aSnapshotDoesNotDependOnTheTemporaryFeedOfAMigration() {
+    Table table = GAMUT.createTable(TableSpec.leaderless("stalled").withPartitions(1));
+    table.put("siblings", "1");
+    table.put("siblings", "2");
+    assertFalse(
+        table.convert(_ -> TableSpec.consensus("stalled").withPartitions(1), Duration.ZERO));
+    try (Snapshot snapshot = GAMUT.snapshot("stalled")) {
+      assertThrows(GamutException.BadRequestException.class, () -> snapshot.position("stalled"));
+    }
+    GAMUT.dropTable("stalled");
   }
 
   @Test
