@@ -89,7 +89,8 @@ public final class WatchCommand extends DataCommand.OfTable {
         ExitCode code = print(changes, progress, waitNanos);
         if (!changes.isPositionExact()) {
           output.progress(
-              "warning: --limit ended within a transaction or batch, which is repeated when you resume");
+              "warning: --limit ended within a transaction or batch,"
+                  + " which is repeated when you resume");
         }
         progress.report();
         return code;

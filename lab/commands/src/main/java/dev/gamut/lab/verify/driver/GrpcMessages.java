@@ -106,7 +106,8 @@ final class GrpcMessages {
     TransactRequest.Builder transaction = TransactRequest.newBuilder();
     operationId(write).ifPresent(transaction::setOperationId);
     for (Mutation mutation : write.mutations()) {
-      CallFailure.requireSupported(mutation.guard() != Guard.FENCE);
+      CallFailure.requireSupported(
+          mutation.guard() != Guard.FENCE && mutation.guard() != Guard.CONTEXT);
       switch (mutation.action()) {
         case PUT -> transaction.addItemsBuilder().setPut(put(write.table(), mutation));
         case DELETE -> transaction.addItemsBuilder().setDelete(delete(write.table(), mutation));

@@ -3,6 +3,7 @@ package dev.gamut.lab.verify.driver;
 import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
 import dev.gamut.contract.driver.Request.Form;
+import dev.gamut.contract.driver.Request.Guard;
 import dev.gamut.contract.driver.Request.Mutation;
 import dev.gamut.contract.driver.Request.Write;
 import dev.gamut.contract.driver.Result;
@@ -109,6 +110,7 @@ final class Items {
   private static Map<String, Object> entry(Write write, Mutation mutation) {
     Map<String, Object> entry = JsonFields.of("key", mutation.key());
     if (write.form() == Form.TRANSACTION) {
+      CallFailure.requireSupported(mutation.guard() != Guard.CONTEXT);
       entry.put("table", write.table());
     }
     switch (mutation.action()) {
