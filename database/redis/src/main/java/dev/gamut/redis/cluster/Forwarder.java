@@ -124,9 +124,14 @@ final class Forwarder implements Route.Listener {
     }
   }
 
+  /// A read can run again, unless it could then see a later write of its own pipeline.
   private void reroute() {
+    Set<Long> writers = new HashSet<>();
+    unsent.stream()
+        .filter(each -> each.isInDoubt && each.mayWrite())
+        .forEach(each -> writers.add(each.connection));
     for (Ticket ticket : unsent()) {
-      if (ticket.isInDoubt) {
+      if (ticket.isInDoubt && writers.contains(ticket.connection)) {
         fail(ticket, "the table was converted");
       } else if (unsent.remove(ticket)) {
         finish(ticket);

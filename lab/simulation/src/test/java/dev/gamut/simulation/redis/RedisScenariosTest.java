@@ -27,6 +27,7 @@ import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.simulation.redis.RedisScenario.Gateway;
 import dev.gamut.simulation.redis.RedisScenario.Sent;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -189,6 +190,26 @@ final class RedisScenariosTest {
           pop.release(false);
           it.convert(1);
           assertEquals("[job]", node.ask("lrange", "jobs", "0", "-1"));
+        });
+  }
+
+  @Test
+  void aReadInDoubtIsRepeatedAfterItsTableIsConverted() {
+    RedisScenario.run(
+        it -> {
+          Gateway leader = it.leader();
+          Gateway node = it.after(leader);
+          assertEquals("1", node.ask("get", "created"));
+          it.world
+              .network()
+              .dropFrames(
+                  frame ->
+                      new String(frame.toByteArray(), StandardCharsets.ISO_8859_1)
+                          .contains("unanswered"));
+          Sent read = node.send("get", "unanswered");
+          node.host.loop().post(() -> node.service.ended(leader.host.self()));
+          it.convert(2);
+          assertEquals("rerouted", read.received());
         });
   }
 
