@@ -394,7 +394,7 @@ public final class ClientCore {
         });
   }
 
-  private static boolean isRejectedByTable(Reply reply) {
+  static boolean isRejectedByTable(Reply reply) {
     return switch (reply) {
       case Reply.Failed(Failure failure) ->
           failure.reason() == Failure.Reason.BAD_REQUEST

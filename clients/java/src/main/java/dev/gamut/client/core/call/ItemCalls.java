@@ -161,10 +161,27 @@ final class ItemCalls {
   /// Each item of a batch is a call of its own.
   private void each(Asked asked, TableView table, List<Call> calls) {
     ResponseCollector<Reply> replies =
-        new ResponseCollector<>(calls.size(), all -> asked.answer(new Reply.Many(all)));
+        new ResponseCollector<>(calls.size(), all -> collected(asked, table, calls, all));
     for (int i = 0; i < calls.size(); i++) {
       Consumer<Reply> done = replies.part(i);
       begin(asked.part(calls.get(i), done), table);
+    }
+  }
+
+  /// Repeats the items that a table rejected if other items have found that it was replaced.
+  private void collected(Asked asked, TableView planned, List<Call> calls, List<Reply> first) {
+    TableView current = asked.in(requireNonNull(dispatcher.catalog().view()));
+    if (current == null || current.table().id().equals(planned.table().id())) {
+      asked.answer(new Reply.Many(first));
+      return;
+    }
+    ResponseCollector<Reply> replies =
+        new ResponseCollector<>(calls.size(), all -> asked.answer(new Reply.Many(all)));
+    for (int i = 0; i < calls.size(); i++) {
+      Reply reply = first.get(i);
+      answered(
+          asked.part(calls.get(i), replies.part(i)),
+          ClientCore.isRejectedByTable(reply) ? OperationDispatcher.TABLE_GONE : reply);
     }
   }
 
