@@ -321,4 +321,19 @@ final class ConvergentWritesTest {
     assertEquals(null, assertInstanceOf(Reply.Read.class, call(NEAR, get())).item());
     assertConvergesTo(null);
   }
+
+  @Test
+  void aScanDoesNotBindItsSessionToTheWritesOfAnIsolatedReplica() {
+    create(Quorums.majorities(3));
+    isolateDistantNode();
+    write(DISTANT, put("v", new WriteTerms(true, 1, TIMEOUT_NANOS)));
+    ReadTerms regular =
+        new ReadTerms(Level.regular(), true, TIMEOUT_NANOS)
+            .in(new SessionMarks(SessionToken.EMPTY));
+    for (int i = 0; i < 2; i++) {
+      Reply page =
+          cluster.call(new Call.Scan("t", new ScanRange.All(), PageRequest.first(10), regular));
+      assertEquals(List.of(), assertInstanceOf(Reply.Page.class, page).rows());
+    }
+  }
 }

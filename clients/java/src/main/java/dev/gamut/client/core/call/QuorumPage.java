@@ -59,6 +59,7 @@ final class QuorumPage {
   /// The number of pages from replicas that remain replicas in the next epoch.
   private int lasting;
 
+  private @Nullable QuorumMarks marks;
   private boolean checksSession;
   private boolean isDone;
 
@@ -99,6 +100,13 @@ final class QuorumPage {
     List<NodeId> replicas = fit(partition, nearest(partition.sites(plan.table().table().spec())));
     checksSession = needsSessionPast(partition) && !readsEveryCopy(partition);
     ReadTerms each = terms(checksSession ? Level.session() : Level.eventual(), 0);
+    SessionView session = each.session();
+    if (session != null && session.isSession()) {
+      marks = new QuorumMarks(session);
+      each =
+          new ReadTerms(each.level(), false, 0, each.timeoutNanos(), marks)
+              .withIntent(each.intent());
+    }
     // One that is silent must not use up the time that reading single keys takes.
     long now = dispatcher.now();
     long deadline = now + (asked.deadlineNanos() - now) / 2;
@@ -235,6 +243,10 @@ final class QuorumPage {
   }
 
   private void compare() {
+    if (marks != null) {
+      marks.record(readers);
+    }
+
     TreeMap<Bytes, List<Item>> found = new TreeMap<>();
     for (Result.Page page : pages) {
       for (Result.EncodedItem item : page.items()) {
