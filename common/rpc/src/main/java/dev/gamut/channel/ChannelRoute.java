@@ -33,6 +33,8 @@ final class ChannelRoute {
   }
 
   void dial(Connection.Dialer dialer, Connection.Handler handler) {
+    // A relay that is cut off from the node may never report a failure.
+    relayFailures += lastRelay == null ? 0 : 1;
     lastRelay = wasDirect ? null : routes.relay(address, relayFailures);
     wasDirect = false;
     Connection.Destination destination = routes.destination(address, lastRelay);
@@ -45,6 +47,7 @@ final class ChannelRoute {
 
   void opened(Connection connection, long nowNanos) {
     openedNanos = nowNanos;
+    lastRelay = null;
     wasDirect = !connection.isRelayed();
     if (wasDirect) {
       hasConnectedDirectly = true;
@@ -56,10 +59,17 @@ final class ChannelRoute {
   /// Records a failure, and returns the text to append to the error of the direct attempt. It is
   /// empty for a relay that is a member, because that member's failure is reported separately.
   String relayFailed(String reason) {
+    String relay = lastRelay;
+    lastRelay = null;
     relayFailures++;
-    return lastRelay == null || routes.memberAt(lastRelay) != null
+    return relay == null || routes.memberAt(relay) != null
         ? ""
-        : " (and through " + lastRelay + ": " + reason + ")";
+        : " (and through " + relay + ": " + reason + ")";
+  }
+
+  /// Records that the node has stopped responding, which a cut link can cause.
+  void timedOut() {
+    wasDirect = false;
   }
 
   /// Returns whether to replace a relayed connection, because a direct one may work again.

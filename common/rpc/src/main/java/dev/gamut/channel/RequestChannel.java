@@ -353,6 +353,7 @@ public final class RequestChannel {
 
   private void noticeSilence(long nowNanos) {
     if (health.isLost(nowNanos)) {
+      route.timedOut();
       disconnect("it stopped responding");
     } else if (health.becomesSilent(nowNanos)) {
       slots.all().forEach(ChannelRequest::unresponsive);
