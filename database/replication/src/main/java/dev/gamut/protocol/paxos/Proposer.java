@@ -333,6 +333,9 @@ public final class Proposer {
       return;
     }
     if (promised.compareTo(key.ballot) > 0) {
+      if (key.phase == KeyRound.Phase.PREPARE && !from.equals(self)) {
+        key.roundTripNanos = now.monotonicNanos() - key.preparedAtNanos;
+      }
       pause(key);
     } else if (key.isStuck(from, self, acceptors)) {
       // One that only lacks the decision that this round continues is no reason to give up.
@@ -344,7 +347,10 @@ public final class Proposer {
     key.held = null;
     key.phase = KeyRound.Phase.PAUSE;
     long limit = Math.max(config.backoffNanosMax(), BACKOFF_ROUND_TRIPS * key.roundTripNanos);
-    long most = Math.min(limit, config.backoffNanosMin() << key.refusals);
+    long most =
+        Math.min(
+            limit,
+            Math.max(config.backoffNanosMin() << key.refusals, key.refusals * key.roundTripNanos));
     key.refusals = Math.min(key.refusals + 1, 16);
     due(key, now.monotonicNanos() + entropy.below(most));
   }
