@@ -30,6 +30,7 @@ import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.Refusals;
 import dev.gamut.node.strategy.replica.Replica;
+import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.FeedEnd;
@@ -198,7 +199,8 @@ final class Router {
       shards.first().run(() -> passOn(call));
       return;
     }
-    if (call instanceof ForwardedCall passed && mayHaveLeftGroup(replica, shard)) {
+    if (call instanceof ForwardedCall passed
+        && (mayHaveLeftGroup(replica, shard) || isIncomplete(replica.descriptor()))) {
       forwarder.pass(passed, null);
       return;
     }
@@ -216,6 +218,12 @@ final class Router {
       replica.handle(
           isForFollowers(counted, replica) ? ofFollower(counted, replica, shard) : counted);
     }
+  }
+
+  /// Returns whether this node's leaderless replica is moving or being rebuilt, and cannot serve.
+  private boolean isIncomplete(PartitionDescriptor partition) {
+    NodeId self = forwarder.self();
+    return partition.isLeaderless() && (partition.isRebuilding(self) || partition.isGuest(self));
   }
 
   /// The catalog does not advance the moves of a dropped table. A replica that such a move removes
@@ -280,7 +288,9 @@ final class Router {
     // A caller that may not read a range table does not know its epochs, and a cut names no keys.
     boolean needsEpoch =
         !(call.request().operation() instanceof Operation.OfCut of && of.isScoped());
-    if (needsEpoch && NameGeneration.partitionEpoch(envelope.epoch()) != descriptor.epoch()) {
+    if (needsEpoch
+        && NameGeneration.partitionEpoch(envelope.epoch()) != descriptor.epoch()
+        && !servesLaterEpoch(call.request(), descriptor, shard)) {
       return Result.Refused.of(
           Result.Reason.STALE_EPOCH, descriptor.id() + " is at epoch " + descriptor.epoch());
     }
@@ -300,6 +310,28 @@ final class Router {
             && OperationKind.needsDiskSpace(call.request().operation())
         ? NO_QUORUM_WITH_SPACE
         : refused;
+  }
+
+  /// An isolated site of a multi-leader table cannot learn of a move elsewhere. It serves clients
+  /// that know of the move as it serves those that do not.
+  private static boolean servesLaterEpoch(
+      Request request, PartitionDescriptor partition, Shard shard) {
+    TableSpec table = shard.specOf(partition.table());
+    boolean isOfOneSite =
+        switch (request.operation()) {
+          case Operation.ScanReplica _, Operation.ScanStored _ -> false;
+          case Operation.Write _, Operation.Get _, Operation.PagedRead _, Operation.ReadChanges _ ->
+              true;
+          default -> false;
+        };
+    ReplicaHost host = shard.hosts().get(partition.id());
+    return isOfOneSite
+        && table != null
+        && host != null
+        && table.strategy().isOfSites()
+        && NameGeneration.partitionEpoch(request.envelope().epoch()) > partition.epoch()
+        && partition.participants().stream()
+            .anyMatch(node -> !node.equals(host.self()) && host.isUnreachable(node));
   }
 
   private Result.@Nullable Refused checkOperation(NodeCall call, Replica replica, Shard shard) {

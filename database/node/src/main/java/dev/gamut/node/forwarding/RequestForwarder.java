@@ -100,7 +100,7 @@ public final class RequestForwarder {
     return Result.Refused.forNow(reason, message);
   }
 
-  NodeId self() {
+  public NodeId self() {
     return dependencies.self();
   }
 

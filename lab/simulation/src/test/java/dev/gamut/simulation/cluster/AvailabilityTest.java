@@ -22,6 +22,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
+import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
@@ -31,6 +32,7 @@ import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -242,6 +244,41 @@ final class AvailabilityTest {
         .partition(
             List.of(machine),
             nodes().stream().filter(node -> !node.equals(except)).map(cluster::machine).toList());
+  }
+
+  @Test
+  void anIsolatedSiteServesAClientThatKnowsOfARebuildElsewhere() {
+    cluster.create(TableSpec.multiLeader("t").lastWriterWins().withPartitions(1).withReplicas(1));
+    cluster.world.runFor(SECOND);
+    NodeId isolated = new NodeId(3);
+    NetworkPartition _ = cut(cluster.machine(isolated), isolated);
+    cluster.world.runFor(10 * SECOND);
+    rebuild("t", new NodeId(2));
+    ProgramClient client =
+        new ProgramClient(
+            cluster.world, "app", ClientConfig.of(List.of("n1:1")).withSite("n3:1"), _ -> {});
+    write(client, put("t", "k"));
+    assertNotNull(expect(Reply.Read.class, client, get("t", "k")).item());
+  }
+
+  @Test
+  void aNodeForwardsRequestsWhileItsReplicaIsRebuilt() {
+    cluster.create(
+        TableSpec.leaderless("t")
+            .withPartitions(1)
+            .withReplicas(3)
+            .with(new Quorums(1, 1, false, ConflictPolicy.LAST_WRITER_WINS)));
+    cluster.stop(new NodeId(3));
+    cluster.world.runFor(5 * SECOND);
+    rebuild("t", new NodeId(2));
+    cluster.world.runFor(5 * SECOND);
+    write(clientOf(new NodeId(2)), put("t", "k"));
+  }
+
+  private void rebuild(String table, NodeId node) {
+    PartitionDescriptor partition = cluster.table(table).partitions().getFirst();
+    cluster.change(
+        new CatalogChange.RebuildReplica(partition.id(), node, partition.originOf(node), true));
   }
 
   /// Starts a client that reaches only one node.

@@ -56,17 +56,24 @@ final class CoordinatorFailover {
     return false;
   }
 
+  /// Returns whether no other attempt could execute the write if this one were lost.
+  static boolean isIrreplaceable(OperationAttempt attempt) {
+    return attempt.pending.hasSoleAttempt || (isConditional(attempt) && !attempt.followsOwnAttempt);
+  }
+
+  private static boolean isConditional(OperationAttempt attempt) {
+    return attempt.route != null
+        && attempt.route.isLeaderless()
+        && attempt.pending.operation instanceof Operation.Write write
+        && !RequestShape.of(write, Level.OF_TABLE, 0).guard().isPlain();
+  }
+
   /// Records the result of an attempt, and returns what it means for the operation.
   ///
   /// A node only looks up the retry of a conditional write, and never executes it. An unknown
   /// outcome then adds no doubt: if the other attempts are rejected, the write can start again.
   static Result record(OperationAttempt attempt, Result result) {
-    boolean isLookup =
-        attempt.followsOwnAttempt
-            && attempt.route != null
-            && attempt.route.isLeaderless()
-            && attempt.pending.operation instanceof Operation.Write write
-            && !RequestShape.of(write, Level.OF_TABLE, 0).guard().isPlain();
+    boolean isLookup = attempt.followsOwnAttempt && isConditional(attempt);
     Result meant =
         isLookup && NOT_FOUND_YET.equals(result)
             ? Result.Refused.forNow(
@@ -74,7 +81,8 @@ final class CoordinatorFailover {
             : result;
     attempt.lackedQuorum =
         meant instanceof Result.Refused refused
-            && refused.reason() == Result.Reason.QUORUM_NOT_REACHED;
+            && (refused.reason() == Result.Reason.QUORUM_NOT_REACHED
+                || refused.reason() == Result.Reason.RECOVERING);
 
     PendingOperation pending = attempt.pending;
     boolean isBlocked = Result.Refused.LOOKUP_BLOCKED.equals(result);

@@ -44,7 +44,7 @@ final class OperationAttempt extends ChannelRequest {
   /// Whether it was sent as a retry only because of this client's earlier attempts.
   boolean followsOwnAttempt;
 
-  /// Whether the node rejected it for lack of a quorum.
+  /// Whether the node rejected it for lack of a quorum, or of a usable replica.
   boolean lackedQuorum;
 
   /// Whether the request omits a mark that its session has; see [#need].

@@ -263,11 +263,15 @@ public final class OperationDispatcher {
   /// was passed on to it by others goes there again.
   public void tryAgain(RequestChannel missed, long nowNanos) {
     if (missed.isToBeTried(nowNanos)) {
-      CatalogView view = catalog.view();
-      long known = view == null ? 0 : view.catalog().version();
-      long deadline = nowNanos + 3 * config.attemptTimeoutNanos();
-      askNode(missed, new Operation.GetCatalog(known), deadline, unused -> {});
+      probe(missed, nowNanos);
     }
+  }
+
+  void probe(RequestChannel node, long nowNanos) {
+    CatalogView view = catalog.view();
+    long known = view == null ? 0 : view.catalog().version();
+    long deadline = nowNanos + 3 * config.attemptTimeoutNanos();
+    askNode(node, new Operation.GetCatalog(known), deadline, unused -> {});
   }
 
   void waitUntil(PendingOperation pending, long atNanos) {

@@ -125,6 +125,10 @@ final class RetryHandler {
   /// nothing, nor any that works.
   void unresponsive(OperationAttempt attempt) {
     PendingOperation pending = attempt.pending;
+    if (!pending.isDone() && CoordinatorFailover.isIrreplaceable(attempt)) {
+      // The node may only be waiting for its quorum. Any response keeps the connection open.
+      dispatcher.probe(attempt.peer, dispatcher.now());
+    }
     if (pending.isDone() || !isCurrent(attempt) || pending.node != null) {
       return;
     }

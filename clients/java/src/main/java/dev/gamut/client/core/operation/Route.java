@@ -191,7 +191,18 @@ public final class Route {
   boolean passesOn(PendingOperation pending, RequestChannel peer, long nowNanos) {
     RequestChannel leads = isLeaderless() ? pending.leader : leader;
     return !replicas.contains(peer)
-        || (leads != null && leads != peer && !leads.isInReach(nowNanos));
+        || (leads != null && leads != peer && !leads.isInReach(nowNanos))
+        || isOnlyEntry(pending, peer, nowNanos);
+  }
+
+  /// Returns whether a node whose replica is joining or being rebuilt is the only one in reach.
+  private boolean isOnlyEntry(PendingOperation pending, RequestChannel peer, long nowNanos) {
+    if (descriptor == null || !isLeaderless() || pending.replica != null || whole.contains(peer)) {
+      return false;
+    }
+    NodeId node = descriptor.participants().get(replicas.indexOf(peer));
+    return (descriptor.isRebuilding(node) || descriptor.isGuest(node))
+        && whole.stream().noneMatch(other -> other.isInReach(nowNanos));
   }
 
   /// Whom this node passes on to, because they cannot be reached from here.
