@@ -27,6 +27,7 @@ import dev.gamut.model.LossReports;
 import dev.gamut.model.Member;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableIdentity;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.CopyStep;
 import dev.gamut.wire.CopyRequest;
@@ -170,8 +171,12 @@ final class CopyTurn implements Backfill.Target {
     }
   }
 
+  /// A migration that release 0.4.0 started stays sequential, because a worker of release 0.5.0
+  /// resumes it that way.
   Backfill.Pages pages() {
-    return TablePages.parallel(worker.original, this::page);
+    return TableIdentity.recorded(worker.copy.spec()) == null
+        ? TablePages.sequential(worker.original, this::page)
+        : TablePages.parallel(worker.original, this::page);
   }
 
   private void page(@Nullable Bytes resume, Consumer<Reply.Page> done) {

@@ -25,11 +25,17 @@ public final class TablePages {
 
   /// Reads one page at a time, as clients see the items.
   public static Backfill.Pages sequential(TableReader reader, int countMax, int sizeMax) {
-    Table table = reader.table();
+    return sequential(
+        reader.table(), (resume, done) -> reader.page(countMax, sizeMax, resume, done));
+  }
+
+  /// Reads one page at a time, so that the progress has format 1.
+  ///
+  /// @param source reads the page at a resume key, which is null for the first page
+  public static Backfill.Pages sequential(
+      Table table, BiConsumer<@Nullable Bytes, Consumer<Reply.Page>> source) {
     return (from, done) ->
-        reader.page(
-            countMax,
-            sizeMax,
+        source.accept(
             from.resume(),
             page -> {
               List<Reply.Row> rows = page.rows();
