@@ -181,6 +181,7 @@ final class RevocationTest {
         grpc()
             .watchChanges(WatchChangesRequest.newBuilder().setTable(name).setFrom("start").build());
     assertEquals(1, watch.next().getChangesCount());
+    assertTrue(watch.next().getCaughtUp());
     try (Gamut user = Gamut.connect(options().withCredentials(authority.none(), name));
         Changes changes = user.table(name).changes(ChangePosition.START)) {
       assertEquals("before", changes.next().keyText());

@@ -211,8 +211,9 @@ final class StoredValuesTest {
         "--to",
         file.toString());
     assertEquals(rows.replace("]}", "],\"s\":18014398509481986}"), json("from '" + file + "'"));
-    assertTrue(
-        run("sql", "select sum(tiny) from numbers").err().contains("numbers.tiny needs more"));
+    Run rounded = node.run("sql", "select sum(tiny) from numbers");
+    assertEquals(4, rounded.exit());
+    assertTrue(rounded.err().contains("numbers.tiny needs more"), rounded.err());
   }
 
   @Test
