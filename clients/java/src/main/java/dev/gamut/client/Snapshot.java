@@ -101,7 +101,13 @@ public final class Snapshot implements AutoCloseable {
       TableSpec spec = spec(name);
       // Without a view, the position must be fixed before any row is read.
       if (spec.strategy().hasQuorums() && withOwnFeed(spec).changesMillis() > 0) {
-        ChangePosition position = currentPosition(table(name));
+        ChangePosition position;
+        try {
+          position = currentPosition(table(name));
+        } catch (GamutException.BadRequestException e) {
+          // An alteration or a migration is switching the feed. The rows do not depend on it.
+          continue;
+        }
         if (!position.table().equals(table(name).id())) {
           return false;
         }
@@ -187,6 +193,12 @@ public final class Snapshot implements AutoCloseable {
     String fault = FollowedTables.fault(withOwnFeed(found.spec()));
     if (fault != null) {
       throw new GamutException.BadRequestException(fault);
+    }
+    if (found.spec().strategy().hasQuorums() && !positions.containsKey(table)) {
+      throw new GamutException.BadRequestException(
+          "the change feed of table "
+              + table
+              + " was being enabled or disabled: take a new snapshot");
     }
     return positions.computeIfAbsent(table, unused -> positionOfViews(found));
   }
