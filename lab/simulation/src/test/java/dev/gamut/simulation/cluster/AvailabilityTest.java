@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
@@ -18,6 +20,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Context;
 import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
@@ -257,7 +260,10 @@ final class AvailabilityTest {
     ProgramClient client =
         new ProgramClient(
             cluster.world, "app", ClientConfig.of(List.of("n1:1")).withSite("n3:1"), _ -> {});
-    write(client, put("t", "k"));
+    long origin = cluster.table("t").partitions().getFirst().originOf(new NodeId(2));
+    Condition seen =
+        new Condition.Seen(new Context(Frontier.ofRange(origin, 1, 1), HybridTime.ZERO));
+    write(client, new Call.Put("t", Key.of("k"), Value.text("v"), seen, LIMIT_NANOS));
     assertNotNull(expect(Reply.Read.class, client, get("t", "k")).item());
   }
 

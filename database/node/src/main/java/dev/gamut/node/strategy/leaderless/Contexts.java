@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.leaderless;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.model.Context;
 import dev.gamut.model.NameDots;
+import dev.gamut.model.NameGeneration;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
@@ -15,12 +16,16 @@ final class Contexts {
 
   /// Returns whether a context is from this partition; another would supersede unread values. Items
   /// that were copied from another table have dots of its origins.
-  static boolean isOf(Context context, TableSpec table, PartitionDescriptor partition) {
+  ///
+  /// An isolated node does not know the origins of new replicas. It accepts them next to a known
+  /// one, or from a client with a later epoch.
+  static boolean isOf(
+      Context context, long requestEpoch, TableSpec table, PartitionDescriptor partition) {
+    boolean mayBeNew = NameGeneration.partitionEpoch(requestEpoch) > partition.epoch();
     for (int i = 0; i < context.seen().originCount(); i++) {
       long origin = context.seen().origin(i);
-      if (!partition.isOrigin(origin)
-          && !NameDots.isReserved(origin)
-          && !TableCopy.mayHaveInherited(table, origin)) {
+      mayBeNew |= partition.isOrigin(origin);
+      if (!mayBeNew && !NameDots.isReserved(origin) && !TableCopy.mayHaveInherited(table, origin)) {
         return false;
       }
     }

@@ -309,7 +309,8 @@ final class LeaderlessCalls {
               Condition.Fenced _ ->
               throw new IllegalStateException("decided by Paxos: " + call);
         };
-    if (context != null && !Contexts.isOf(context, table, descriptor)) {
+    if (context != null
+        && !Contexts.isOf(context, call.request().envelope().epoch(), table, descriptor)) {
       call.refuse(
           Result.Reason.BAD_REQUEST,
           "the context belongs to another key or table: pass the context that a read of"
