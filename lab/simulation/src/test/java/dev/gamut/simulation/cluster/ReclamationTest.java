@@ -69,7 +69,8 @@ final class ReclamationTest {
     run.fill(0);
     run.deleteAll();
     if (spec.strategy().isOfSites()) {
-      run.assertWithin(run.replicationSeconds, "unreplicated deletes", run::derivedEntries);
+      // Reclamation starts once the sites have converged, for which guarantee 10 allows 30 seconds.
+      run.assertWithin(30, "unreplicated deletes", run::derivedEntries);
     }
     run.assertWithin(2, "items", run::items);
     run.assertWithin(0, "index entries", run::derivedEntries);
