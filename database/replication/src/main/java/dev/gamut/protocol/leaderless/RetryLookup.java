@@ -45,6 +45,8 @@ final class RetryLookup {
 
   private static final long RESEND_NANOS_MAX = MARGIN_NANOS / 2;
 
+  private static final long REPLICA_WAIT_NANOS = 1_000_000_000L;
+
   /// So old that only a replica which has never forgotten anything remembers it. What is not found
   /// then may have been carried out all the same.
   static final long UNKNOWN_AGE_NANOS = 1L << 60;
@@ -257,7 +259,7 @@ final class RetryLookup {
       return false;
     }
     List<NodeId> counted = replicaSet.counted(saying, replicaSet.canHandOff());
-    if (found ? isToBeShown(one, counted) : waitsForRivals(one)) {
+    if (found ? isToBeShown(one, counted) : (waitsForRivals(one) || waitsForReplicas(one))) {
       return false;
     }
     DefensiveBranch.RETRY_FOUND_ON_REPLICAS.takenIf(found);
@@ -275,6 +277,16 @@ final class RetryLookup {
                 ? new LeaderlessEffect.WriteForgotten(one.of.call())
                 : new LeaderlessEffect.NotFound(one.of.call()));
     return true;
+  }
+
+  /// Handoff nodes never receive a write that the replicas acknowledged. If it is old enough to
+  /// have been replaced and its markers collected, the other nodes get time to respond.
+  private boolean waitsForReplicas(Pending one) {
+    long waitNanos = Math.min(REPLICA_WAIT_NANOS, (one.of.deadlineNanos() - one.begunNanos) / 2);
+    return replicaSet.canHandOff()
+        && one.of.ageNanos() >= REPLICA_WAIT_NANOS
+        && !haveAllAnswered(one)
+        && state.nowNanos() - one.begunNanos < waitNanos;
   }
 
   private boolean waitsForRivals(Pending one) {

@@ -359,7 +359,8 @@ public final class OperationDispatcher {
     CatalogView view = catalog.view();
     PendingOperation.Spec again = view == null ? null : view.afterReplacement(pending);
     if (again == null) {
-      finish(pending, unknown(pending));
+      // An attempt that is still in flight can report that it was applied or rejected.
+      endWithoutRetry(pending);
       return;
     }
     PendingOperation next = prepare(again, pending.done);

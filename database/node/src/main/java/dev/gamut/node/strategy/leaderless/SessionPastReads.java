@@ -119,6 +119,15 @@ record SessionPastReads(
         .seeing(given.seen());
   }
 
+  /// Counts the wait as a delay in transit, during which another attempt may have been executed.
+  private NodeCall delayed(NodeCall call) {
+    if (!call.request().operation().isUnconditionalWrite()) {
+      return call;
+    }
+    long waitedNanos = host.monotonicNanos() - call.arrivedNanos();
+    return new OwnCall(call.request().late(waitedNanos), call.deadlineNanos(), call::answer);
+  }
+
   private final class Read implements PartitionPolls.Poll {
     private final NodeCall call;
     private final Bytes key;
@@ -193,7 +202,7 @@ record SessionPastReads(
       }
       hasEnded = true;
       if (isComplete || need == Need.IF_REACHABLE) {
-        resume.accept(isComplete || mark == null ? call : withoutPast(call));
+        resume.accept(mark == null ? delayed(call) : isComplete ? call : withoutPast(call));
       } else {
         call.refuseForNow(
             Result.Reason.QUORUM_NOT_REACHED,
