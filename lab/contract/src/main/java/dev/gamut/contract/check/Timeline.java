@@ -255,7 +255,7 @@ final class Timeline {
   boolean exceedsDurability(Exchange call) {
     long lost = environment.lostDisks();
     if (lost == 0) {
-      return false;
+      return mayLoseOnlyCopy(call);
     }
     int copies =
         settings(call.start(), Environment.NEVER).stream()
@@ -268,6 +268,31 @@ final class Timeline {
     // A rebuild that was safe by itself can discard a copy just before a disk is lost.
     lost += commands.stream().filter(each -> each.mayHaveRun(Request.Verb.REBUILD)).count();
     return lost >= (initial.isAsync() ? 1 : copies);
+  }
+
+  /// A rebuild protects the writes that have the table's quorum. It discards the single copy that a
+  /// request chose instead, if the node could not replicate it first (trade-off 5).
+  private boolean mayLoseOnlyCopy(Exchange call) {
+    if (!(call.request() instanceof Request.Write write)
+        || write.quorum() != 1
+        || !isBelowQuorum(call)) {
+      return false;
+    }
+    long from =
+        environment.affecting(call).stream()
+            .mapToLong(Fault::fromNanos)
+            .reduce(call.start(), Math::min);
+    long until = environment.afterQuiet(call.end(), Environment.RECOVERY_NANOS);
+    return commands.stream()
+        .filter(each -> each.mayHaveRun(Request.Verb.REBUILD))
+        .filter(each -> each.start() < until && from - Environment.RECOVERY_NANOS < each.end())
+        .anyMatch(
+            rebuild ->
+                call.keys().stream()
+                    .map(key -> call.item(key).receipt())
+                    .anyMatch(
+                        receipt ->
+                            receipt != null && receipt.node().equals(rebuild.option("node"))));
   }
 
   /// Returns the levels at which a read may be served.
