@@ -217,7 +217,8 @@ public final class RequestChannel {
     return health.roundTripNanos();
   }
 
-  boolean isIdle() {
+  /// Returns whether no request is queued or in flight.
+  public boolean isIdle() {
     return waiting.isEmpty() && slots.count() == 0;
   }
 

@@ -222,6 +222,9 @@ public final class Node {
     @Override
     public void aliveChanged(NodeId peer, boolean isAlive) {
       shards.forEach(shard -> shard.reachability().set(peer, isAlive));
+      if (!isAlive) {
+        shards.first().run(() -> forwarder.closeIdle(peer));
+      }
     }
   }
 

@@ -122,6 +122,15 @@ public final class RequestForwarder {
     }
   }
 
+  /// Closes an unused connection to an unreachable node. The next write on it would be lost, and
+  /// have an unknown outcome.
+  public void closeIdle(NodeId peer) {
+    RequestChannel channel = channel(peer);
+    if (channel != null && channel.isIdle()) {
+      channel.close("the node is unreachable");
+    }
+  }
+
   /// Passes a request on, from any loop.
   ///
   /// @param to the only one who may carry it out; null for any replica

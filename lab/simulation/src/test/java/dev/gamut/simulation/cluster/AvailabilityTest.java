@@ -281,6 +281,23 @@ final class AvailabilityTest {
     write(clientOf(new NodeId(2)), put("t", "k"));
   }
 
+  @Test
+  void aNodeDoesNotForwardAWriteOnAConnectionThatWasCutLongAgo() {
+    cluster.create(
+        TableSpec.leaderless("t")
+            .withPartitions(1)
+            .withReplicas(2)
+            .with(new Quorums(1, 1, false, ConflictPolicy.SIBLINGS)));
+    List<NodeId> replicas = cluster.table("t").partitions().getFirst().replicas();
+    ProgramClient client =
+        clientOf(
+            nodes().stream().filter(node -> !replicas.contains(node)).findFirst().orElseThrow());
+    write(client, put("t", "before"));
+    NetworkPartition _ = cut(cluster.machine(replicas.getFirst()), replicas.getFirst());
+    cluster.world.runFor(15 * SECOND);
+    write(client, put("t", "after"));
+  }
+
   private void rebuild(String table, NodeId node) {
     PartitionDescriptor partition = cluster.table(table).partitions().getFirst();
     cluster.change(

@@ -42,6 +42,8 @@ final class SloppyRetryTest {
     world.runFor(12 * SECOND);
 
     PartitionDescriptor partition = cluster.table("t").partitions().getFirst();
+    // The coordinator of the first attempt would notice a duplicate, and remove it.
+    cluster.stop(partition.replicas().getFirst());
     SimulatedMachine handoff = cluster.machine(partition.hintHolders().getFirst());
     partition
         .replicas()
@@ -55,7 +57,7 @@ final class SloppyRetryTest {
     client.await(
         new Call.Named(put, id, AttemptAge.repeated(world.nowNanos() - sentNanos)),
         NodeClient::isApplied);
-    world.runFor(10 * SECOND);
+    world.runFor(5 * SECOND);
     assertEquals(null, cluster.read("t", "k"));
   }
 }
