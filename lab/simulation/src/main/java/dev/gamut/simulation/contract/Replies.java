@@ -69,10 +69,17 @@ final class Replies {
       case Outcome.Rejected _ -> Status.CONDITION_FAILED;
       case Outcome.Impossible _ -> Status.REJECTED;
       case Outcome.Aborted aborted when aborted.isCollision() -> Status.CONFLICT;
+      case Outcome.Aborted aborted when exceedsLimit(aborted) -> Status.REJECTED;
       case Outcome.Aborted aborted ->
           aborted.isUnavailable() ? Status.UNAVAILABLE : Status.CONDITION_FAILED;
       case Outcome.Unknown _ -> Status.UNKNOWN;
     };
+  }
+
+  /// Only the text distinguishes an exceeded limit from an unmet condition.
+  private static boolean exceedsLimit(Outcome.Aborted aborted) {
+    return aborted.why().contains("bytes in one partition")
+        || aborted.why().contains("too many unfinished writes");
   }
 
   /// Translates the reply to a read or write of one key, or to a batch.

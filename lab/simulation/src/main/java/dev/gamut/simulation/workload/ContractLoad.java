@@ -87,7 +87,13 @@ final class ContractLoad implements Target {
 
   void start() {
     Generator generator = new Generator(plan, this);
-    process.script(() -> recording = generator.run());
+    process.script(
+        () -> {
+          while (shape.strategy().isOfSites() && !process.load.hasMainTable()) {
+            process.sleep(SECOND / 10);
+          }
+          recording = generator.run();
+        });
     process.load.finalChecks.start(
         process,
         () -> process.takeTurns(SECOND, () -> {}),

@@ -181,6 +181,11 @@ public final class Load {
     return records.machines().latest().members().stream().map(member -> member.address()).toList();
   }
 
+  /// Returns whether the main table exists, for which all members must have announced their sites.
+  boolean hasMainTable() {
+    return created;
+  }
+
   private void begin(Seat seat, boolean creates, List<String> addresses) {
     if (creates) {
       create(seat.process(), seat.core());
