@@ -31,7 +31,7 @@ final class CoordinatorFailover {
         || partition == null
         || !partition.isLeaderless()
         || pending.leader != null
-        || route.isInSite(chosen)
+        || (route.isInSite(chosen) && !pending.isForNearest())
         || !lackedQuorum(chosen, latest)) {
       return chosen;
     }
@@ -40,7 +40,7 @@ final class CoordinatorFailover {
     int start = replicas.indexOf(latest.peer);
     for (int i = 1; i <= replicas.size(); i++) {
       RequestChannel next = replicas.get((start + i) % replicas.size());
-      if (next.isFit(nowNanos)) {
+      if ((!route.isInSite(chosen) || route.isInSite(next)) && next.isFit(nowNanos)) {
         return next;
       }
     }
