@@ -221,7 +221,14 @@ public final class PartitionHost implements ReplicaHost {
 
   @Override
   public void readLog(long from, long toExclusive, int bytesMax, Consumer<List<Bytes>> answer) {
-    node.world().recovered().journal().read(id, from, toExclusive, bytesMax, shard.loop(), answer);
+    // A replica that is still starting is not closed with the node, and would use the closed store.
+    Consumer<List<Bytes>> ifOpen =
+        records -> {
+          if (!shard.isClosed()) {
+            answer.accept(records);
+          }
+        };
+    node.world().recovered().journal().read(id, from, toExclusive, bytesMax, shard.loop(), ifOpen);
   }
 
   @Override

@@ -65,7 +65,7 @@ public final class Shard implements ConnectionHost {
   private final ShardCounters counters = new ShardCounters();
   private final PeerReleases releases;
   private final PeerReachability reachability = new PeerReachability();
-  private final Store store;
+  private final ShardStore store;
   private final OpenViews views = new OpenViews(this::monotonicNanos);
   private final DiskSpaceMonitor room;
   private final CachedClock time;
@@ -190,6 +190,10 @@ public final class Shard implements ConnectionHost {
 
   public OpenViews views() {
     return views;
+  }
+
+  boolean isClosed() {
+    return store.isClosed();
   }
 
   public Store store() {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class ShardStore implements Store {
   private final BufferingStore store;
   private final Loop loop;
+  private boolean isClosed;
 
   ShardStore(BufferingStore store, Loop loop) {
     this.store = store;
@@ -134,6 +135,11 @@ final class ShardStore implements Store {
   /// The store behind belongs to the world, which closes it after this.
   @Override
   public void close() {
+    isClosed = true;
     store.stop();
+  }
+
+  boolean isClosed() {
+    return isClosed;
   }
 }
