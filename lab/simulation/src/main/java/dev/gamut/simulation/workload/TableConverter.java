@@ -8,6 +8,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.CopyRules;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.StrategyKind;
@@ -91,9 +92,11 @@ final class TableConverter extends Operator {
     }
     Table table = tables.get(entropy.below(tables.size()));
     if (TableCopy.copy(table.spec()) == null) {
-      change(
-          new CatalogChange.CopyTable(
-              travels ? travelling.drawn(table.name(), entropy) : drawn(table.spec())));
+      TableSpec target =
+          travels
+              ? travelling.drawn(table.name(), entropy)
+              : CopyRules.plannedFor(table, drawn(table.spec()), catalog);
+      change(new CatalogChange.CopyTable(target));
       if (entropy.chance(0.7)) {
         proceed(table, CatalogChange.CopyStep.TAKE_LATEST);
       }
