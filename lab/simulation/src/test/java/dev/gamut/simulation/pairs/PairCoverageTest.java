@@ -2,7 +2,6 @@ package dev.gamut.simulation.pairs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.gamut.model.StrategyKind;
 import dev.gamut.simulation.cluster.RunOptions;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.failure.RecordedCampaign;
@@ -44,7 +43,7 @@ final class PairCoverageTest {
           run -> run.beside().contains(Workload.NODES_THAT_JOIN),
           "operation get_conflicts",
           run ->
-              run.strategy() == StrategyKind.SINGLE_LEADER
+              run.quorums().conflict().hasLedger()
                   && run.beside().contains(Workload.CHANGING_TABLES));
 
   @Test
