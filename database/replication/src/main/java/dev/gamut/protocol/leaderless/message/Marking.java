@@ -8,7 +8,6 @@ import dev.gamut.model.CounterTotal;
 import dev.gamut.model.Item;
 import dev.gamut.model.Marker;
 import dev.gamut.model.Markers;
-import dev.gamut.model.NameDots;
 import dev.gamut.model.WriteName;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -70,7 +69,7 @@ public record Marking(boolean isRetry, Frontier past, Frontier common, List<Mark
 
   /// Adds the session's past and the markers to a put, delete or reset.
   ///
-  /// @param names the [NameDots] of the write's context
+  /// @param names the [dev.gamut.model.NameDots] of the write's context
   Write mark(Write write, Frontier names, Item held, boolean isCounter) {
     Item.Sibling sibling = write.sibling();
     boolean isPut = !sibling.value().isTombstone() && !sibling.name().isNone();
