@@ -57,6 +57,7 @@ public final class LoneReplicaHost implements ReplicaHost {
   public ClusterVersion clusterVersion = ClusterVersion.LATEST;
   public boolean room = true;
   public boolean dotLogFull;
+  public boolean isIsolated;
   public long entriesKeptMax = Long.MAX_VALUE;
   public final List<Sent> sent = new ArrayList<>();
   public final List<CatalogChange.ReplicaChange> suggested = new ArrayList<>();
@@ -254,6 +255,11 @@ public final class LoneReplicaHost implements ReplicaHost {
   @Override
   public long dotLogBytesMax(long bytes) {
     return Long.MAX_VALUE;
+  }
+
+  @Override
+  public boolean isUnreachable(NodeId peer) {
+    return isIsolated;
   }
 
   @Override

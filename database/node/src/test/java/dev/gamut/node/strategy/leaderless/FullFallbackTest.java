@@ -107,6 +107,9 @@ final class FullFallbackTest {
     assertEquals(Result.Reason.READ_ONLY, refused.reason());
     assertTrue(refused.message().contains("has no space left for hints"));
     ask(fallback, new Operation.Get(PLACE));
+    assertInstanceOf(Result.Refused.class, answers.getLast(), "a reachable replica must respond");
+    fallback.host.isIsolated = true;
+    ask(fallback, new Operation.Get(PLACE));
     assertInstanceOf(Result.Missing.class, answers.getLast(), "reads go on");
   }
 
