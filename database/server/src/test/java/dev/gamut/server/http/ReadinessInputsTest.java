@@ -30,8 +30,9 @@ final class ReadinessInputsTest {
     assertEquals(0, new ProcessBuilder("mkfifo", fifo.toString()).start().waitFor());
     try (DiskProbe probe = new DiskProbe(directory)) {
       await(probe, true);
-      assertEquals(0, Files.readAllBytes(fifo).length);
-      await(probe, false);
+      try (var _ = Files.newInputStream(fifo)) {
+        await(probe, false);
+      }
       assertFalse(Files.exists(fifo));
     }
   }
