@@ -35,7 +35,24 @@ record TinySettings(RunParameters shape, RandomLimits limits, boolean isOpen, Fa
 
   JournalConfig journal() {
     JournalConfig tiny = JournalConfig.tiny(shape.tight());
-    return shape.serverTimes() ? tiny.retaining(LONG_JOURNAL_BYTES) : tiny;
+    JournalConfig sized = shape.strategy().isOfSites() ? withRoomForMarkers(tiny) : tiny;
+    return shape.serverTimes() ? sized.retaining(LONG_JOURNAL_BYTES) : sized;
+  }
+
+  /// A busy key collects hundreds of markers while sites are apart, and is logged as one record.
+  private static JournalConfig withRoomForMarkers(JournalConfig tiny) {
+    int factor = 4;
+    return new JournalConfig(
+        factor * tiny.segmentBytes(),
+        tiny.segmentsPreallocated(),
+        factor * tiny.retainedBytesMax(),
+        factor * tiny.copyForwardBytes(),
+        factor * tiny.reserveBytes(),
+        factor * tiny.batchBytesMax(),
+        tiny.blockBytes(),
+        tiny.idleMarkNanos(),
+        tiny.probeNanos(),
+        tiny.splitWriteAndSync());
   }
 
   NodeSettings of(NodeId self, UUID id, List<Member> members, Bootstrap bootstrap) {
