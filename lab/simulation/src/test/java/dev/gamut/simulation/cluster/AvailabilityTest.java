@@ -1,6 +1,8 @@
 package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.ThreeSites.expect;
+import static dev.gamut.simulation.cluster.ThreeSites.write;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
@@ -24,18 +25,13 @@ import dev.gamut.model.Context;
 import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
-import dev.gamut.model.PartitionBy;
-import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
-import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.node.Node;
 import dev.gamut.simulation.event.FaultKind;
-import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
-import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -49,23 +45,7 @@ final class AvailabilityTest {
   private static final long LIMIT_NANOS = 5 * SECOND;
   private static final long DAY_MILLIS = 86_400_000;
 
-  private final ConvertingCluster cluster =
-      new ConvertingCluster(
-          new RunParameters(
-              3,
-              1,
-              1,
-              1,
-              1,
-              1,
-              1,
-              1,
-              StrategyKind.MULTI_LEADER,
-              PartitionBy.HASH,
-              Quorums.majorities(1),
-              false,
-              true));
-  private int clients;
+  private final ThreeSites cluster = new ThreeSites();
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
@@ -80,7 +60,7 @@ final class AvailabilityTest {
             .with(new Quorums(1, 1, false, ConflictPolicy.LAST_WRITER_WINS)));
     String local = createOn(node, TableSpec.local("local"));
     cluster.world.runFor(SECOND);
-    NetworkPartition cut = cut(cluster.machine(node), node);
+    NetworkPartition cut = cluster.cutFromPeers(node);
     // A catalog leader is left with an uncommitted entry.
     cluster.client.submit(new Call.GrantClient(60_000, SECOND), _ -> {});
     cluster.world.runFor(SECOND);
@@ -89,22 +69,23 @@ final class AvailabilityTest {
       for (SimulatedMachine machine : cluster.cluster.machines()) {
         machine.setClock(day * DAY_MILLIS);
       }
-      restart(node);
+      cluster.restart(node);
       cluster.world.runFor(5 * SECOND);
       for (String table : tables) {
-        write(clientOf(node), put(table, "plain" + day));
-        ProgramClient client = clientOf(node);
+        write(cluster.clientOf(node), put(table, "plain" + day));
+        ProgramClient client = cluster.clientOf(node);
         Reply.Granted id =
             expect(Reply.Granted.class, client, new Call.GrantClient(60_000, LIMIT_NANOS));
         Call named =
             new Call.Named(
                 put(table, "named" + day), new OperationId(id.client(), 1, 1, id.expires()));
-        assertEquals(write(client, named), write(client, named));
+        Outcome first = expect(Reply.Written.class, client, named).outcome();
+        assertInstanceOf(Outcome.Applied.class, first);
+        assertEquals(first, expect(Reply.Written.class, client, named).outcome());
         assertNotNull(expect(Reply.Read.class, client, get(table, "plain1")).item());
       }
     }
-    cluster.world.network().mend(cut);
-    cluster.world.runFor(15 * SECOND);
+    cluster.heal(cut);
     tables.forEach(table -> assertEquals("v", cluster.read(table, "named3")));
   }
 
@@ -113,11 +94,11 @@ final class AvailabilityTest {
     NodeId node = new NodeId(2);
     String local = createOn(node, TableSpec.local("local"));
     write(cluster.client, put(local, "before"));
-    NetworkPartition _ = cut(cluster.machine(node), node);
+    NetworkPartition _ = cluster.cutFromPeers(node);
     cluster.machine(node).setClock(DAY_MILLIS);
-    restart(node);
+    cluster.restart(node);
     cluster.world.runFor(5 * SECOND);
-    write(clientOf(node), put(local, "isolated"));
+    write(cluster.clientOf(node), put(local, "isolated"));
     write(cluster.client, put(local, "after"));
   }
 
@@ -131,8 +112,8 @@ final class AvailabilityTest {
     Node before = running(node);
     cluster.client.submit(new Call.DropTable("carts", LIMIT_NANOS), _ -> {});
     await(() -> before.catalog().table("carts") == null);
-    NetworkPartition _ = cut(cluster.machine(node), node);
-    restart(node);
+    NetworkPartition _ = cluster.cutFromPeers(node);
+    cluster.restart(node);
     await(
         () ->
             cluster.cluster.node(node) != null
@@ -145,7 +126,7 @@ final class AvailabilityTest {
   @CsvSource({"1, 2, true", "1, 3, true", "2, 3, true", "1, 2, false", "2, 1, false"})
   void everyNodeServesEverythingWhileOneLinkIsCut(int from, int to, boolean isBothWays) {
     List<String> tables = new ArrayList<>();
-    for (NodeId node : nodes()) {
+    for (NodeId node : cluster.nodes()) {
       tables.add(createOn(node, TableSpec.consensus("three").withReplicas(3)));
       tables.add(createOn(node, TableSpec.consensus("one").withReplicas(1)));
     }
@@ -159,8 +140,8 @@ final class AvailabilityTest {
             : cluster.world.network().cutOneWay(left, right);
     cluster.world.runFor(10 * SECOND);
     assertTrue(reportsCutLink());
-    for (NodeId node : nodes()) {
-      ProgramClient client = clientOf(node);
+    for (NodeId node : cluster.nodes()) {
+      ProgramClient client = cluster.clientOf(node);
       for (String table : tables) {
         write(client, put(table, "k" + node));
         assertNotNull(expect(Reply.Read.class, client, get(table, "k" + node)).item());
@@ -175,7 +156,7 @@ final class AvailabilityTest {
           _ -> {});
       await(
           () ->
-              nodes().stream()
+              cluster.nodes().stream()
                   .allMatch(each -> running(each).catalog().table("by" + node) != null));
     }
     cluster.world.network().mend(cut);
@@ -193,7 +174,7 @@ final class AvailabilityTest {
     cluster.world.runFor(8 * SECOND);
     assertEquals(
         List.of("serving", "disk stalled", "serving"),
-        nodes().stream().map(each -> running(each).health()).toList());
+        cluster.nodes().stream().map(each -> running(each).health()).toList());
     cluster.machine(node).releaseDisk();
     await(() -> running(node).health().equals("serving"));
   }
@@ -203,9 +184,9 @@ final class AvailabilityTest {
     NodeId node = new NodeId(1);
     String remote = createOn(new NodeId(2), TableSpec.local("local"));
     cluster.world.runFor(SECOND);
-    NetworkPartition _ = cut(cluster.machine(node), node);
+    NetworkPartition _ = cluster.cutFromPeers(node);
     cluster.world.runFor(11 * SECOND);
-    ProgramClient client = clientOf(node);
+    ProgramClient client = cluster.clientOf(node);
     for (int i = 0; i < 5; i++) {
       assertEquals(
           Failure.Reason.UNAVAILABLE,
@@ -229,34 +210,14 @@ final class AvailabilityTest {
     return requireNonNull(cluster.cluster.node(node));
   }
 
-  private static List<NodeId> nodes() {
-    return List.of(new NodeId(1), new NodeId(2), new NodeId(3));
-  }
-
-  private void restart(NodeId node) {
-    cluster.machine(node).supervise(false);
-    cluster.machine(node).crash();
-    cluster.machine(node).restart();
-  }
-
-  /// Separates a machine from all nodes but one.
-  private NetworkPartition cut(SimulatedMachine machine, NodeId except) {
-    return cluster
-        .world
-        .network()
-        .partition(
-            List.of(machine),
-            nodes().stream().filter(node -> !node.equals(except)).map(cluster::machine).toList());
-  }
-
   @Test
   void anIsolatedSiteServesAClientThatKnowsOfARebuildElsewhere() {
     cluster.create(TableSpec.multiLeader("t").lastWriterWins().withPartitions(1).withReplicas(1));
     cluster.world.runFor(SECOND);
     NodeId isolated = new NodeId(3);
-    NetworkPartition _ = cut(cluster.machine(isolated), isolated);
+    NetworkPartition _ = cluster.cutFromPeers(isolated);
     cluster.world.runFor(10 * SECOND);
-    rebuild("t", new NodeId(2));
+    cluster.rebuild("t", new NodeId(2));
     ProgramClient client =
         new ProgramClient(
             cluster.world, "app", ClientConfig.of(List.of("n1:1")).withSite("n3:1"), _ -> {});
@@ -276,9 +237,9 @@ final class AvailabilityTest {
             .with(new Quorums(1, 1, false, ConflictPolicy.LAST_WRITER_WINS)));
     cluster.stop(new NodeId(3));
     cluster.world.runFor(5 * SECOND);
-    rebuild("t", new NodeId(2));
+    cluster.rebuild("t", new NodeId(2));
     cluster.world.runFor(5 * SECOND);
-    write(clientOf(new NodeId(2)), put("t", "k"));
+    write(cluster.clientOf(new NodeId(2)), put("t", "k"));
   }
 
   @Test
@@ -290,27 +251,15 @@ final class AvailabilityTest {
             .with(new Quorums(1, 1, false, ConflictPolicy.SIBLINGS)));
     List<NodeId> replicas = cluster.table("t").partitions().getFirst().replicas();
     ProgramClient client =
-        clientOf(
-            nodes().stream().filter(node -> !replicas.contains(node)).findFirst().orElseThrow());
+        cluster.clientOf(
+            cluster.nodes().stream()
+                .filter(node -> !replicas.contains(node))
+                .findFirst()
+                .orElseThrow());
     write(client, put("t", "before"));
-    NetworkPartition _ = cut(cluster.machine(replicas.getFirst()), replicas.getFirst());
+    NetworkPartition _ = cluster.cutFromPeers(replicas.getFirst());
     cluster.world.runFor(15 * SECOND);
     write(client, put("t", "after"));
-  }
-
-  private void rebuild(String table, NodeId node) {
-    PartitionDescriptor partition = cluster.table(table).partitions().getFirst();
-    cluster.change(
-        new CatalogChange.RebuildReplica(partition.id(), node, partition.originOf(node), true));
-  }
-
-  /// Starts a client that reaches only one node.
-  private ProgramClient clientOf(NodeId node) {
-    ProgramClient client =
-        new ProgramClient(
-            cluster.world, "c" + clients++, ClientConfig.of(List.of(node + ":1")), _ -> {});
-    NetworkPartition _ = cut(client.machine(), node);
-    return client;
   }
 
   /// Creates a table whose preferred leader is `node`, and returns its name.
@@ -337,16 +286,5 @@ final class AvailabilityTest {
     return new Call.Transact(
         tables.stream().map(table -> Call.Part.of(put(table, key))).toList(),
         WriteTerms.within(LIMIT_NANOS));
-  }
-
-  @CanIgnoreReturnValue
-  private static Outcome write(ProgramClient client, Call call) {
-    Outcome outcome = expect(Reply.Written.class, client, call).outcome();
-    return assertInstanceOf(Outcome.Applied.class, outcome, () -> call + ": " + outcome);
-  }
-
-  private static <T> T expect(Class<T> type, ProgramClient client, Call call) {
-    Reply reply = client.await(call);
-    return assertInstanceOf(type, reply, () -> call + ": " + reply);
   }
 }

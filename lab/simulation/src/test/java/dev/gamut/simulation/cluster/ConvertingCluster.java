@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated cluster without faults, a client, and a worker that carries out conversions.
-final class ConvertingCluster {
+class ConvertingCluster {
   static final long SECOND = 1_000_000_000L;
   static final long TIMEOUT_NANOS = 10 * SECOND;
 

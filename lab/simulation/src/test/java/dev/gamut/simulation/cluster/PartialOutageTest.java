@@ -1,14 +1,14 @@
 package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.ThreeSites.expect;
+import static dev.gamut.simulation.cluster.ThreeSites.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -21,14 +21,10 @@ import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
-import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
-import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.event.LinkProfile;
-import dev.gamut.simulation.workload.RunParameters;
-import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
 import java.time.Duration;
 import java.util.List;
@@ -40,22 +36,7 @@ final class PartialOutageTest {
   private static final long ROUND_TRIP_NANOS = 400_000_000;
   private static final Condition ALWAYS = new Condition.Always();
 
-  private final ConvertingCluster cluster =
-      new ConvertingCluster(
-          new RunParameters(
-              3,
-              1,
-              1,
-              1,
-              1,
-              1,
-              1,
-              1,
-              StrategyKind.MULTI_LEADER,
-              PartitionBy.HASH,
-              Quorums.majorities(1),
-              false,
-              true));
+  private final ThreeSites cluster = new ThreeSites();
 
   @Test
   void aReplicaThatRestartsInIsolationStillHasItsConvergedWrites() {
@@ -141,7 +122,7 @@ final class PartialOutageTest {
             .with(new Quorums(1, 1, true, ConflictPolicy.ADD_WINS)));
     write(cluster.client, put("k", ALWAYS));
     NodeId handoff = cluster.table("t").partitions().getFirst().participants().getLast();
-    ProgramClient client = clientOf(handoff);
+    ProgramClient client = cluster.clientNear(handoff);
     cluster.setRoundTrip(ROUND_TRIP_NANOS);
     cluster
         .world
@@ -154,20 +135,9 @@ final class PartialOutageTest {
     return client;
   }
 
-  private ProgramClient clientOf(NodeId node) {
-    String address = cluster.cluster.addresses().get(node.value() - 1);
-    return new ProgramClient(
-        cluster.world, "app", ClientConfig.of(List.of(address)).withSite(address), _ -> {});
-  }
-
   private ProgramClient isolatedClient(NodeId node) {
-    ProgramClient client = clientOf(node);
-    List<SimulatedMachine> site = List.of(cluster.machine(node), client.machine());
-    cluster
-        .world
-        .network()
-        .partition(
-            site, cluster.world.machines().stream().filter(each -> !site.contains(each)).toList());
+    ProgramClient client = cluster.clientNear(node);
+    var _ = cluster.isolate(node, client);
     return client;
   }
 
@@ -192,15 +162,5 @@ final class PartialOutageTest {
             new PageRequest(20, 4_000, null),
             new ReadTerms(Level.eventual(), false, LIMIT_NANOS));
     return expect(Reply.Page.class, client, scan).rows().size();
-  }
-
-  private static void write(ProgramClient client, Call call) {
-    Reply reply = client.await(call);
-    assertTrue(NodeClient.isApplied(reply), reply::toString);
-  }
-
-  private static <R extends Reply> R expect(Class<R> kind, ProgramClient client, Call call) {
-    Reply reply = client.await(call);
-    return assertInstanceOf(kind, reply, reply::toString);
   }
 }

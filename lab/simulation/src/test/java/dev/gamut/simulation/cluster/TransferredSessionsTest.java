@@ -20,16 +20,12 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
-import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.SessionToken;
-import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.NetworkPartition;
-import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,22 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class TransferredSessionsTest {
   private static final Key KEY = Key.of("k");
 
-  private final ConvertingCluster cluster =
-      new ConvertingCluster(
-          new RunParameters(
-              3,
-              1,
-              1,
-              1,
-              1,
-              1,
-              1,
-              1,
-              StrategyKind.MULTI_LEADER,
-              PartitionBy.HASH,
-              Quorums.majorities(1),
-              false,
-              true));
+  private final ThreeSites cluster = new ThreeSites();
   private final ProgramClient isolated =
       new ProgramClient(
           cluster.world, "isolated", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
@@ -74,20 +55,13 @@ final class TransferredSessionsTest {
     cluster.world.runFor(2 * SECOND);
     assertInstanceOf(Reply.CatalogIs.class, isolated.await(new Call.GetCatalog(TIMEOUT_NANOS)));
     NodeId node = cluster.table("t").partitions().getFirst().replicas().getFirst();
-    List<SimulatedMachine> side = List.of(cluster.machine(node), isolated.machine());
-    var others = cluster.world.machines().stream().filter(each -> !side.contains(each)).toList();
-    NetworkPartition cut = cluster.world.network().partition(side, others);
+    NetworkPartition cut = cluster.isolate(node, isolated);
     cluster.world.runFor(10 * SECOND);
     // An idle client has not noticed the partition.
     for (ProgramClient client : List.of(cluster.client, isolated)) {
       Reply _ = client.await(new Call.GetStatus(2 * SECOND));
     }
     return cut;
-  }
-
-  private void heal(NetworkPartition cut) {
-    cluster.world.network().mend(cut);
-    cluster.world.runFor(15 * SECOND);
   }
 
   private void put(ProgramClient client, String table, Key key) {
@@ -124,7 +98,7 @@ final class TransferredSessionsTest {
     assertInstanceOf(Reply.Failed.class, get(Level.session()));
     assertInstanceOf(Reply.Failed.class, scan());
     assertInstanceOf(Reply.Read.class, get(Level.session().orElse(Level.eventual())));
-    heal(cut);
+    cluster.heal(cut);
     assertNotNull(assertInstanceOf(Reply.Read.class, get(Level.session())).item());
   }
 
@@ -155,7 +129,7 @@ final class TransferredSessionsTest {
     put(isolated, "t", Key.of("other"));
     assertInstanceOf(Reply.Failed.class, get(Level.session()));
     assertInstanceOf(Reply.Failed.class, scan());
-    heal(cut);
+    cluster.heal(cut);
     assertNotNull(assertInstanceOf(Reply.Read.class, get(Level.session())).item());
     assertEquals(2, assertInstanceOf(Reply.Page.class, scan()).rows().size());
   }
