@@ -3,6 +3,7 @@ package dev.gamut.cli.data;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.item.ItemFields;
+import dev.gamut.backup.item.LostWrite.Ledger;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
@@ -12,7 +13,6 @@ import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.LedgerOptions.LedgerNotes;
 import dev.gamut.cli.data.LossesCommand.LossRestore;
 import dev.gamut.client.core.Reply;
-import dev.gamut.server.ledger.LostWrite.Ledger;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

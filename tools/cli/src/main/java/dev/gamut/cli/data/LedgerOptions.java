@@ -1,5 +1,6 @@
 package dev.gamut.cli.data;
 
+import dev.gamut.backup.item.LostWrite.Ledger;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -10,7 +11,6 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Key;
 import dev.gamut.model.Table;
-import dev.gamut.server.ledger.LostWrite.Ledger;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

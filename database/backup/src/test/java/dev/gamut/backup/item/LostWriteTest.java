@@ -1,10 +1,12 @@
-package dev.gamut.server.ledger;
+package dev.gamut.backup.item;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.backup.item.LostWrite.Ledger;
+import dev.gamut.backup.item.LostWrite.Restoration;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
@@ -28,8 +30,6 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
-import dev.gamut.server.ledger.LostWrite.Ledger;
-import dev.gamut.server.ledger.LostWrite.Restoration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

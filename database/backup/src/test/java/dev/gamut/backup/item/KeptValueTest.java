@@ -1,8 +1,7 @@
-package dev.gamut.server.ledger;
+package dev.gamut.backup.item;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.gamut.backup.item.KeptValue;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;

@@ -1,6 +1,5 @@
-package dev.gamut.server.ledger;
+package dev.gamut.backup.item;
 
-import dev.gamut.backup.item.KeptValue;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
