@@ -166,7 +166,8 @@ public record PartitionDescriptor(
   }
 
   /// Returns whether a dot with the given origin can belong to this partition.
-  public boolean isOrigin(long of) {
+  public boolean isOrigin(long dotOrigin) {
+    long of = Origins.owner(dotOrigin);
     Move move = peers.move();
     return peers.origins().contains(of)
         || peers.former().contains(of)

@@ -297,7 +297,7 @@ public final class Node {
     forwarder.close();
     shards.forEach(
         shard -> {
-          shard.replicas().values().forEach(Replica::close);
+          shard.replicas().values().forEach(Replica::shutDown);
           shard.store().close();
           shard.load().close();
         });

@@ -364,6 +364,11 @@ public final class PartitionHost implements ReplicaHost {
   }
 
   @Override
+  public boolean hasConfirmedDisk(NodeId peer) {
+    return shard.reachability().isAdmitted(peer);
+  }
+
+  @Override
   public boolean isWritable(NodeId to) {
     return node.world().network().isWritable(to);
   }

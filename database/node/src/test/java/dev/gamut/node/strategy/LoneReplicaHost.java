@@ -55,6 +55,7 @@ public final class LoneReplicaHost implements ReplicaHost {
   private Bytes state = Bytes.EMPTY;
   private @Nullable List<Runnable> awaitingDisk;
   public ClusterVersion clusterVersion = ClusterVersion.LATEST;
+  public boolean isDiskConfirmed = true;
   public boolean room = true;
   public boolean dotLogFull;
   public boolean isIsolated;
@@ -171,6 +172,11 @@ public final class LoneReplicaHost implements ReplicaHost {
   @Override
   public OpenViews views() {
     return views;
+  }
+
+  @Override
+  public boolean hasConfirmedDisk(NodeId peer) {
+    return isDiskConfirmed;
   }
 
   @Override

@@ -20,6 +20,7 @@ import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.Marking;
 import dev.gamut.protocol.leaderless.message.MergeRules;
+import dev.gamut.protocol.leaderless.state.DotSequence;
 import dev.gamut.protocol.leaderless.state.LeaderlessState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ final class DuplicateWrites {
 
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;
-  private final long origin;
+  private final DotSequence dots;
   private final RecentWrites recentWrites;
   private final boolean siblings;
   private final List<Doubt> doubts = new ArrayList<>();
@@ -93,7 +94,7 @@ final class DuplicateWrites {
   DuplicateWrites(LeaderlessState state, RecentWrites recentWrites) {
     this.state = state;
     this.replicaSet = state.start().replicaSet();
-    this.origin = state.start().origin();
+    this.dots = state.start().dots();
     MergeRules rules = state.start().rules();
     this.siblings = rules.keepsSiblings() && !rules.counts() && !Defect.IGNORE_TWINS.isPlanted();
     this.recentWrites = recentWrites;
@@ -107,7 +108,7 @@ final class DuplicateWrites {
     }
     Version known = recentWrites.find(name, encodedKey);
     if (known != null
-        && known.dot().origin() == origin
+        && dots.isOwn(known.dot())
         && !known.dot().equals(sibling.dot())
         && !recentWrites.isOfAnother(name, encodedKey, RecentWrites.fingerprint(sibling.value()))) {
       Doubt doubt = add(encodedKey, name, known, RecentWrites.fingerprint(sibling.value()));
@@ -122,7 +123,7 @@ final class DuplicateWrites {
   ///
   /// @param value the fingerprint of what was written, or [RecentWrites#ANY_VALUE]
   void doubt(Bytes encodedKey, Item.Sibling sibling, int value) {
-    if (siblings && !sibling.name().isNone() && sibling.dot().origin() == origin) {
+    if (siblings && !sibling.name().isNone() && dots.isOwn(sibling.dot())) {
       add(encodedKey, sibling.name(), sibling.version(), value);
     }
   }

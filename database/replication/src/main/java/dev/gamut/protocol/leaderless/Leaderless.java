@@ -90,7 +90,7 @@ public final class Leaderless {
       Now now,
       List<LeaderlessEffect> effects) {
     state.begin(now, effects);
-    clock.begin(seen);
+    clock.dots().begin(seen);
     deduplication.start(seen, left);
     antiEntropy.start(seen);
     consistencyCheck.start();

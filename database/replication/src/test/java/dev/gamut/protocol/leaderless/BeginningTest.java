@@ -28,6 +28,7 @@ import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.protocol.leaderless.message.Write;
+import dev.gamut.protocol.leaderless.state.DotSequence;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
@@ -125,8 +126,7 @@ public final class BeginningTest {
             new ReplicaSet(self, members),
             LeaderlessConfig.defaults(),
             new MergeRules(ConflictPolicy.LAST_WRITER_WINS, 64, replica),
-            self.value(),
-            0,
+            DotSequence.after(self.value(), 0),
             time,
             false,
             Long.MIN_VALUE,

@@ -28,6 +28,7 @@ import dev.gamut.protocol.leaderless.message.LeaderlessMessage.RetryLookupRespon
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.protocol.leaderless.message.Write;
+import dev.gamut.protocol.leaderless.state.DotSequence;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
@@ -57,8 +58,7 @@ public final class MovingTest {
             new ReplicaSet(self, members),
             LeaderlessConfig.defaults(),
             new MergeRules(ConflictPolicy.SIBLINGS, 64, true),
-            self.value(),
-            lastSequence,
+            DotSequence.after(self.value(), lastSequence),
             HybridTime.ofMillis(900),
             true,
             Long.MIN_VALUE,

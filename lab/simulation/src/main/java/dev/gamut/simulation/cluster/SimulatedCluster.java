@@ -80,7 +80,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
   private final ReplicaEquality equality;
   private final Convergence convergence;
   final ForwardedRequests forwarded;
-  private final LostJournalTails lostTails = new LostJournalTails();
+
   private final NodeExits exits = new NodeExits(this::latest);
   private final TinySettings settings;
   private final Map<NodeId, Node> running = new TreeMap<>();
@@ -223,7 +223,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
                 forwarded.watch(process.dialer()),
                 process.entropy(),
                 stores,
-                lostTails.told(self, recovered, leaderless()),
+                recovered,
                 what -> told(self, what),
                 cause -> exits.fatal(process, cause),
                 () -> -1,
@@ -243,7 +243,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
   /// Gives a machine that does not run another disk.
   void replaceDisk(SimulatedMachine machine, StorageImage image) {
     replaced.add(machine);
-    lostTails.forget(Objects.requireNonNull(machine.id()));
+
     machine.restore(image);
   }
 
@@ -437,10 +437,6 @@ public final class SimulatedCluster implements RunRecords.Machines {
   /// Returns the values in the conflict logs of a table.
   Set<Item.Sibling> conflicts(String table) {
     return convergence.noted(Objects.requireNonNull(latest().table(table)));
-  }
-
-  private List<Table> leaderless() {
-    return tables().stream().filter(table -> table.spec().strategy().hasQuorums()).toList();
   }
 
   /// As the latest catalog that a running node has describes it; null for none.

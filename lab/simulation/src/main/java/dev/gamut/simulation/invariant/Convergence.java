@@ -7,6 +7,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.model.Item;
+import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.node.statemachine.ConflictLedger;
@@ -222,10 +223,9 @@ public record Convergence(StoredReplicas replicas, boolean lossy) {
   /// lost with a replica that was written off, and are in no item.
   private Frontier lost(Frontier context, PartitionDescriptor partition) {
     Frontier lost = Frontier.EMPTY;
-    for (long origin : lossy ? partition.peers().former() : List.<Long>of()) {
-      if (context.last(origin) > 0) {
-        lost = lost.join(Frontier.ofRange(origin, 1, context.last(origin)));
-      }
+    for (long origin :
+        lossy ? Origins.ownedBy(partition.peers().former(), context) : List.<Long>of()) {
+      lost = lost.join(Frontier.ofRange(origin, 1, context.last(origin)));
     }
     return lost;
   }

@@ -4,11 +4,13 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.model.Context;
 import dev.gamut.model.NameDots;
 import dev.gamut.model.NameGeneration;
+import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.MergeRules;
+import java.util.Arrays;
 
 /// The rules for the contexts that reads return and writes present.
 final class Contexts {
@@ -22,8 +24,10 @@ final class Contexts {
   static boolean isOf(
       Context context, long requestEpoch, TableSpec table, PartitionDescriptor partition) {
     boolean mayBeNew = NameGeneration.partitionEpoch(requestEpoch) > partition.epoch();
-    for (int i = 0; i < context.seen().originCount(); i++) {
-      long origin = context.seen().origin(i);
+    long[] owners = new long[context.seen().originCount()];
+    Arrays.setAll(owners, i -> Origins.owner(context.seen().origin(i)));
+    Arrays.sort(owners);
+    for (long origin : owners) {
       mayBeNew |= partition.isOrigin(origin);
       if (!mayBeNew && !NameDots.isReserved(origin) && !TableCopy.mayHaveInherited(table, origin)) {
         return false;

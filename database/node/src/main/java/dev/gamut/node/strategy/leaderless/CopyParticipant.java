@@ -169,7 +169,7 @@ final class CopyParticipant {
     return replica.log().isIdle()
         && !replica.core().isBusy()
         && replica.paxos().isSettled()
-        && replica.machine().given().last() == 0
+        && replica.machine().given().all().isEmpty()
         && orphans.areFinished();
   }
 

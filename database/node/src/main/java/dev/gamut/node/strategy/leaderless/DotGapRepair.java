@@ -5,6 +5,7 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Item;
+import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.strategy.leaderless.state.PaxosRecord;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -86,7 +87,7 @@ final class DotGapRepair {
   /// Of replicas that are gone.
   private Frontier gaps(Frontier all) {
     Frontier gaps = Frontier.EMPTY;
-    for (long origin : descriptor.peers().former()) {
+    for (long origin : Origins.ownedBy(descriptor.peers().former(), all)) {
       if (all.last(origin) > all.base(origin)) {
         gaps = gaps.join(Frontier.ofRange(origin, 1, all.last(origin)).minus(all));
       }

@@ -18,7 +18,6 @@ import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.Refusals;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.node.strategy.replica.ReplicaTimers;
 import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.protocol.leaderless.merkle.KeyQuery;
@@ -58,6 +57,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private PartitionDescriptor descriptor;
   private final LeaderlessStateMachine machine;
   private final Leaderless core;
+  private final Incarnation incarnation;
   private final LeaderlessLog log;
   private final LeaderlessCalls calls;
   private final ItemTransferReader transferReader;
@@ -86,6 +86,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     this.next = descriptor;
     this.machine = origin.machine();
     this.core = origin.core();
+    this.incarnation = origin.incarnation();
     this.left = origin.left();
     this.transferReader = new ItemTransferReader(host, descriptor, machine);
     this.calls =
@@ -182,7 +183,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private void leave() {
     PartitionDescriptor entered = next;
     if (entered.epoch() > descriptor.epoch()) {
-      host.logState(machine.identity().mark(entered));
+      incarnation.enter(entered);
       host.onceDurable(() -> enter(entered));
     }
   }
@@ -397,19 +398,12 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       case LeaderlessEffect.SetTimer(LeaderlessTimer kind, long atNanos) ->
           timers.set(kind, atNanos);
       case LeaderlessEffect.SeenByAll(Frontier common) -> machine.dotLog().forget(common);
-      case LeaderlessEffect.TombstonesCollectable(Frontier collectable) -> collect(collectable);
+      case LeaderlessEffect.TombstonesCollectable(var dots) ->
+          collector.collectable(descriptor, dots);
       case LeaderlessEffect.StateLost(NodeId by) ->
           host.logLost(by + " has later writes from this replica");
       case LeaderlessEffect.Answer answer -> calls.answer(answer);
     }
-  }
-
-  private void collect(Frontier collectable) {
-    ReplicaObserver probe = host.probe();
-    if (probe != null) {
-      probe.steps().discarding(descriptor, collectable);
-    }
-    collector.collectable(collectable);
   }
 
   private void log(LogRecord record, Continuation purpose) {
@@ -478,6 +472,12 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   @Override
   public LevelOffer offer(Level.Kind level) {
     return calls.terms().offer(level);
+  }
+
+  @Override
+  public void shutDown() {
+    close();
+    incarnation.shutDown();
   }
 
   @Override

@@ -2,10 +2,12 @@ package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.Item;
+import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Value;
 import dev.gamut.node.statemachine.AppliedPosition;
@@ -27,6 +29,7 @@ import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.protocol.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.Write;
+import dev.gamut.protocol.leaderless.state.DotSequence;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
@@ -54,7 +57,7 @@ public final class LeaderlessStarter {
   private final GarbageCollectionConfig collecting;
   private final List<LogEntry> unapplied = new ArrayList<>();
   private final ArrayDeque<LeaderlessInitialState.Left> left = new ArrayDeque<>();
-  private long lastSequence;
+  private Frontier assigned;
   private HybridTime lastTime;
 
   /// @param applied what the machine has loaded
@@ -75,9 +78,8 @@ public final class LeaderlessStarter {
     this.comparing = tuning.comparing();
     this.collecting = tuning.collecting();
     this.lastTime = applied.time();
-    long last = machine.seen().last(descriptor.originOf(host.self()));
     boolean forgetful = Defect.FORGET_SEQUENCE_AT_RESTART.isPlanted();
-    this.lastSequence = forgetful ? last : Math.max(last, machine.given().last());
+    this.assigned = forgetful ? machine.seen() : machine.seen().join(machine.given().dots());
   }
 
   /// @param done hears of nothing when the replica cannot be
@@ -105,7 +107,7 @@ public final class LeaderlessStarter {
       host.event(LogLine.of("replica-forgotten", "partition", descriptor.id(), "from", "store"));
       applied = AppliedPosition.START;
       lastTime = applied.time();
-      lastSequence = 0;
+      assigned = Frontier.EMPTY;
       ReplicaDataRemoval.remove(
           host.store(), descriptor, () -> true, () -> machine.load(() -> startOwn(done)));
     } else {
@@ -117,7 +119,13 @@ public final class LeaderlessStarter {
     if (group != null) {
       machine.resumeRole(group.state());
     }
-    host.logState(machine.identity().mark(descriptor));
+    Incarnation incarnation =
+        new Incarnation(
+            host,
+            descriptor,
+            machine.identity().mark(descriptor),
+            group == null ? null : group.state());
+    incarnation.enter(descriptor);
     long last = group == null ? 0 : group.lastIndex();
     long first = group == null ? 1 : group.firstIndex();
     if (first > applied.index() + 1) {
@@ -125,10 +133,13 @@ public final class LeaderlessStarter {
     } else if (last < applied.index()) {
       damaged("the store has applied writes that are missing from the journal", done);
     } else if (last < first) {
-      finish(first, done);
+      finish(first, incarnation, done);
     } else {
       new LogReader(host, last, this::take)
-          .read(first, () -> finish(first, done), () -> damaged(SilentReplica.UNREADABLE, done));
+          .read(
+              first,
+              () -> finish(first, incarnation, done),
+              () -> damaged(SilentReplica.UNREADABLE, done));
     }
   }
 
@@ -156,13 +167,13 @@ public final class LeaderlessStarter {
     PaxosMessage question = PaxosRecord.decode(payload);
     if (question == null) {
       if (LogRecord.decode(payload) instanceof LogRecord.CoordinatedWrite mint) {
-        lastSequence = Math.max(lastSequence, mint.dot().sequence());
+        assigned = assigned.with(mint.dot());
         left(mint);
       }
     } else if (question instanceof PaxosMessage.Accept accept
         && PaxosRecord.proposal(accept.proposal()) instanceof LogRecord.ReplicatedWrite(Write write)
-        && write.dot().origin() == descriptor.originOf(host.self())) {
-      lastSequence = Math.max(lastSequence, write.dot().sequence());
+        && Origins.owner(write.dot().origin()) == descriptor.originOf(host.self())) {
+      assigned = assigned.with(write.dot());
     }
   }
 
@@ -179,9 +190,12 @@ public final class LeaderlessStarter {
     }
   }
 
-  private void finish(long firstIndex, Consumer<@Nullable Replica> done) {
+  private void finish(long firstIndex, Incarnation incarnation, Consumer<@Nullable Replica> done) {
     // Of older ones it is not known any more whether they were refused.
-    left.removeIf(each -> each.sibling().dot().sequence() <= lastSequence - RefusedDots.KEPT);
+    left.removeIf(
+        each ->
+            each.sibling().dot().sequence()
+                <= assigned.last(each.sibling().dot().origin()) - RefusedDots.KEPT);
     LeaderlessConfig config =
         LeaderlessConfig.defaults().with(chunkBytes, host.limits().namesKeptNanos(), comparing);
     Leaderless core =
@@ -190,8 +204,8 @@ public final class LeaderlessStarter {
                 new ReplicaSet(host.self(), LeaderlessRoles.members(machine.table(), descriptor)),
                 config,
                 machine.rules(),
-                descriptor.originOf(host.self()),
-                lastSequence,
+                new DotSequence(
+                    descriptor.originOf(host.self()), assigned, incarnation::chooseOrigin),
                 lastTime,
                 descriptor.epoch() == PartitionDescriptor.FIRST_EPOCH,
                 askedSinceNanos(),
@@ -207,7 +221,8 @@ public final class LeaderlessStarter {
                 collecting,
                 machine,
                 new LeaderlessLog.Start(applied, unapplied, firstIndex),
-                List.copyOf(left)));
+                List.copyOf(left),
+                incarnation));
     done.accept(replica);
     replica.begin();
   }

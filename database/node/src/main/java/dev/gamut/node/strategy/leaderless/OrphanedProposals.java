@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
+import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
@@ -84,7 +85,7 @@ final class OrphanedProposals {
       return false;
     }
     Frontier unseen = DotGapRepair.dots(state).minus(machine.seen());
-    return descriptor.peers().former().stream().anyMatch(origin -> unseen.last(origin) > 0);
+    return !Origins.ownedBy(descriptor.peers().former(), unseen).isEmpty();
   }
 
   void close() {

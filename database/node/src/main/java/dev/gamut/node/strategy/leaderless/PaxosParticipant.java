@@ -322,7 +322,7 @@ final class PaxosParticipant implements PaxosHost {
   private boolean bringsDot(PaxosMessage question) {
     if (question instanceof PaxosMessage.Accept accept
         && PaxosRecord.proposal(accept.proposal()) instanceof LogRecord.ReplicatedWrite(Write write)
-        && write.dot().origin() == origin
+        && replica.core().clock().dots().isCurrent(write.dot())
         && write.dot().sequence() > loggedSequence) {
       loggedSequence = write.dot().sequence();
       return true;

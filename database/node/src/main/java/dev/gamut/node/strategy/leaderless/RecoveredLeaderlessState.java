@@ -16,4 +16,5 @@ record RecoveredLeaderlessState(
     GarbageCollectionConfig collecting,
     LeaderlessStateMachine machine,
     LeaderlessLog.Start log,
-    List<LeaderlessInitialState.Left> left) {}
+    List<LeaderlessInitialState.Left> left,
+    Incarnation incarnation) {}

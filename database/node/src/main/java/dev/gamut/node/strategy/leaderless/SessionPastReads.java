@@ -6,6 +6,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.Level;
+import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
@@ -171,7 +172,9 @@ record SessionPastReads(
       long origin = last.origin();
       return Math.max(machine.seen().base(origin), found.context().base(origin)) >= last.sequence()
           || partition.participants().stream()
-              .anyMatch(node -> partition.originOf(node) == origin && !missing.contains(node));
+              .anyMatch(
+                  node ->
+                      partition.originOf(node) == Origins.owner(origin) && !missing.contains(node));
     }
 
     @Override

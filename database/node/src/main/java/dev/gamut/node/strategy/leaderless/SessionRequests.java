@@ -10,6 +10,7 @@ import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Level;
+import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
@@ -187,9 +188,9 @@ record SessionRequests(
   /// is left has anything of it that is not here. It comes no more, however long the session waits.
   private boolean isLost(Dot dot, Frontier seen) {
     PartitionDescriptor.Peers peers = descriptor.peers();
-    if (!peers.former().contains(dot.origin())
-        || peers.move() != null
-        || !peers.rebuilding().isEmpty()) {
+    boolean isGone =
+        peers.former().contains(Origins.owner(dot.origin())) || core.clock().dots().isLost(dot);
+    if (!isGone || peers.move() != null || !peers.rebuilding().isEmpty()) {
       return false;
     }
     Frontier all = core.antiEntropy().everybodys();

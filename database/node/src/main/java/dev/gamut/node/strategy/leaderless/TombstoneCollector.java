@@ -9,6 +9,7 @@ import dev.gamut.node.strategy.replica.Expiry;
 import dev.gamut.node.strategy.replica.ItemMaintenance;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.TransferredItem;
 import dev.gamut.wire.Operation;
@@ -75,7 +76,11 @@ final class TombstoneCollector {
     cleanup.addUntracked(machine.applied().withoutGaps());
   }
 
-  void collectable(Frontier passed) {
+  void collectable(PartitionDescriptor current, Frontier passed) {
+    ReplicaObserver probe = host.probe();
+    if (probe != null) {
+      probe.steps().discarding(current, passed);
+    }
     collectable = passed;
     cleanup.collectable(passed);
     collectNext();

@@ -136,4 +136,9 @@ public interface Replica {
 
   /// Stops: unfinished calls are answered, nothing is sent any more.
   void close();
+
+  /// Closes the replica because its node shuts down normally.
+  default void shutDown() {
+    close();
+  }
 }

@@ -169,6 +169,11 @@ public interface ReplicaHost {
     return false;
   }
 
+  /// Returns whether a peer has confirmed that it knows of no later state of this node's disk.
+  default boolean hasConfirmedDisk(NodeId peer) {
+    return false;
+  }
+
   /// Whether bulk to that node would be queued now.
   boolean isWritable(NodeId to);
 

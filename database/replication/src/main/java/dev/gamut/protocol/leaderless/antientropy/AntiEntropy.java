@@ -194,7 +194,7 @@ public final class AntiEntropy {
     if (peer == null) {
       return false;
     }
-    if (clock.hasLostState(told.frontier())) {
+    if (clock.dots().hasLostAny(told.frontier())) {
       state.add(new LeaderlessEffect.StateLost(from));
     }
     boolean isFirst = moved && !peer.isResponsive();

@@ -1,8 +1,6 @@
 package dev.gamut.protocol.leaderless.state;
 
 import dev.gamut.base.Defect;
-import dev.gamut.base.Dot;
-import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
@@ -27,8 +25,8 @@ public final class HybridClock {
   private static final long CONDITIONAL_BITS = 0xff;
 
   private final long aheadMillisMax;
-  private final long origin;
-  private long lastSequence;
+  private final DotSequence dots;
+
   private HybridTime lastTime;
   private long distrustUntilNanos = Long.MIN_VALUE;
   private final ClockRejections rejections;
@@ -40,8 +38,7 @@ public final class HybridClock {
   public HybridClock(LeaderlessInitialState start, UnresponsiveReplicas unresponsive) {
     this.rejections = new ClockRejections(start.replicaSet(), unresponsive);
     this.aheadMillisMax = start.config().aheadMillisMax();
-    this.origin = start.origin();
-    this.lastSequence = start.lastSequence();
+    this.dots = start.dots();
     this.lastTime = start.time();
     boolean began = start.fresh() || !start.time().equals(HybridTime.ZERO);
     boolean late = start.replicaSet().isReplica() ? start.replicaSet().isTakingOver() : !began;
@@ -60,17 +57,8 @@ public final class HybridClock {
     behind = false;
   }
 
-  /// No dot is given again that is seen: who gave it before may have kept nothing else of that.
-  public void begin(Frontier seen) {
-    if (!Defect.FORGET_SEQUENCE_AT_RESTART.isPlanted()) {
-      lastSequence = Math.max(lastSequence, seen.last(origin));
-    }
-  }
-
-  /// Whether others have dots of this replica that it does not know to have given: it has lost
-  /// them, and would give them again.
-  public boolean hasLostState(Frontier others) {
-    return others.last(origin) > lastSequence && !Defect.FORGET_SEQUENCE_AT_RESTART.isPlanted();
+  public DotSequence dots() {
+    return dots;
   }
 
   /// The version of a new write; null while this node's clock is not believed.
@@ -84,7 +72,7 @@ public final class HybridClock {
       return null;
     }
     lastTime = stamp;
-    return new Version(stamp, new Dot(origin, ++lastSequence));
+    return new Version(stamp, dots.next());
   }
 
   /// A new stamp of a write that has its dot.

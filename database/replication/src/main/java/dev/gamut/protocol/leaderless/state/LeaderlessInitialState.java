@@ -8,8 +8,6 @@ import dev.gamut.protocol.leaderless.message.MergeRules;
 
 /// The state with which a replica begins: all of it as the last process left it.
 ///
-/// @param origin of the dots that this replica gives
-/// @param lastSequence the last dot it gave, applied or only logged
 /// @param time no earlier than any stamp it gave or took
 /// @param fresh whether the partition had never been written to before this replica was there
 /// @param askedSinceNanos since when other replicas may have asked this one something that it still
@@ -22,8 +20,7 @@ public record LeaderlessInitialState(
     ReplicaSet replicaSet,
     LeaderlessConfig config,
     MergeRules rules,
-    long origin,
-    long lastSequence,
+    DotSequence dots,
     HybridTime time,
     boolean fresh,
     long askedSinceNanos,

@@ -15,6 +15,7 @@ import dev.gamut.protocol.leaderless.merkle.MerkleTree;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.MergeRules;
+import dev.gamut.protocol.leaderless.state.DotSequence;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.LeaderlessState;
@@ -55,8 +56,7 @@ final class CatchUpTest {
             new ReplicaSet(SELF, members),
             config,
             new MergeRules(ConflictPolicy.SIBLINGS, 64, true),
-            4,
-            0,
+            DotSequence.after(4, 0),
             HybridTime.ZERO,
             true,
             Long.MIN_VALUE,

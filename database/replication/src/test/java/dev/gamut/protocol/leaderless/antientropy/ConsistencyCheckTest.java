@@ -29,6 +29,7 @@ import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LeaderlessTimer;
 import dev.gamut.protocol.leaderless.message.MergeRules;
+import dev.gamut.protocol.leaderless.state.DotSequence;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
@@ -61,8 +62,7 @@ final class ConsistencyCheckTest {
               new ReplicaSet(SELF, List.of(SELF, OTHER), List.of()),
               LeaderlessConfig.defaults(),
               new MergeRules(ConflictPolicy.SIBLINGS, 64, true),
-              1,
-              1,
+              DotSequence.after(1, 1),
               HybridTime.ofMillis(900),
               true,
               Long.MIN_VALUE,

@@ -7,6 +7,7 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
+import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.protocol.leaderless.message.LogRecord;
@@ -16,7 +17,6 @@ import dev.gamut.storage.Store;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 
 /// Dots that a replica gave to proposals and has not seen yet, decided or not. It must give none of
@@ -24,7 +24,8 @@ import java.util.TreeMap;
 /// that. They lie in the store from when the proposal is applied, so that the log need not be kept
 /// for them: a decision may take as long as a majority is away.
 ///
-/// One record a dot, `version 24 bytes · place`, under the dot's sequence.
+/// One record a dot, `version 24 bytes · place`, under the dot's sequence and, if it is derived,
+/// its origin.
 public final class ProposedDots {
   private static final int PAGE_COUNT = 256;
   private static final int PAGE_BYTES = 256 << 10;
@@ -32,7 +33,7 @@ public final class ProposedDots {
   private final Store store;
   private final Bytes prefix;
   private final long origin;
-  private final TreeMap<Long, Given> given = new TreeMap<>();
+  private final TreeMap<Dot, Given> given = new TreeMap<>();
 
   /// A dot with a stamp of one of its proposals.
   public record Given(Bytes encodedKey, Version version) {}
@@ -48,35 +49,35 @@ public final class ProposedDots {
   /// until [#save].
   public void proposed(PaxosMessage.Accept accept, Store.Batch batch) {
     if (PaxosRecord.proposal(accept.proposal()) instanceof LogRecord.ReplicatedWrite(Write write)
-        && write.dot().origin() == origin) {
+        && Origins.owner(write.dot().origin()) == origin) {
       Version version = write.sibling().version();
-      given.put(write.dot().sequence(), new Given(write.encodedKey(), version));
+      given.put(write.dot(), new Given(write.encodedKey(), version));
       ByteWriter out = new ByteWriter(Version.SIZE + write.encodedKey().length());
       version.write(out);
-      batch.put(keyOf(write.dot().sequence()), out.raw(write.encodedKey()).take());
+      batch.put(keyOf(write.dot()), out.raw(write.encodedKey()).take());
     }
   }
 
-  private Bytes keyOf(long sequence) {
-    return new ByteWriter(32).raw(prefix).i64(sequence).take();
+  private Bytes keyOf(Dot dot) {
+    ByteWriter key = new ByteWriter(40).raw(prefix).i64(dot.sequence());
+    return (dot.origin() == origin ? key : key.i64(dot.origin())).take();
   }
 
   /// Forgets the dots that are seen.
   public void save(Frontier seen, Store.Batch batch) {
-    Iterator<Long> sequences = given.keySet().iterator();
-    while (sequences.hasNext()) {
-      long sequence = sequences.next();
-      if (seen.covers(new Dot(origin, sequence))) {
-        sequences.remove();
-        batch.delete(keyOf(sequence));
+    Iterator<Dot> dots = given.keySet().iterator();
+    while (dots.hasNext()) {
+      Dot dot = dots.next();
+      if (seen.covers(dot)) {
+        dots.remove();
+        batch.delete(keyOf(dot));
       }
     }
   }
 
-  /// The last dot that is not seen; 0 for none.
-  public long last() {
-    Map.Entry<Long, Given> last = given.lastEntry();
-    return last == null ? 0 : last.getKey();
+  /// Returns the dots that are not seen yet.
+  public Frontier dots() {
+    return given.keySet().stream().map(Frontier::of).reduce(Frontier.EMPTY, Frontier::join);
   }
 
   public List<Given> all() {
@@ -106,7 +107,7 @@ public final class ProposedDots {
     try {
       Version version = Version.read(in);
       Bytes encodedKey = found.slice(Version.SIZE, found.length());
-      given.put(version.dot().sequence(), new Given(encodedKey, version));
+      given.put(version.dot(), new Given(encodedKey, version));
     } catch (MalformedException e) {
       throw new IllegalStateException("a dot that was given to a proposal cannot be read", e);
     }

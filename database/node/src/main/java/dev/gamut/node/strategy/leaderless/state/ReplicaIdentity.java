@@ -22,7 +22,6 @@ public final class ReplicaIdentity {
 
   private final Store store;
   private final Bytes key;
-  private final NodeId self;
   private final long origin;
   private final PartitionDescriptor partition;
   private boolean isHandoffNode;
@@ -42,7 +41,6 @@ public final class ReplicaIdentity {
   ReplicaIdentity(Store store, PartitionDescriptor partition, NodeId self) {
     this.store = store;
     this.key = StoreKeys.state(partition, ORIGIN);
-    this.self = self;
     this.origin = partition.originOf(self);
     this.partition = partition;
     this.isHandoffNode = !LeaderlessRoles.isReplica(partition, self);
@@ -71,8 +69,8 @@ public final class ReplicaIdentity {
   }
 
   /// The marker beside the log of this replica while it is in an epoch.
-  public Bytes mark(PartitionDescriptor in) {
-    return new ReplicaMarker(in.originOf(self), in.epoch(), isHandoffNode).encode();
+  public ReplicaMarker mark(PartitionDescriptor in) {
+    return new ReplicaMarker(origin, in.epoch(), isHandoffNode, origin, false);
   }
 
   boolean isHandoffNode() {
@@ -120,25 +118,35 @@ public final class ReplicaIdentity {
   /// restarted with an older catalog that still gives the partition a replica there, and with
   /// nothing else to tell that others have counted on its having left.
   ///
-  /// `origin varint · epoch varint`, then `u8 = 1` on a handoff node; nothing before replicas
-  /// moved.
-  public record ReplicaMarker(long origin, long epoch, boolean isHandoffNode) {
+  /// `origin varint · epoch varint · handoff node u8 · dot origin varint · stopped u8`. Release
+  /// 0.5.0 writes two or three of these fields, and ignores the others.
+  ///
+  /// @param dotOrigin the origin of the latest dots that the replica assigned
+  /// @param isStopped whether the process that assigned them shut down normally
+  public record ReplicaMarker(
+      long origin, long epoch, boolean isHandoffNode, long dotOrigin, boolean isStopped) {
     public ReplicaMarker(long origin, long epoch) {
-      this(origin, epoch, false);
+      this(origin, epoch, false, origin, false);
     }
 
-    static ReplicaMarker decode(Bytes mark) {
+    public static ReplicaMarker decode(Bytes mark) {
       try {
         ByteReader in = new ByteReader(mark);
-        return new ReplicaMarker(in.varint(), in.varint(), in.remaining() > 0 && in.bool());
+        long origin = in.varint();
+        return new ReplicaMarker(
+            origin,
+            in.varint(),
+            in.remaining() > 0 && in.bool(),
+            in.remaining() > 0 ? in.varint() : origin,
+            in.remaining() > 0 && in.bool());
       } catch (MalformedException e) {
         throw new IllegalStateException("the mark of a replica cannot be read", e);
       }
     }
 
     public Bytes encode() {
-      ByteWriter out = new ByteWriter(19).varint(origin).varint(epoch);
-      return (isHandoffNode ? out.u8(1) : out).take();
+      ByteWriter out = new ByteWriter(32).varint(origin).varint(epoch);
+      return out.u8(isHandoffNode ? 1 : 0).varint(dotOrigin).u8(isStopped ? 1 : 0).take();
     }
 
     /// Whether what lies beside a log is of a later epoch than one.

@@ -10,6 +10,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
+import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableId;
 import dev.gamut.model.Value;
@@ -69,7 +70,7 @@ final class GivenDotsTest {
         List.of(
             new ProposedDots.Given(A, version(OWN, 3)), new ProposedDots.Given(A, version(OWN, 4))),
         afterRestart().all());
-    assertEquals(4, afterRestart().last());
+    assertEquals(4, afterRestart().dots().last(OWN));
     Store.Batch batch = new Store.Batch();
     dots.save(Frontier.of(new Dot(OWN, 4)), batch);
     store.write(batch);
@@ -83,7 +84,14 @@ final class GivenDotsTest {
     propose(version(OWN, 2), Frontier.of(new Dot(OWN, 2)));
     assertEquals(List.of(), dots.all());
     assertEquals(List.of(), afterRestart().all());
-    assertEquals(0, afterRestart().last());
+    assertEquals(0, afterRestart().dots().last(OWN));
+  }
+
+  @Test
+  void equalSequencesOfDifferentProcessesAreBothKept() {
+    propose(version(OWN, 1), Frontier.EMPTY);
+    propose(version(Origins.derive(OWN, 7), 1), Frontier.EMPTY);
+    assertEquals(2, afterRestart().dots().dotCount());
   }
 
   @Test

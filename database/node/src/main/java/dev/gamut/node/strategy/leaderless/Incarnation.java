@@ -1,0 +1,106 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.Defect;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.RandomSource;
+import dev.gamut.model.Origins;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.node.strategy.leaderless.state.ReplicaIdentity.ReplicaMarker;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One process of a leaderless replica. Chooses the origin of its dots, and maintains the
+/// [ReplicaMarker] from which the next process chooses.
+///
+/// A disk that was reverted, or has lost synced writes, does not show which dots were assigned. A
+/// process therefore continues the previous origin only after a normal shutdown, and if every peer
+/// has confirmed that the disk is current. Otherwise it derives a random origin ([Origins]), which
+/// needs neither a peer nor a clock.
+///
+/// Origins remain in frontiers permanently. A replica that has [#ORIGINS_MAX] of them returns to a
+/// random one other than the previous. That repeats a dot only if the disk has lost writes of that
+/// very origin, and no peer has reported the loss in the meantime.
+final class Incarnation {
+  static final int ORIGINS_MAX = 8;
+
+  private final ReplicaHost host;
+  private final ReplicaMarker initial;
+  private final boolean isFirst;
+  private PartitionDescriptor partition;
+  private long dotOrigin;
+
+  /// Whether the log has every dot of [#dotOrigin], provided that the disk is current.
+  private boolean isComplete;
+
+  /// @param initial the marker of a new replica
+  /// @param recovered the marker of the previous process; null if there was none
+  Incarnation(
+      ReplicaHost host,
+      PartitionDescriptor partition,
+      ReplicaMarker initial,
+      @Nullable Bytes recovered) {
+    ReplicaMarker previous =
+        recovered == null || recovered.isEmpty() ? initial : ReplicaMarker.decode(recovered);
+    this.host = host;
+    this.partition = partition;
+    this.initial = initial;
+    this.isFirst = recovered == null;
+    this.dotOrigin = previous.dotOrigin();
+    this.isComplete = isFirst || previous.isStopped();
+  }
+
+  /// Logs that the replica runs in an epoch.
+  void enter(PartitionDescriptor next) {
+    partition = next;
+    log(false);
+  }
+
+  /// Logs that this process assigns no more dots.
+  void shutDown() {
+    if (isComplete && host.hasDiskSpace()) {
+      log(true);
+    }
+  }
+
+  /// Returns the origin for this process, given the dots of earlier ones.
+  long chooseOrigin(Frontier earlier) {
+    if (!mayContinue()) {
+      dotOrigin = otherOrigin(Origins.ownedBy(List.of(initial.origin()), earlier));
+      log(false);
+    }
+    isComplete = true;
+    return dotOrigin;
+  }
+
+  private boolean mayContinue() {
+    return isFirst
+        || (isComplete
+            && partition.participants().stream()
+                .allMatch(node -> node.equals(host.self()) || host.hasConfirmedDisk(node)))
+        || !host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+        || Defect.FORGET_SEQUENCE_AT_RESTART.isPlanted();
+  }
+
+  private long otherOrigin(List<Long> used) {
+    RandomSource random = RandomSource.seeded(host.seed());
+    while (true) {
+      long origin =
+          used.size() < ORIGINS_MAX
+              ? Origins.derive(initial.origin(), random.below(Origins.VARIANTS))
+              : used.get(random.below(used.size()));
+      if (origin != dotOrigin && (used.size() >= ORIGINS_MAX || !used.contains(origin))) {
+        return origin;
+      }
+    }
+  }
+
+  private void log(boolean isStopped) {
+    host.logState(
+        new ReplicaMarker(
+                initial.origin(), partition.epoch(), initial.isHandoffNode(), dotOrigin, isStopped)
+            .encode());
+  }
+}
