@@ -117,6 +117,7 @@ public final class Node {
     this.housekeeping = new Housekeeping(settings, journal, shards, this::runMaintenance);
     this.gateways = new GatewayChannel(world.network(), shards, mode);
     registry.memberCheck().tellLost(mode::lostChanged);
+    registry.copies().reportDoubtTo(mode::diskDoubtChanged);
   }
 
   /// The owner of the shards, which passes on what they tell.

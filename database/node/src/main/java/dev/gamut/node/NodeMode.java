@@ -21,6 +21,7 @@ final class NodeMode {
 
   private final Set<Shard> recovering = new LinkedHashSet<>();
   private boolean isLost;
+  private boolean isDiskInDoubt;
   private Mode mode = Mode.RECOVERING;
 
   /// The mode if there were room, and no replica recovered.
@@ -71,12 +72,20 @@ final class NodeMode {
     enterWhatIsDue();
   }
 
+  void diskDoubtChanged(boolean isInDoubt) {
+    isDiskInDoubt = isInDoubt;
+    enterWhatIsDue();
+  }
+
   private Mode due() {
     if (intended != Mode.NORMAL) {
       return intended;
     }
     if (isLost) {
       return Mode.LOST;
+    }
+    if (isDiskInDoubt) {
+      return Mode.RECOVERING;
     }
     if (isCatalogQuarantined.getAsBoolean()) {
       return Mode.CATALOG_QUARANTINED;

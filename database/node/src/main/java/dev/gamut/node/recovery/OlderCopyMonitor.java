@@ -20,6 +20,7 @@ import dev.gamut.world.Loop;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,9 @@ public final class OlderCopyMonitor {
 
   /// How long replicas wait for responses before they start. It only avoids a restart.
   private static final long PATIENCE_NANOS = 300_000_000L;
+
+  /// How long a node without any response rejects requests, so that distant peers can connect.
+  private static final long ISOLATION_NANOS = 4_000_000_000L;
 
   private static final int TELL = 0;
   private static final int ASK = 1;
@@ -88,6 +92,8 @@ public final class OlderCopyMonitor {
   private boolean isRecovering;
 
   private boolean isRestarting;
+  private long isolatedFromNanos = Long.MIN_VALUE;
+  private Consumer<Boolean> doubtListener = _ -> {};
   private long reportedRecords = -1;
   private long reportedPosition;
 
@@ -110,6 +116,18 @@ public final class OlderCopyMonitor {
     this.began = new JournalPosition(world.recovered().journalId(), 0, world.recovered().durable());
   }
 
+  /// Sets the listener that learns whether the node must reject requests, because a reachable peer
+  /// may know that its data, users and settings are outdated.
+  public void reportDoubtTo(Consumer<Boolean> listener) {
+    doubtListener = listener;
+  }
+
+  private void reportDoubt() {
+    boolean awaitsResponse =
+        confirmed.isEmpty() && first.monotonicNanos() < isolatedFromNanos && !others().isEmpty();
+    doubtListener.accept(survey != null || isRestarting || awaitsResponse);
+  }
+
   /// Finds out whether the disk is an older copy, and tells that to what was found on it.
   ///
   /// @param done called before any replica may begin
@@ -130,6 +148,7 @@ public final class OlderCopyMonitor {
     if (startedEmpty) {
       supersede();
     } else {
+      isolatedFromNanos = first.monotonicNanos() + ISOLATION_NANOS;
       identified();
     }
     if (startedEmpty || found.isOlder() || others().isEmpty()) {
@@ -165,6 +184,7 @@ public final class OlderCopyMonitor {
     }
     prompted.clear();
     others().stream().filter(this::needsAnswer).forEach(this::ask);
+    reportDoubt();
   }
 
   /// Asks a node that has sent a message, which this node's catalog may not list yet.
@@ -222,6 +242,7 @@ public final class OlderCopyMonitor {
             boolean storesReports = in.remaining() > 0;
             answered(from, last, storesReports, storesReports ? in.u8() : 0);
           }
+          reportDoubt();
         }
         default -> throw new MalformedException("kind " + kind + " is not known here");
       }
@@ -367,6 +388,7 @@ public final class OlderCopyMonitor {
 
   /// All replicas have begun, and each knows by itself what it must recover.
   public void replicasBegan() {
+    reportDoubt();
     if (found.isOlder() && !isRestarting) {
       write(new CopyNote(began.generation(), found.olderBelow(), found.rollback()), () -> {});
     }
