@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Moves an operation on a leaderless table away from a coordinator that the client reaches, but
-/// that is cut off from its quorum.
+/// Moves an operation that any replica can serve away from one that the client reaches, but that is
+/// cut off from its quorum or leader.
 final class CoordinatorFailover {
   private static final Result NOT_FOUND_YET =
       new Result.Written(new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED));
@@ -29,7 +29,7 @@ final class CoordinatorFailover {
     if (chosen == null
         || latest == null
         || partition == null
-        || !partition.isLeaderless()
+        || !route.isForAnyReplica(pending)
         || pending.leader != null
         || (route.isInSite(chosen) && !pending.isForNearest())
         || !lackedQuorum(chosen, latest)) {
@@ -81,8 +81,11 @@ final class CoordinatorFailover {
             : result;
     attempt.lackedQuorum =
         meant instanceof Result.Refused refused
-            && (refused.reason() == Result.Reason.QUORUM_NOT_REACHED
-                || refused.reason() == Result.Reason.RECOVERING);
+            && switch (refused.reason()) {
+              case QUORUM_NOT_REACHED, RECOVERING -> true;
+              case OVERLOADED, TOO_LATE -> false;
+              default -> attempt.pending.isForNearest();
+            };
 
     PendingOperation pending = attempt.pending;
     boolean isBlocked = Result.Refused.LOOKUP_BLOCKED.equals(result);
