@@ -161,7 +161,7 @@ final class LeaderlessFollower extends LogicalProcess {
   }
 
   /// What it knows otherwise than replicas that agree; null for nothing.
-  @Nullable String fault(Map<Bytes, Item> held) {
+  @Nullable String fault(Map<Bytes, Item> held, boolean mayLoseDisks) {
     Set<Bytes> keys = new TreeSet<>(known.keySet());
     keys.addAll(once);
     if (isFromStart) {
@@ -170,8 +170,8 @@ final class LeaderlessFollower extends LogicalProcess {
     long now = seat.process().clock().wall().latestMillis();
     for (Bytes key : keys) {
       Item there = held.getOrDefault(key, Item.NOTHING);
-      if (there.isNothing() && !once.contains(key) && isOnce(key)) {
-        // Its writer was not told that it succeeded: it may be lost with a disk.
+      if (mayLoseDisks && there.isNothing() && !once.contains(key) && isOnce(key)) {
+        // The write was not acknowledged, and may have had a single copy (trade-offs 5 and 6).
         continue;
       }
       List<Item.Sibling> last = values(known.getOrDefault(key, Item.NOTHING), now);

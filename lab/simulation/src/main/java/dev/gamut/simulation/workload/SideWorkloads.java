@@ -53,7 +53,7 @@ final class SideWorkloads {
   /// What is wrong with the changes of leaderless tables; null for nothing.
   @Nullable String feedFault(Map<Bytes, Item> held) {
     for (LeaderlessFollower follower : followers) {
-      String fault = follower.fault(held);
+      String fault = follower.fault(held, shape.damagedDisks(world.seed()) > 0);
       if (fault != null) {
         return fault;
       }
