@@ -3,17 +3,20 @@ package dev.gamut.redis.executor;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
-import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
+import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.ItemWrite;
 import dev.gamut.redis.data.WriteSet;
+import dev.gamut.redis.executor.StagedWrites.Write;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -30,7 +33,8 @@ import java.util.stream.Collectors;
 ///     finish    delete the marker and the chunks
 ///
 /// The executor runs nothing else meanwhile, and its successor first finishes a pending commit. So
-/// the commit is atomic and isolated for Redis clients. Other interfaces can see it half applied.
+/// the commit is atomic and isolated for Redis clients. Other interfaces can see it half applied,
+/// but it does not overwrite their writes; see [ForeignWrites].
 ///
 /// If only its replies or conditions make a commit large, the deciding entry writes its keys, so
 /// that they remain isolated from other interfaces.
@@ -38,8 +42,12 @@ final class StagedCommit {
 
   private final TableAccess access;
   private final int entryBytes;
+  private final RedisHost host;
+  private final ForeignWrites foreign;
 
-  StagedCommit(TableAccess access, int entryBytes) {
+  StagedCommit(RedisHost host, TableSpec table, TableAccess access, int entryBytes) {
+    this.host = host;
+    this.foreign = new ForeignWrites(access, () -> host.clock(table).stampMillis());
     this.access = access;
     this.entryBytes = entryBytes;
   }
@@ -70,12 +78,17 @@ final class StagedCommit {
     List<ItemWrite> given = staged.isEmpty() ? List.of(TableAccess.NO_CHANGE) : staged;
     int chunks = 0;
     TableAccess.Commit outcome = new TableAccess.Commit.Applied();
-    List<ItemWrite> writes = given.stream().map(write -> absolute(write, stampMillis)).toList();
+    List<Write> writes =
+        foreign.prepare(given.stream().map(write -> absolute(write, stampMillis)).toList());
+    int format =
+        host.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6)
+            ? StagedWrites.FORMAT_WITH_EXISTENCE
+            : StagedWrites.FORMAT;
     int chunkBytes = Math.min(valueSizeMax, entryBytes / 2);
-    ByteWriter out = new ByteWriter().u8(StagedWrites.FORMAT);
-    for (Iterator<ItemWrite> left = writes.iterator(); out.size() > 0 && isApplied(outcome); ) {
+    ByteWriter out = new ByteWriter().u8(format);
+    for (Iterator<Write> left = writes.iterator(); out.size() > 0 && isApplied(outcome); ) {
       while (out.size() <= chunkBytes && left.hasNext()) {
-        StagedWrites.write(left.next(), out);
+        StagedWrites.write(left.next(), format, out);
       }
       Bytes buffered = out.take();
       int size = Math.min(chunkBytes, buffered.length());
@@ -163,27 +176,29 @@ final class StagedCommit {
   ///
   /// @param first how many writes precede them
   /// @param count of all writes of the commit
-  private void apply(List<ItemWrite> writes, int chunks, int first, int count) {
+  private void apply(List<Write> writes, int chunks, int first, int count) {
+    Version staged = access.readVersion(StagedWrites.chunk(chunks - 1));
+    if (staged == null) {
+      throw new Resignation("another node has taken over", true);
+    }
     long bytesMax = entryBytes / 2;
     for (int from = 0; from < writes.size(); ) {
-      List<ItemWrite> slice = new ArrayList<>();
-      for (long size = 0; from + slice.size() < writes.size(); ) {
-        ItemWrite next = writes.get(from + slice.size());
-        size += next.size();
-        if (size > bytesMax && !slice.isEmpty()) {
+      int end = from;
+      for (long size = 0; end < writes.size(); end++) {
+        size += writes.get(end).write().size() + ItemWrite.OVERHEAD;
+        if (size > bytesMax && end > from) {
           break;
         }
-        slice.add(next);
       }
-      int end = from + slice.size();
-      slice.removeIf(TableAccess.NO_CHANGE::equals);
-      slice.add(
+      ItemWrite progress =
           first + end == count
               ? ItemWrite.delete(InternalKeys.PENDING)
-              : marker(chunks, first + end));
-      TableAccess.Commit outcome = commitInternal(slice);
+              : marker(chunks, first + end);
+      TableAccess.Commit outcome =
+          foreign.commit(writes.subList(from, end), staged.time(), progress);
       if (isApplied(outcome)) {
         from = end;
+        bytesMax = Math.min(entryBytes / 2, 2 * bytesMax + 1);
       } else if (outcome instanceof TableAccess.Commit.Rejected(String reason, boolean isForSize)
           && (!isForSize || end == from + 1)) {
         throw new Resignation(
@@ -207,7 +222,7 @@ final class StagedCommit {
       ByteReader in = StagedWrites.versioned(marker);
       int chunks = in.natural();
       if (Defect.ABANDON_REDIS_COMMIT.isPlanted()) {
-        apply(List.of(TableAccess.NO_CHANGE), chunks, 0, 1);
+        apply(List.of(Write.NO_CHANGE), chunks, 0, 1);
       } else {
         resume(chunks, in.natural());
       }
@@ -226,30 +241,15 @@ final class StagedCommit {
     for (; done < Math.min(applied, count - 1); done++) {
       var _ = left.next();
     }
-    Version staged = access.readVersion(StagedWrites.chunk(chunks - 1));
     while (left.hasNext()) {
-      List<ItemWrite> writes = new ArrayList<>();
+      List<Write> writes = new ArrayList<>();
       for (long size = 0; size < entryBytes / 2 && left.hasNext(); ) {
         writes.add(left.next());
-        size += writes.getLast().size();
+        size += writes.getLast().write().size();
       }
-      if (staged != null && staged.dot().origin() != access.origin()) {
-        spareNewer(writes, staged.time());
-      }
+
       apply(writes, chunks, done, count);
       done += writes.size();
-    }
-  }
-
-  /// A commit that a restore or conversion has copied can be of any age, and must not undo the
-  /// writes that were acknowledged since.
-  private void spareNewer(List<ItemWrite> writes, HybridTime staged) {
-    for (int i = 0; i < writes.size(); i++) {
-      Key key = writes.get(i).key();
-      Version version = InternalKeys.isInternal(key) ? null : access.readVersion(key);
-      if (version != null && version.time().compareTo(staged) > 0) {
-        writes.set(i, TableAccess.NO_CHANGE);
-      }
     }
   }
 

@@ -15,18 +15,31 @@ import dev.gamut.redis.data.ItemWrite;
 final class StagedWrites {
   static final int FORMAT = 1;
 
+  /// The format of chunks whose writes have [Write#existsUntilMillis].
+  static final int FORMAT_WITH_EXISTENCE = 2;
+
+  /// A write, and the state of its key when it was staged.
+  ///
+  /// @param existsUntilMillis the expiration time of the key's item; 0 if it had none
+  record Write(ItemWrite write, long existsUntilMillis) {
+    static final Write NO_CHANGE = new Write(TableAccess.NO_CHANGE, 0);
+  }
+
   /// No valid write is longer.
   private static final int WRITE_BYTES_MAX = 2 * Limits.VALUE_SIZE_MAX;
 
   private final TableAccess access;
   private final int chunks;
+  private final int format;
   private int nextChunk;
   private Bytes unread;
 
   StagedWrites(TableAccess access, int chunks) throws MalformedException {
     this.access = access;
     this.chunks = chunks;
-    this.unread = versioned(readChunk()).rest();
+    Bytes first = readChunk();
+    this.unread = versioned(first).rest();
+    this.format = first.get(0);
   }
 
   static Key chunk(int number) {
@@ -35,7 +48,8 @@ final class StagedWrites {
 
   static ByteReader versioned(Bytes bytes) throws MalformedException {
     ByteReader in = new ByteReader(bytes);
-    if (in.u8() != FORMAT) {
+    int format = in.u8();
+    if (format != FORMAT && format != FORMAT_WITH_EXISTENCE) {
       throw new MalformedException("unsupported format of a large commit");
     }
     return in;
@@ -54,11 +68,11 @@ final class StagedWrites {
     return !unread.isEmpty() || nextChunk < chunks;
   }
 
-  ItemWrite next() throws MalformedException {
+  Write next() throws MalformedException {
     while (true) {
       ByteReader in = new ByteReader(unread);
       try {
-        ItemWrite write = read(in);
+        Write write = new Write(read(in), format == FORMAT ? 0 : in.varint());
         unread = in.rest();
         return write;
       } catch (MalformedException e) {
@@ -71,11 +85,15 @@ final class StagedWrites {
     }
   }
 
-  static void write(ItemWrite write, ByteWriter out) {
+  static void write(Write staged, int format, ByteWriter out) {
+    ItemWrite write = staged.write();
     out.bytes(write.key().partitionKey())
         .bytes(write.key().sortKey())
         .varint(write.expiresAtMillis());
     out.optional(write.value(), value -> value.write(out));
+    if (format != FORMAT) {
+      out.varint(staged.existsUntilMillis());
+    }
   }
 
   private static ItemWrite read(ByteReader in) throws MalformedException {

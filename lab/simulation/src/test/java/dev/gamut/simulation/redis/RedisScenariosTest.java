@@ -13,6 +13,8 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Condition;
 import dev.gamut.model.Cutover;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableCopy;
@@ -72,15 +74,43 @@ final class RedisScenariosTest {
         });
   }
 
-  @Test
-  void aLargeCommitOfAnotherTableSparesNewerItems() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLargeCommitSparesLaterWritesOfOtherInterfaces(boolean isMigrated) {
     RedisScenario.run(
         it -> {
+          assertEquals("OK", it.leader().ask("set", "b18", "old", "ex", "3600"));
+          assertEquals("OK", it.leader().ask("set", "b20", "old", "ex", "2"));
           interruptLargeCommit(it);
-          it.convert(1);
+          it.world.runFor(3 * SECOND);
+          if (isMigrated) {
+            it.convert(1);
+          }
           assertNull(TableCopy.copy(it.spec()));
+          it.write(
+              new Call.Delete(
+                  RedisScenario.TABLE,
+                  Key.of("b18"),
+                  new Condition.Always(),
+                  WriteTerms.within(SECOND)));
           it.put(Key.of("b19"), Value.bytes(Bytes.utf8("newer")));
           it.startRedis();
+          assertEquals("0", it.gateway(1).ask("exists", "b18"));
+          assertEquals("5", it.gateway(1).ask("strlen", "b19"));
+          assertEquals("50020", it.gateway(1).ask("strlen", "b20"));
+        });
+  }
+
+  @Test
+  void aRunningLargeCommitSparesAWriteOfAnotherInterface() {
+    RedisScenario.run(
+        it -> {
+          var sent = it.leader().send("eval", LARGE_SCRIPT, "0");
+          while (it.get(Key.of("b2")) == null) {
+            it.world.runFor(1_000);
+          }
+          it.put(Key.of("b19"), Value.bytes(Bytes.utf8("newer")));
+          var _ = sent.received();
           assertEquals("5", it.gateway(1).ask("strlen", "b19"));
           assertEquals("50020", it.gateway(1).ask("strlen", "b20"));
         });
