@@ -37,19 +37,27 @@ public record ItemConversion(TableSpec from, TableSpec to) {
         && !quorums.conditionalOnly();
   }
 
+  /// Returns whether a table retains concurrent values that reads do not return.
+  public static boolean hidesValues(TableSpec table) {
+    return table.quorums().conflict() == ConflictPolicy.ADD_WINS;
+  }
+
   public static boolean counts(TableSpec table) {
     return table.quorums().conflict() == ConflictPolicy.COUNTER;
   }
 
-  /// @param shown as callers see it; null for nothing
+  /// @param shown as callers see it, with the values that add-wins hides; null for nothing
   /// @param millis the time of day: a sibling whose time is up is not in the way of others
   public Converted of(@Nullable Item shown, long millis) {
     List<Item.Sibling> values = shown == null ? List.of() : values(shown, millis);
     if (values.isEmpty()) {
       return new Converted(null, List.of());
     }
+    if (hidesValues(from) && !hidesValues(to)) {
+      values = new Item(values, Frontier.EMPTY).latest().siblings();
+    }
     Item all = new Item(values, Frontier.EMPTY);
-    if (keepsSiblings(to)) {
+    if (keepsSiblings(to) || (hidesValues(from) && hidesValues(to))) {
       return new Converted(all, List.of());
     }
     Item.Sibling latest = all.latest().single();

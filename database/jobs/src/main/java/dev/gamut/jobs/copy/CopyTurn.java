@@ -219,7 +219,8 @@ final class CopyTurn implements Backfill.Target {
     if (items.containsKey(RedisItems.PENDING)) {
       hasPendingCommit = items.get(RedisItems.PENDING) != null;
     }
-    rewindCheckpoint(changes, () -> adopt(items, then));
+    HiddenValues hidden = new HiddenValues(turn, reader, worker.original.spec());
+    rewindCheckpoint(changes, () -> hidden.addTo(items, () -> adopt(items, then)));
   }
 
   /// Must complete before the target gets anything from a replica that is behind the checkpoint.

@@ -3,7 +3,6 @@ package dev.gamut.server.diagnosis;
 import dev.gamut.base.Release;
 import dev.gamut.base.Text;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Level;
 import dev.gamut.model.Member;
@@ -167,7 +166,7 @@ public record TableDifference(
     if (now.partitionBy() == PartitionBy.RANGE && wanted.partitionBy() == PartitionBy.HASH) {
       texts.add("scans do not return items in key order");
     }
-    if (now.quorums().conflict() == ConflictPolicy.ADD_WINS) {
+    if (ItemConversion.hidesValues(now) && !ItemConversion.hidesValues(wanted)) {
       texts.add(
           "a key that was written concurrently retains only the value that reads currently"
               + " return");

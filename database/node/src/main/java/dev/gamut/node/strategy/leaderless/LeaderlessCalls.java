@@ -110,7 +110,7 @@ final class LeaderlessCalls {
             common,
             () -> machine.rules().known(machine.seen()),
             () -> closed,
-            machine.rules()::shown));
+            machine.rules()));
   }
 
   /// The catalog's next epoch has begun.

@@ -1,9 +1,11 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
@@ -13,6 +15,7 @@ import dev.gamut.node.strategy.replica.AppliedStateReader;
 import dev.gamut.node.strategy.replica.Expiry;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
@@ -21,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /// Scans and queries of a leaderless partition, and whom a handoff node sends its callers to.
 final class LeaderlessScans {
@@ -39,13 +41,13 @@ final class LeaderlessScans {
   /// @param common what every replica has seen, as far as is known
   /// @param known what of that its items show as superseded
   /// @param isClosed whether it has ended, and its data may be gone
-  /// @param shown an item as callers see it
+
   record State(
       Supplier<Frontier> seen,
       Supplier<Frontier> common,
       Supplier<Frontier> known,
       BooleanSupplier isClosed,
-      UnaryOperator<Item> shown) {}
+      MergeRules rules) {}
 
   LeaderlessScans(
       ReplicaHost host, PartitionDescriptor descriptor, LocalIndexes indexes, State state) {
@@ -59,7 +61,16 @@ final class LeaderlessScans {
             Expiry.byClock(host),
             indexes,
             null,
-            new AppliedStateReader.Applied(() -> 0, state::isClosed, state.shown()));
+            new AppliedStateReader.Applied(
+                () -> 0, state::isClosed, state.rules()::shown, this::copied));
+  }
+
+  /// Includes the values that add-wins hides, unless a worker of release 0.5.0 may receive them.
+  private Item copied(Item stored) {
+    return state.rules().conflict() == ConflictPolicy.ADD_WINS
+            && host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+        ? stored.shown()
+        : state.rules().shown(stored);
   }
 
   /// Returns whether only handoff nodes have served a read, although a replica is reachable. They

@@ -62,10 +62,14 @@ public final class AppliedStateReader {
   /// @param position up to where the partition's log is applied; 0 where there is none
   /// @param present the present state, as [Given#isGone] asks for it
   /// @param shown an item as callers see it
+  /// @param copied an item as a migration reads it
   public record Applied(
-      LongSupplier position, Supplier<BooleanSupplier> present, UnaryOperator<Item> shown) {
+      LongSupplier position,
+      Supplier<BooleanSupplier> present,
+      UnaryOperator<Item> shown,
+      UnaryOperator<Item> copied) {
     public Applied(LongSupplier position, Supplier<BooleanSupplier> present) {
-      this(position, present, Item::shown);
+      this(position, present, Item::shown, Item::shown);
     }
   }
 
@@ -293,7 +297,7 @@ public final class AppliedStateReader {
   }
 
   private Item liveOrNothing(Item stored) {
-    Item shown = applied.shown().apply(stored);
+    Item shown = applied.copied().apply(stored);
     return shown.siblings().isEmpty() ? Item.NOTHING : shown;
   }
 
