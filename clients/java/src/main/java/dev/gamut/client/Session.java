@@ -81,6 +81,16 @@ public final class Session {
       }
 
       @Override
+      public void dependOn(long origin) {
+        update(() -> marks.dependOn(origin));
+      }
+
+      @Override
+      public boolean dependsOn(long origin) {
+        return locked(() -> marks.dependsOn(origin));
+      }
+
+      @Override
       public Bytes needOf(PartitionId partition) {
         return locked(() -> marks.needOf(partition));
       }

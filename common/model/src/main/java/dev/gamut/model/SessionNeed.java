@@ -5,6 +5,8 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What a request says of its session: `stamp i64 · known bool · mark`.
@@ -12,6 +14,45 @@ import org.jspecify.annotations.Nullable;
 /// @param stamp the latest that the session has seen, in any table: what it writes is stamped later
 /// @param mark what it has seen of the request's partition; null when that is not known any more
 public record SessionNeed(HybridTime stamp, @Nullable SessionMark mark) {
+  /// Replaces `known` and the mark by a list of nodes; see [#encodeUntracked].
+  private static final int WITH_HOLDERS = 2;
+
+  /// Encodes the need of a session without a mark. It requires cluster version 0.6.
+  ///
+  /// @param holders the nodes that may have the only copies of writes that the session has seen
+  public static Bytes encodeUntracked(HybridTime stamp, List<NodeId> holders) {
+    ByteWriter out = new ByteWriter(32).i64(stamp.value()).u8(WITH_HOLDERS);
+    return out.list(holders, node -> out.varint(node.value())).take();
+  }
+
+  /// Returns the holders in a need that [#decode] has accepted.
+  public static List<NodeId> holders(Bytes encoded) {
+    try {
+      return hasHolders(encoded) ? readHolders(encoded) : List.of();
+    } catch (MalformedException e) {
+      throw new IllegalArgumentException("invalid session state", e);
+    }
+  }
+
+  private static NodeId readNode(ByteReader in) throws MalformedException {
+    int node = in.natural();
+    if (node == 0) {
+      throw new MalformedException("invalid node 0");
+    }
+    return new NodeId(node);
+  }
+
+  private static boolean hasHolders(Bytes encoded) {
+    return encoded.length() > Long.BYTES && encoded.get(Long.BYTES) == WITH_HOLDERS;
+  }
+
+  private static List<NodeId> readHolders(Bytes encoded) throws MalformedException {
+    ByteReader in = new ByteReader(encoded.slice(Long.BYTES + 1, encoded.length()));
+    List<NodeId> holders = in.list(1, SessionNeed::readNode);
+    in.finish();
+    return holders;
+  }
+
   public Bytes encode() {
     ByteWriter out = new ByteWriter(32);
     return out.i64(stamp.value()).optional(mark, seen -> seen.write(out)).take();
@@ -20,6 +61,10 @@ public record SessionNeed(HybridTime stamp, @Nullable SessionMark mark) {
   public static SessionNeed decode(Bytes bytes) throws MalformedException {
     ByteReader in = new ByteReader(bytes);
     HybridTime stamp = new HybridTime(in.i64());
+    if (hasHolders(bytes)) {
+      readHolders(bytes);
+      return new SessionNeed(stamp, null);
+    }
     SessionNeed need = new SessionNeed(stamp, in.bool() ? SessionMark.read(in) : null);
     in.finish();
     return need;

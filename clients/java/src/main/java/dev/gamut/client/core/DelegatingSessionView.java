@@ -57,6 +57,20 @@ public interface DelegatingSessionView extends SessionView {
   }
 
   @Override
+  default void dependOn(long origin) {
+    SessionView session = session();
+    if (session != null) {
+      session.dependOn(origin);
+    }
+  }
+
+  @Override
+  default boolean dependsOn(long origin) {
+    SessionView session = session();
+    return session != null && session.dependsOn(origin);
+  }
+
+  @Override
   default Bytes needOf(PartitionId partition) {
     SessionView session = session();
     return session != null ? session.needOf(partition) : Bytes.EMPTY;

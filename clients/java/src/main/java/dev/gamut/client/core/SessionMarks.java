@@ -31,6 +31,7 @@ public final class SessionMarks implements SessionView {
   private long cluster;
 
   private SessionTables tables = SessionTables.NONE;
+  private OriginFilter holders = OriginFilter.EMPTY;
   private boolean isCut;
   private boolean hasTransacted;
   private HybridTime stamp;
@@ -42,6 +43,7 @@ public final class SessionMarks implements SessionView {
     if (ofCatalog != null) {
       cluster = ofCatalog.sequenceOf(CLUSTER_ORIGIN);
       tables = SessionTables.decode(ofCatalog);
+      holders = OriginFilter.decode(ofCatalog);
       visited(new PartitionId(ofCatalog.sequenceOf(CATALOG_ORIGIN)));
     }
     PartitionId recorded = latest;
@@ -65,6 +67,7 @@ public final class SessionMarks implements SessionView {
     }
     if (cluster != 0 && cluster != entered) {
       marks.clear();
+      holders = OriginFilter.EMPTY;
       tables = SessionTables.NONE;
       latest = PartitionId.CATALOG;
       isCut = true;
@@ -86,6 +89,16 @@ public final class SessionMarks implements SessionView {
   @Override
   public void track(PartitionId partition) {
     marks.putIfAbsent(partition, SessionMark.NONE);
+  }
+
+  @Override
+  public void dependOn(long origin) {
+    holders = holders.with(origin);
+  }
+
+  @Override
+  public boolean dependsOn(long origin) {
+    return holders.mayContain(origin);
   }
 
   @Override
@@ -155,7 +168,7 @@ public final class SessionMarks implements SessionView {
           PartitionId.CATALOG,
           SessionMark.of(CATALOG_ORIGIN, latest.value())
               .and(SessionMark.of(CLUSTER_ORIGIN, cluster))
-              .and(cluster == 0 ? SessionMark.NONE : tables.encode()));
+              .and(cluster == 0 ? SessionMark.NONE : tables.encode().and(holders.words())));
     }
     return new SessionToken(stamp, all, isCut, hasTransacted);
   }

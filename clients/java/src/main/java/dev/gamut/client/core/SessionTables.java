@@ -71,7 +71,8 @@ public record SessionTables(SessionMark generations, long unlisted, boolean isCo
     long state = ofCatalog.sequenceOf(UNLISTED_ORIGIN);
     List<Dot> listed =
         ofCatalog.dots().stream()
-            .filter(dot -> dot.origin() >= FIRST_NAME_ORIGIN)
+            .filter(
+                dot -> dot.origin() >= FIRST_NAME_ORIGIN && dot.origin() < OriginFilter.FIRST_WORD)
             .limit(COUNT_MAX)
             .toList();
     return new SessionTables(new SessionMark(listed), state / 2, state % 2 == 1);

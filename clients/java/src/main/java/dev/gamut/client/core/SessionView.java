@@ -38,6 +38,15 @@ public interface SessionView {
   /// Records that the receipts so far cover everything that the session has seen of a partition.
   default void track(PartitionId partition) {}
 
+  /// Records that the replica with this origin may have the only copy of a write that the session
+  /// has seen. The token retains this after an overflow.
+  default void dependOn(long origin) {}
+
+  /// Returns whether [#dependOn] may have been called with this origin.
+  default boolean dependsOn(long origin) {
+    return false;
+  }
+
   /// What a request to a partition says of the session: a [dev.gamut.model.SessionNeed].
   Bytes needOf(PartitionId partition);
 

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
@@ -27,6 +28,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
@@ -333,5 +335,67 @@ final class SessionObservationsTest {
     session = new SessionMarks(new SessionToken(stamp, new LinkedHashMap<>(), true, false));
     assertSessionSkips("old", "new");
     assertTrue(session.token().isCut());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOverflowedSessionNeedsOnlyTheNodeWithTheSingleCopyOfItsPast(boolean isOwnWrite) {
+    create(TableSpec.leaderless("t"));
+    reachOnlyThirdNode();
+    WriteTerms oneCopy = new WriteTerms(true, 1, TIMEOUT_NANOS);
+    put("new", isOwnWrite ? oneCopy.in(session) : oneCopy);
+    assertEquals("new", read(Level.session()));
+    overflow();
+    isolateThirdNode();
+    assertStrongReadsFail();
+    separate(List.of(node(1)), List.of(node(2), node(3), client));
+    assertEquals("new", read(Level.session()));
+    assertTrue(cluster.holdsWithin(() -> scan() instanceof Reply.Page, 30));
+  }
+
+  @Test
+  void anOverflowedSessionWithQuorumWritesSurvivesTheLossOfAnyNode() {
+    create(TableSpec.leaderless("t"));
+    put("new", TERMS.in(session));
+    assertEquals("new", read(Level.session()));
+    overflow();
+    for (int lost = 1; lost <= 3; lost++) {
+      separate(List.of(node(lost)), List.of(node(lost % 3 + 1), node((lost + 1) % 3 + 1), client));
+      assertEquals("new", read(Level.session()));
+    }
+  }
+
+  @Test
+  void aSessionFailsIfAWriteThatItObservedIsLost() {
+    create(TableSpec.leaderless("t"));
+    reachOnlyThirdNode();
+    put("new", new WriteTerms(true, 1, TIMEOUT_NANOS));
+    assertEquals("new", read(Level.session()));
+    isolateThirdNode();
+    PartitionDescriptor only = cluster.table("t").partitions().getFirst();
+    NodeId third = new NodeId(3);
+    cluster.change(new CatalogChange.RebuildReplica(only.id(), third, only.originOf(third), true));
+    heal();
+    cluster.world.runFor(30 * SECOND);
+    assertNull(read(Level.eventual()));
+    assertStrongReadsFail();
+    String error = get(Level.session()).toString();
+    assertTrue(error.contains("start a new session"), error);
+  }
+
+  private void assertStrongReadsFail() {
+    for (Level level : List.of(Level.session(), Level.regular(), Level.linearizable())) {
+      assertInstanceOf(Reply.Failed.class, get(level), level::toString);
+    }
+    assertInstanceOf(Reply.Failed.class, scan());
+    assertInstanceOf(Reply.Failed.class, scanTwoReplicas(Level.regular()));
+  }
+
+  /// Drops the marks of all tables from the token.
+  private void overflow() {
+    SessionToken token = SessionToken.parse(session.token().text());
+    var marks = new LinkedHashMap<>(token.marks());
+    marks.keySet().retainAll(List.of(PartitionId.CATALOG));
+    session = new SessionMarks(new SessionToken(token.stamp(), marks, true, false));
   }
 }

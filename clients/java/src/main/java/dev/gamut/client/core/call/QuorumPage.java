@@ -16,6 +16,7 @@ import dev.gamut.client.core.operation.PendingOperation;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.Level;
+import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.Table;
@@ -133,7 +134,14 @@ final class QuorumPage {
 
   /// Whether the quorum includes every node that can have a write that the session has seen.
   private boolean readsEveryCopy(PartitionDescriptor partition) {
+    SessionView session = asked.terms().session();
+    SessionMark mark = session == null ? null : session.markOf(partition.id());
+    boolean mayBeLost =
+        mark != null
+            && mark.dots().stream()
+                .anyMatch(dot -> partition.peers().former().contains(Origins.owner(dot.origin())));
     return readers >= partition.replicas().size()
+        && !mayBeLost
         && partition.peers().move() == null
         && !plan.table().table().spec().quorums().sloppy();
   }

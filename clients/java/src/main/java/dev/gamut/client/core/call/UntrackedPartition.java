@@ -7,6 +7,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.DelegatingSessionView;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SessionHolders;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Restores the mark of a leaderless partition that a session's token has dropped, before one
 /// replica serves a scan or query. The new mark covers every acknowledged write: those of a read
-/// quorum, or of all nodes if quorums need not overlap. The session records nothing unless they all
-/// respond.
+/// quorum and the [SessionHolders], or of all nodes if quorums need not overlap. The session
+/// records nothing unless they all respond.
 final class UntrackedPartition implements DelegatingSessionView {
   private final SessionView session;
   private final TableView table;
@@ -46,13 +47,14 @@ final class UntrackedPartition implements DelegatingSessionView {
     SessionView session = terms.session();
     TableSpec spec = table.table().spec();
     Level.Kind level = terms.level().rungs().getFirst().kind();
-    if (session == null
-        || spec.strategy().ordersWrites()
-        || (needsAllNodes(spec) ? level == Level.Kind.EVENTUAL : level != Level.Kind.SESSION)) {
+    if (session == null || spec.strategy().ordersWrites() || level == Level.Kind.EVENTUAL) {
       return null;
     }
     PartitionDescriptor partition = table.table().locate(key);
     return session.markOf(partition.id()) == null
+            && (needsAllNodes(spec)
+                || level == Level.Kind.SESSION
+                || !SessionHolders.of(session, partition).isEmpty())
         ? new UntrackedPartition(session, table, partition)
         : null;
   }
@@ -73,6 +75,8 @@ final class UntrackedPartition implements DelegatingSessionView {
       nodes.addAll(partition.peers().fallbacks());
       nodes.removeIf(partition::isRebuilding);
     }
+    List<NodeId> holders = new ArrayList<>(SessionHolders.of(session, partition));
+    holders.retainAll(nodes);
     int count = nodes.size();
     int quorum =
         needsAllNodes(spec) ? count : count + 1 - GuaranteedCopies.in(spec, partition.id());
@@ -89,14 +93,15 @@ final class UntrackedPartition implements DelegatingSessionView {
             if (isDone) {
               return;
             }
-            if (receipts.size() >= quorum) {
+            receipts.forEach(each -> holders.remove(each.servedBy()));
+            if (receipts.size() >= quorum && holders.isEmpty()) {
               isDone = true;
               receipts.forEach(session::saw);
               session.track(partition.id());
               tracked.run();
             } else if ((reply instanceof Reply.Failed
                     || OperationDispatcher.TABLE_GONE.equals(reply))
-                && ++failures > count - quorum) {
+                && (++failures > count - quorum || holders.contains(replica))) {
               isDone = true;
               failed.accept(reply);
             }

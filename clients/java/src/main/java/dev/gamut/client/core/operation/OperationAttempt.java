@@ -1,11 +1,14 @@
 package dev.gamut.client.core.operation;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Dot;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.channel.ChannelRequest;
 import dev.gamut.channel.RequestChannel;
+import dev.gamut.client.core.SessionHolders;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.model.Catalog;
@@ -24,6 +27,7 @@ import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -125,15 +129,43 @@ final class OperationAttempt extends ChannelRequest {
   /// then sent as untracked, so that only the leader serves a `session` read.
   private Bytes need(SessionView session, PartitionId partition) {
     Bytes need = session.needOf(partition);
-    if (need.isEmpty() || !needsLeader(session)) {
+    List<NodeId> holders = holders(session);
+    if (need.isEmpty() || (holders.isEmpty() && !needsLeader(session))) {
       return need;
     }
     try {
       SessionNeed tracked = SessionNeed.decode(need);
       omitsMark = tracked.mark() != null;
-      return new SessionNeed(tracked.stamp(), null).encode();
+      return holders.isEmpty()
+          ? new SessionNeed(tracked.stamp(), null).encode()
+          : SessionNeed.encodeUntracked(tracked.stamp(), holders);
     } catch (MalformedException e) {
       throw new IllegalStateException("a session cannot decode its own state", e);
+    }
+  }
+
+  private List<NodeId> holders(SessionView session) {
+    PartitionDescriptor partition = route == null ? null : route.descriptor();
+    CatalogView view = pending.dispatcher.catalog().view();
+    return partition != null
+            && view != null
+            && view.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6)
+            && staysUntracked()
+        ? SessionHolders.of(session, partition)
+        : List.of();
+  }
+
+  private void recordHolders(Receipt receipt) {
+    SessionView session = pending.terms.session();
+    PartitionDescriptor partition = route == null ? null : route.descriptor();
+    CatalogView view = pending.dispatcher.catalog().view();
+    if (session == null || view == null || partition == null || !partition.isLeaderless()) {
+      return;
+    }
+    Table table = receipt.seen().isEmpty() ? null : view.catalog().table(partition.table());
+    if (table != null) {
+      SessionHolders.record(
+          session, partition, table.spec().quorums().write(), pending.operation, receipt);
     }
   }
 
@@ -172,6 +204,7 @@ final class OperationAttempt extends ChannelRequest {
   /// Returns the receipt as the session must record it. A node returns no mark if the read of an
   /// untracked partition fell back to a weaker level, but this session does track the partition.
   Receipt forSession(Receipt receipt) {
+    recordHolders(receipt);
     if (staysUntracked()) {
       return receipt.seeing(SessionMark.NONE);
     }

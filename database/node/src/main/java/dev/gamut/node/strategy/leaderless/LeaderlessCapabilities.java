@@ -65,6 +65,10 @@ record LeaderlessCapabilities(
       least = regularReaders();
     }
     int quorum = Math.max(durable, Math.max(least, wanted));
+    if (session != null && session.mark() == null && !quorums.sloppy() && quorum >= writeQuorum()) {
+      // The session cannot record the result, so every later read quorum must have it.
+      durable = writeQuorum();
+    }
     boolean isRegular = quorums.isRegular(quorum, count) && quorum >= regularReaders();
     Level.Kind given =
         switch (kind) {

@@ -19,6 +19,7 @@ import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.world.Loop;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,16 @@ record SessionPastReads(
       return false;
     }
     Read read = new Read(call, key, session.mark(), need, partition);
-    return polls.start(call, partition, need == Need.REQUIRED, read);
+    boolean isOptional =
+        need == Need.IF_REACHABLE || (session.mark() == null && quorumSuffices(call));
+    return polls.start(call, partition, !isOptional, read);
+  }
+
+  /// Returns whether the call's own read has every write that reached the table's write quorum.
+  private boolean quorumSuffices(NodeCall call) {
+    return !machine.table().strategy().isOfSites()
+        && !machine.table().quorums().sloppy()
+        && (call.request().operation() instanceof Operation.Get || replica.terms().isDecided(call));
   }
 
   private Need need(NodeCall call, boolean hasOverflowed) {
@@ -73,17 +83,12 @@ record SessionPastReads(
     }
     if (operation instanceof Operation.Get) {
       Level.Kind level = call.request().envelope().level().rungs().getFirst().kind();
-      // Elsewhere, the quorum of the read itself has every acknowledged write.
-      Need untracked =
-          machine.table().strategy().isOfSites() || machine.table().quorums().sloppy()
-              ? Need.REQUIRED
-              : Need.IF_REACHABLE;
+
       return switch (level) {
         case EVENTUAL -> Need.NONE;
         // With a mark, the client sends these reads to a replica that has it.
-        case SESSION, CAUSAL -> hasOverflowed ? untracked : Need.NONE;
-        case OF_TABLE, BOUNDED, REGULAR, ATOMIC, LINEARIZABLE ->
-            hasOverflowed ? untracked : Need.REQUIRED;
+        case SESSION, CAUSAL -> hasOverflowed ? Need.REQUIRED : Need.NONE;
+        case OF_TABLE, BOUNDED, REGULAR, ATOMIC, LINEARIZABLE -> Need.REQUIRED;
       };
     }
     if (operation instanceof Operation.Update || replica.terms().isDecided(call)) {
@@ -99,11 +104,8 @@ record SessionPastReads(
 
   /// Makes the receipt of a conditional write report that its view may omit the session's past.
   private static NodeCall withoutPast(NodeCall call) {
-    return call.request().operation() instanceof Operation.Update
-        ? call
-        : OwnCall.of(
-            call,
-            (result, receipt) -> call.answer(result, receipt == null ? null : eventual(receipt)));
+    return OwnCall.of(
+        call, (result, receipt) -> call.answer(result, receipt == null ? null : eventual(receipt)));
   }
 
   private static Receipt eventual(Receipt given) {
@@ -137,6 +139,7 @@ record SessionPastReads(
     private final PartitionDescriptor partition;
     private Item found = Item.NOTHING;
     private boolean hasEnded;
+    private List<NodeId> unanswered = List.of();
 
     Read(
         NodeCall call,
@@ -165,6 +168,7 @@ record SessionPastReads(
 
     @Override
     public boolean isCompleteWithout(List<NodeId> missing) {
+      unanswered = List.copyOf(missing);
       return mark != null && mark.dots().stream().allMatch(last -> covers(last, missing));
     }
 
@@ -177,6 +181,24 @@ record SessionPastReads(
                       partition.originOf(node) == Origins.owner(origin) && !missing.contains(node));
     }
 
+    /// Returns whether no response has a write of a replica that no longer exists.
+    private boolean isLost(Dot last) {
+      long origin = last.origin();
+      return partition.peers().former().contains(Origins.owner(origin))
+          && Math.max(machine.applied().last(origin), found.seen().last(origin)) < last.sequence();
+    }
+
+    /// Returns whether the nodes that have responded include the session's past.
+    private boolean hasPast(boolean isComplete) {
+      if (mark != null) {
+        return isComplete && mark.dots().stream().noneMatch(this::isLost);
+      }
+      return isComplete
+          || (quorumSuffices(call)
+              && Collections.disjoint(
+                  unanswered, SessionNeed.holders(call.request().envelope().session())));
+    }
+
     @Override
     public void finish(boolean isComplete) {
       // The item is not stored if the disk is full or its timestamp is too far ahead.
@@ -186,7 +208,7 @@ record SessionPastReads(
       Runnable stored =
           () -> {
             limit.cancel();
-            end(isComplete);
+            end(hasPast(isComplete));
           };
       replica.item(
           key,
@@ -205,12 +227,14 @@ record SessionPastReads(
       }
       hasEnded = true;
       if (isComplete || need == Need.IF_REACHABLE) {
-        resume.accept(mark == null ? delayed(call) : isComplete ? call : withoutPast(call));
+        NodeCall resumed = mark == null ? delayed(call) : call;
+        resume.accept(
+            isComplete || !replica.terms().isDecided(call) ? resumed : withoutPast(resumed));
       } else {
         call.refuseForNow(
             Result.Reason.QUORUM_NOT_REACHED,
-            "writes that the session has seen may be on unreachable nodes: retry later, or send"
-                + " the request without the session");
+            "writes that the session has seen may be on unreachable nodes or lost disks: retry later,"
+                + " or start a new session");
       }
     }
   }

@@ -10,7 +10,6 @@ import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Level;
-import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
@@ -77,7 +76,8 @@ record SessionRequests(
     if (!hasAll) {
       call.refuseForNow(
           Result.Reason.QUORUM_NOT_REACHED,
-          "this replica is missing writes that the session has seen");
+          "this replica is missing writes that the session has seen; if their only copy was lost with"
+              + " a disk or in a rebuild, start a new session");
     }
     return !hasAll;
   }
@@ -177,23 +177,10 @@ record SessionRequests(
   private boolean has(SessionMark mark) {
     Frontier seen = machine.seen();
     for (Dot dot : mark.dots()) {
-      if (seen.base(dot.origin()) < dot.sequence() && !isLost(dot, seen)) {
+      if (seen.base(dot.origin()) < dot.sequence()) {
         return false;
       }
     }
     return true;
-  }
-
-  /// Whether a write was lost with the only replica that had it: that one is gone, and nobody who
-  /// is left has anything of it that is not here. It comes no more, however long the session waits.
-  private boolean isLost(Dot dot, Frontier seen) {
-    PartitionDescriptor.Peers peers = descriptor.peers();
-    boolean isGone =
-        peers.former().contains(Origins.owner(dot.origin())) || core.clock().dots().isLost(dot);
-    if (!isGone || peers.move() != null || !peers.rebuilding().isEmpty()) {
-      return false;
-    }
-    Frontier all = core.antiEntropy().everybodys();
-    return all != null && seen.base(dot.origin()) >= all.last(dot.origin());
   }
 }

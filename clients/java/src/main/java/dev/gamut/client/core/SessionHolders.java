@@ -1,0 +1,59 @@
+package dev.gamut.client.core;
+
+import dev.gamut.base.Dot;
+import dev.gamut.base.NodeId;
+import dev.gamut.model.Level;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Receipt;
+import dev.gamut.model.SessionMark;
+import dev.gamut.wire.Operation;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Tracks the leaderless replicas that may have the only copies of a session's past.
+///
+/// After a token overflow, a read quorum has every write that reached the table's write quorum. The
+/// session may also have written with fewer copies, or observed a write in flight. Its reads then
+/// also need the replicas that served those requests, called *holders*.
+public final class SessionHolders {
+  private SessionHolders() {}
+
+  /// Records the holders of a response. Call it before the session records the receipt.
+  public static void record(
+      SessionView session,
+      PartitionDescriptor partition,
+      int writeQuorum,
+      Operation operation,
+      Receipt receipt) {
+    if (receipt.level() == Level.Kind.ATOMIC || receipt.level() == Level.Kind.LINEARIZABLE) {
+      return;
+    }
+    SessionMark known = session.markOf(partition.id());
+    boolean hasQuorum = receipt.answered().size() >= writeQuorum;
+    if (hasQuorum && known == null && operation instanceof Operation.Get) {
+      // The coordinator has stored the result on the replicas that responded.
+      return;
+    }
+    List<Dot> unconfirmed = new ArrayList<>(receipt.seen().dots());
+    if (known != null) {
+      unconfirmed.removeAll(known.dots());
+    }
+    boolean isWrite = operation instanceof Operation.Write;
+    if (hasQuorum && isWrite) {
+      unconfirmed.remove(receipt.version().dot());
+    }
+    if (!unconfirmed.isEmpty()) {
+      List<NodeId> holders = isWrite ? List.of(receipt.servedBy()) : receipt.answered();
+      holders.forEach(node -> session.dependOn(partition.originOf(node)));
+    }
+  }
+
+  /// Returns the holders in a partition. If one has left, any replica may have its writes.
+  public static List<NodeId> of(SessionView session, PartitionDescriptor partition) {
+    boolean hasLeft = partition.peers().former().stream().anyMatch(session::dependsOn);
+    return partition.participants().stream()
+        .filter(node -> hasLeft || session.dependsOn(partition.originOf(node)))
+        .filter(node -> !partition.isRebuilding(node))
+        .toList();
+  }
+}
