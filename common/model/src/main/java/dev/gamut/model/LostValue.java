@@ -16,22 +16,48 @@ public record LostValue(Bytes place, Item.Sibling lost, Version winner) {
   /// The least that [#write] needs.
   public static final int SIZE_MIN = 2 * Version.SIZE + 3;
 
-  /// Replaces the operation ID of a value whose winner expires no earlier. No operation has it.
-  private static final WriteName OUTLIVED = new WriteName(Long.MAX_VALUE, 0);
+  /// What the absence of the key implies, in increasing order of precedence. It is stored in place
+  /// of the lost value's operation ID.
+  public enum Absence {
+    /// The key has not been written since the loss.
+    UNCHANGED,
+    /// The later writes of the key were not recorded.
+    UNKNOWN,
+    /// The key has been written since the loss.
+    LATER_WRITE;
 
-  /// Returns the record of a value that lost to a concurrent write.
+    private static final WriteName LATER_WRITE_ID = new WriteName(Long.MAX_VALUE, 0);
+    private static final WriteName UNKNOWN_ID = new WriteName(Long.MAX_VALUE, 1);
+
+    /// Returns what is recorded in a lost value.
+    public static Absence of(Item.Sibling lost) {
+      if (lost.name().equals(LATER_WRITE_ID)) {
+        return LATER_WRITE;
+      }
+      return lost.name().equals(UNKNOWN_ID) ? UNKNOWN : UNCHANGED;
+    }
+
+    /// Returns a lost value that records this, unless its own record takes precedence.
+    public Item.Sibling recordIn(Item.Sibling lost) {
+      return compareTo(of(lost)) <= 0
+          ? lost
+          : new Item.Sibling(
+              lost.version(), lost.value(), this == UNKNOWN ? UNKNOWN_ID : LATER_WRITE_ID);
+    }
+  }
+
+  /// Returns the record of a value that lost to a concurrent write. Only a later write can remove a
+  /// winning value that expires no earlier.
   public static LostValue of(Bytes place, Item.Sibling lost, Item.Sibling winner) {
     boolean isOutlived =
         !winner.value().isTombstone() && winner.deadlineMillis() >= lost.deadlineMillis();
-    Item.Sibling recorded =
-        isOutlived ? new Item.Sibling(lost.version(), lost.value(), OUTLIVED) : lost;
-    return new LostValue(place, recorded, winner.version());
+    return new LostValue(place, lost, winner.version())
+        .with(isOutlived ? Absence.LATER_WRITE : Absence.UNCHANGED);
   }
 
-  /// Returns whether a recorded value lost to a value that expires no earlier, so that only a later
-  /// write can have removed the key. Returns false for records of releases up to 0.5.0.
-  public static boolean isOutlivedByWinner(Item.Sibling recorded) {
-    return recorded.name().equals(OUTLIVED);
+  /// Returns a copy that records what the key's absence implies.
+  public LostValue with(Absence absence) {
+    return new LostValue(place, absence.recordIn(lost), winner);
   }
 
   public void write(ByteWriter out) {

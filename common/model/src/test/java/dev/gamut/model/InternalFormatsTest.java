@@ -1,12 +1,12 @@
 package dev.gamut.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -59,6 +59,18 @@ final class InternalFormatsTest {
     Bytes encoded = out.take();
     String version = "00".repeat(Version.SIZE);
     assertEquals("016b" + version + "ffffffffffffffff7f00" + "000176" + version, encoded.toHex());
-    assertTrue(LostValue.isOutlivedByWinner(LostValue.read(new ByteReader(encoded)).lost()));
+    LostValue read = LostValue.read(new ByteReader(encoded));
+    assertEquals(LostValue.Absence.LATER_WRITE, LostValue.Absence.of(read.lost()));
+    assertEquals(
+        new WriteName(Long.MAX_VALUE, 1), LostValue.Absence.UNKNOWN.recordIn(value).name());
+  }
+
+  @Test
+  void anUntrackedSessionListsItsHolders() throws MalformedException {
+    List<NodeId> holders = List.of(new NodeId(1), new NodeId(3));
+    Bytes encoded = SessionNeed.encodeUntracked(HybridTime.ZERO, holders);
+    assertEquals("0000000000000000" + "02" + "020103", encoded.toHex());
+    assertEquals(new SessionNeed(HybridTime.ZERO, null), SessionNeed.decode(encoded));
+    assertEquals(holders, SessionNeed.holders(encoded));
   }
 }

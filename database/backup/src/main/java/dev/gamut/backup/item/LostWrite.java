@@ -4,6 +4,7 @@ import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
@@ -12,7 +13,9 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.LossReports;
-import dev.gamut.model.LostValue;
+import dev.gamut.model.LostValue.Absence;
+import dev.gamut.model.Receipt;
+import dev.gamut.model.SessionToken;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
@@ -30,30 +33,60 @@ public record LostWrite(Ledger ledger, Reply.Conflict loss, boolean areDeletesKn
   /// Returns a lost write of a table or of one of its predecessors. A loss report records deletes
   /// only until its table is replaced by a conversion, and the successor keeps no trace of them.
   public static LostWrite of(Ledger ledger, Reply.Conflict loss, Table table) {
-    long origin = loss.lost().dot().origin();
+    long origin = (ledger == Ledger.LOSSES ? loss.lost().version() : loss.winner()).dot().origin();
     boolean isOfReplacedTable =
         TableCopy.isReplaced(table.spec())
             || (TableCopy.replaced(table.spec()) != null
-                && table.partitions().stream().noneMatch(each -> each.origin() == origin));
-    return new LostWrite(ledger, loss, ledger == Ledger.CONFLICTS || !isOfReplacedTable);
+                && table.partitions().stream()
+                    .noneMatch(each -> each.origin() == origin || each.isOrigin(origin)));
+    return new LostWrite(
+        ledger, loss, !isOfReplacedTable && Absence.of(loss.lost()) != Absence.UNKNOWN);
   }
 
   /// Returns the terms of the read before a restore: the strategy's default level, even if the
-  /// table has a weaker default or is degraded.
+  /// table has a weaker default or is degraded. In a session, the receipt reports a tombstone.
   public static ReadTerms readTerms(TableSpec table, long timeoutNanos) {
     return table.strategy().ordersWrites() || table.quorums().conditionalOnly()
         ? ReadTerms.allAcknowledged(timeoutNanos)
-        : new ReadTerms(Level.OF_TABLE, false, table.quorums().read(), timeoutNanos)
+        : new ReadTerms(
+                Level.OF_TABLE,
+                true,
+                table.quorums().read(),
+                timeoutNanos,
+                new SessionMarks(SessionToken.EMPTY))
             .withIntent(Intent.INTERNAL);
   }
 
   /// Returns whether an absent key was deleted after the loss, not by the write that won.
   private boolean wasDeletedSince() {
-    return loss.wasDeletedSince()
-        || (ledger == Ledger.CONFLICTS && LostValue.isOutlivedByWinner(loss.lost()));
+    return loss.wasDeletedSince() || Absence.of(loss.lost()) == Absence.LATER_WRITE;
   }
 
-  /// Returns this write for a caller who knows that its key was not deleted after a conversion.
+  /// Returns whether a later write has removed the winner, and revealed a value that add-wins hid.
+  private boolean isRevealed(@Nullable Item found) {
+    return ledger == Ledger.CONFLICTS
+        && found != null
+        && wasDeletedSince()
+        && found.context().covers(loss.winner().dot())
+        && found.latest().single().version().compareTo(loss.winner()) < 0;
+  }
+
+  /// Decides a restore from a read with [#readTerms]. The replica that recorded a conflict may lack
+  /// a later delete, whose tombstone then still exists. If the key is absent, the loss must
+  /// therefore have been listed after this read.
+  public Restoration restorationAfter(Reply.Read read, boolean isOverwriting, long nowMillis) {
+    Restoration restoration = restoration(read.item(), isOverwriting, nowMillis);
+    Receipt receipt = read.receipt();
+    boolean hasLaterTombstone =
+        read.item() == null && receipt != null && receipt.version().compareTo(loss.winner()) > 0;
+    return restoration instanceof Restoration.Write
+            && !isOverwriting
+            && (hasLaterTombstone || isRevealed(read.item()))
+        ? new Restoration.DeletedSince()
+        : restoration;
+  }
+
+  /// Returns this write for a caller who knows that its key was not deleted since.
   public LostWrite assumingNotDeleted() {
     return new LostWrite(ledger, loss, true);
   }
@@ -93,7 +126,7 @@ public record LostWrite(Ledger ledger, Reply.Conflict loss, boolean areDeletesKn
 
     record DeletedSince() implements Restoration {}
 
-    /// The key is absent, and may have been deleted after a conversion.
+    /// The key is absent, and a delete may have gone unrecorded.
     record PossiblyDeleted() implements Restoration {}
 
     /// The lost value would be gone by now.
@@ -136,7 +169,7 @@ public record LostWrite(Ledger ledger, Reply.Conflict loss, boolean areDeletesKn
     /// What was there before the lost write.
     MISSING("missing"),
 
-    /// It could not be read, or it is absent and may have been deleted after a conversion.
+    /// It could not be read, or it is absent and a delete may have gone unrecorded.
     UNKNOWN("unknown");
 
     private final String label;

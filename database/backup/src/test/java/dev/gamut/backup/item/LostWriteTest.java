@@ -21,6 +21,7 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.model.LostValue;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
@@ -113,6 +114,7 @@ final class LostWriteTest {
     for (Table each : List.of(current, replaced)) {
       LostWrite lost = LostWrite.of(Ledger.LOSSES, loss, each);
       assertEquals(new Restoration.PossiblyDeleted(), lost.restoration(null, false, 9));
+      assertFalse(LostWrite.of(Ledger.CONFLICTS, loss, each).areDeletesKnown());
       assertEquals(LostWrite.State.UNKNOWN, lost.state(new Reply.Read(null, null), 9));
       assertInstanceOf(Restoration.Write.class, lost.restoration(item(at(4, OLD)), false, 9));
       assertInstanceOf(Restoration.Write.class, lost.restoration(null, true, 9));
@@ -165,5 +167,16 @@ final class LostWriteTest {
     assertTrue(LostWrite.isSame(at(5, Value.TOMBSTONE), null, 9));
     assertFalse(LostWrite.isSame(at(5, NEW), null, 9));
     assertFalse(LostWrite.isLater(null, at(5, NEW)));
+  }
+
+  @Test
+  void aValueThatADeleteRevealedIsNotOverwritten() {
+    LostValue value = LostValue.of(Bytes.utf8("k"), at(4, NEW), at(6, OLD));
+    Reply.Conflict loss = new Reply.Conflict(Key.of("k"), value.lost(), value.winner(), 9);
+    Item revealed = item(at(5, OLD)).fill(Frontier.of(value.winner().dot()));
+    assertEquals(
+        new Restoration.DeletedSince(),
+        LostWrite.of(Ledger.CONFLICTS, loss, table(1, "t"))
+            .restorationAfter(new Reply.Read(revealed, null), false, 9));
   }
 }

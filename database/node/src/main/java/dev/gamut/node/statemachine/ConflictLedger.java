@@ -5,6 +5,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
+import dev.gamut.model.Item;
 import dev.gamut.model.Limits;
 import dev.gamut.model.LostValue;
 import dev.gamut.model.PartitionDescriptor;
@@ -54,6 +55,9 @@ public final class ConflictLedger {
   private final ArrayDeque<Stretch> stretches = new ArrayDeque<>();
   private long next = 1;
 
+  /// Null in a replicated ledger, whose state machine records later deletes itself.
+  private final @Nullable ConflictWatches watches;
+
   /// The number of the first value that was not loaded from the store.
   private long firstAdded = 1;
 
@@ -102,6 +106,7 @@ public final class ConflictLedger {
     this.descriptor = descriptor;
     this.bounds = bounds;
     this.witness = witness;
+    this.watches = witness.monotonicNanos() == null ? null : new ConflictWatches(descriptor);
   }
 
   /// Adds what an entry of the log lost to its batch.
@@ -117,6 +122,9 @@ public final class ConflictLedger {
       Bytes key = StoreKeys.conflict(descriptor, next);
       Bytes record = encode(millis, value);
       batch.put(key, record);
+      if (watches != null) {
+        watches.add(next, value, batch);
+      }
       note(key.length() + record.length(), millis);
       if (isNew) {
         witness.lost().run();
@@ -129,6 +137,15 @@ public final class ConflictLedger {
       drop(batch);
     }
     changed = true;
+  }
+
+  /// Records a change of an item. An entry from another replica can arrive after the write, so the
+  /// previous state counts too.
+  public void changed(Bytes encodedKey, Item before, Item after, Store.Batch batch) {
+    if (watches != null) {
+      watches.observe(encodedKey, before, batch);
+      watches.observe(encodedKey, after, batch);
+    }
   }
 
   public boolean isEmpty() {
@@ -185,6 +202,9 @@ public final class ConflictLedger {
   private void drop(Store.Batch batch) {
     Stretch oldest = stretches.removeFirst();
     bytes -= oldest.bytes();
+    if (watches != null) {
+      watches.dropBelow(oldest.first() + oldest.count(), batch);
+    }
     // The newest of them lies first.
     batch.deleteRange(
         StoreKeys.conflict(descriptor, oldest.first() + oldest.count() - 1),
@@ -218,7 +238,11 @@ public final class ConflictLedger {
             throw new IllegalStateException("a conflict ledger cannot be read", e);
           }
           firstAdded = next;
-          done.run();
+          if (watches == null || isEmpty()) {
+            done.run();
+          } else {
+            watches.load(store, done);
+          }
         });
   }
 
@@ -354,11 +378,18 @@ public final class ConflictLedger {
         break;
       }
       if (asked.encodedKey() == null || noted.value().place().equals(asked.encodedKey())) {
-        found.add(noted);
+        found.add(withAbsence(StoreKeys.conflictNumber(entry.key()), noted));
       }
     }
     boolean isLately = dropped > 0 && !isOver(droppedMillis, now);
     return new Result.ConflictsResult(
         found, below, isLately ? dropped : 0, isLately ? droppedMillis : 0);
+  }
+
+  private Result.ConflictEntry withAbsence(long number, Result.ConflictEntry entry) {
+    return watches == null
+        ? entry
+        : new Result.ConflictEntry(
+            entry.millis(), entry.value().with(watches.absence(number, entry.value())));
   }
 }

@@ -25,6 +25,7 @@ import dev.gamut.wire.CopyRequest.LossSummary;
 import dev.gamut.wire.LossRange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.TransactionRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,6 +46,9 @@ public final class SingleLeaderStateMachine implements StateMachine {
   private static final int REPEATED_MAX = 10_000;
   private static final int DELETES_MAX = 10_000;
   private static final int NOTED_MAX = 100_000;
+
+  /// Stands for the keys of deletes that are not recorded individually.
+  private static final Bytes ANY_KEY = Bytes.EMPTY;
 
   private final TableStateMachine table;
   private final Acknowledgement acknowledgement;
@@ -130,6 +134,10 @@ public final class SingleLeaderStateMachine implements StateMachine {
       ByteReader in = new ByteReader(record);
       try {
         HybridTime time = new HybridTime(in.i64());
+        if (latest.isEmpty() && deletes.isFullFrom(0)) {
+          // Earlier deletes have been evicted.
+          latest.put(ANY_KEY, time);
+        }
         latest.put(in.rest(), time);
       } catch (MalformedException e) {
         throw new IllegalStateException("a delete cannot be read", e);
@@ -145,12 +153,14 @@ public final class SingleLeaderStateMachine implements StateMachine {
   private static Result.ConflictEntry withDelete(
       Result.ConflictEntry entry, Map<Bytes, HybridTime> deletes) {
     LostValue loss = entry.value();
-    HybridTime deleted = deletes.get(loss.place());
-    return deleted == null || deleted.compareTo(loss.lost().version().time()) < 0
-        ? entry
-        : new Result.ConflictEntry(
-            entry.millis(),
-            new LostValue(loss.place(), loss.lost(), new Version(deleted, Dot.NONE)));
+    HybridTime lost = loss.lost().version().time();
+    HybridTime deleted = deletes.getOrDefault(loss.place(), HybridTime.ZERO);
+    if (deleted.compareTo(lost) >= 0) {
+      loss = new LostValue(loss.place(), loss.lost(), new Version(deleted, Dot.NONE));
+    } else if (deletes.getOrDefault(ANY_KEY, HybridTime.ZERO).compareTo(lost) >= 0) {
+      loss = loss.with(LostValue.Absence.UNKNOWN);
+    }
+    return new Result.ConflictEntry(entry.millis(), loss);
   }
 
   /// The writes that may be lost, and who knows.
@@ -247,9 +257,17 @@ public final class SingleLeaderStateMachine implements StateMachine {
         || (isInDoubt && command.id().client() != 0 && !repeated.isFullFrom(terms.last()))) {
       repeated.put(entry.index(), name(command.id()), batch);
     }
-    if (command.operation() instanceof Operation.Delete delete) {
-      ByteWriter out = new ByteWriter(8 + delete.encodedKey().length()).i64(entry.time().value());
-      deletes.put(entry.index(), out.raw(delete.encodedKey()).take(), batch);
+    Bytes deleted =
+        switch (command.operation()) {
+          case Operation.Delete delete -> delete.encodedKey();
+          case Operation.OfTransaction(TransactionRequest.Batch(var steps))
+              when steps.stream().anyMatch(step -> step.write() instanceof Operation.Delete) ->
+              ANY_KEY;
+          default -> null;
+        };
+    if (deleted != null) {
+      ByteWriter out = new ByteWriter(8 + deleted.length()).i64(entry.time().value());
+      deletes.put(entry.index(), out.raw(deleted).take(), batch);
     }
   }
 

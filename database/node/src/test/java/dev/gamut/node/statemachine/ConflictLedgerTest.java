@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
@@ -254,5 +255,31 @@ final class ConflictLedgerTest {
     assertEquals(List.of(15L, 14L, 13L), all(after));
     assertEquals(3, stored());
     assertEquals(2, page(after, null, Long.MAX_VALUE, 1).dropped());
+  }
+
+  @Test
+  void aLaterWriteOfTheKeyIsRememberedAcrossARestart() {
+    ConflictLedger ledger = ledger(1 << 20);
+    lose(ledger, value("a", 1), value("b", 5));
+    Store.Batch batch = new Store.Batch();
+    Item delete = Item.of(value("b", 5).winner(), Value.TOMBSTONE);
+    ledger.changed(Bytes.utf8("a"), Item.NOTHING, delete, batch);
+    ledger.changed(Bytes.utf8("b"), Item.NOTHING, delete, batch);
+    store.write(batch);
+    assertEquals(
+        List.of(value("b", 5), value("a", 1).with(LostValue.Absence.LATER_WRITE)),
+        page(ledger(1 << 20), null, Long.MAX_VALUE, 9).conflicts().stream()
+            .map(Result.ConflictEntry::value)
+            .toList());
+    Store.Range watches = new LatestRecords(DESCRIPTOR, "watched", 1).range();
+    ByteWriter version = new ByteWriter();
+    delete.single().version().write(version);
+    String latest = version.take().toHex();
+    assertEquals(
+        List.of("0101" + latest, "0202" + latest),
+        store.look(watches).entries().stream().map(each -> each.value().toHex()).sorted().toList());
+    nowMillis += WINDOW + 1;
+    lose(ledger);
+    assertEquals(List.of(), store.look(watches).entries());
   }
 }

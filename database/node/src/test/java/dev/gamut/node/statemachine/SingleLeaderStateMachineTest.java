@@ -350,4 +350,21 @@ final class SingleLeaderStateMachineTest {
     loop.settle();
     restart();
   }
+
+  @Test
+  void aLossReportsThatDeletesWereEvicted() {
+    failOver(1);
+    failOver(2);
+    apply(2, had(4, put(id(1), "a")).asLost());
+    assertEquals(LostValue.Absence.UNCHANGED, LostValue.Absence.of(losses().getFirst().lost()));
+    for (int i = 0; i <= 10_000; i++) {
+      write(
+          2,
+          new Command(
+              1,
+              id(2 + i),
+              new Operation.Delete(place(i == 0 ? "a" : "b"), new Condition.Always())));
+    }
+    assertEquals(LostValue.Absence.UNKNOWN, LostValue.Absence.of(losses().getFirst().lost()));
+  }
 }

@@ -338,15 +338,17 @@ final class LedgerRoutes {
     Wanted wanted = Wanted.read(search.exchange());
     String table = search.table();
     return sources(search)
-        .thenCompose(tables -> find(search, tables.getFirst(), wanted, COUNT_FIRST))
         .thenCompose(
-            found ->
+            tables ->
                 ask(search, new Call.RecallTable(table, search.leftNanos()), Reply.TableIs.class)
                     .thenApply(is -> LostWrite.readTerms(is.table().spec(), search.leftNanos()))
                     .thenCompose(
                         terms ->
                             ask(search, new Call.Get(table, wanted.key(), terms), Reply.Read.class))
-                    .thenCompose(read -> restore(search, wanted, found, read.item())));
+                    .thenCompose(
+                        read ->
+                            find(search, tables.getFirst(), wanted, COUNT_FIRST)
+                                .thenCompose(loss -> restore(search, wanted, loss, read))));
   }
 
   /// Looks through the latest first, since all of them may be more than a node has room for.
@@ -396,17 +398,17 @@ final class LedgerRoutes {
 
   /// Looks up the table after the key was read, because a conversion may have ended meanwhile.
   private CompletableFuture<HttpResponse> restore(
-      Search search, Wanted wanted, Reply.Conflict loss, @Nullable Item found) {
+      Search search, Wanted wanted, Reply.Conflict loss, Reply.Read found) {
     return ask(
             search, new Call.RecallTable(search.table(), search.leftNanos()), Reply.TableIs.class)
         .thenCompose(current -> restore(search, wanted, loss, found, current.table()));
   }
 
   private CompletableFuture<HttpResponse> restore(
-      Search search, Wanted wanted, Reply.Conflict loss, @Nullable Item found, Table table) {
+      Search search, Wanted wanted, Reply.Conflict loss, Reply.Read found, Table table) {
     long now = System.currentTimeMillis();
     LostWrite lost = LostWrite.of(search.ledger(), loss, table);
-    return switch (lost.restoration(found, wanted.isOverwriting(), now)) {
+    return switch (lost.restorationAfter(found, wanted.isOverwriting(), now)) {
       case Restoration.Write write -> write(search, write, table.spec());
       case Restoration.Needless _ ->
           CompletableFuture.completedFuture(
@@ -424,8 +426,7 @@ final class LedgerRoutes {
           throw refused("the key was deleted after the lost write", Version.NONE);
       case Restoration.PossiblyDeleted _ ->
           throw refused(
-              "the key is absent, and may have been deleted after the table was converted",
-              Version.NONE);
+              "the key is absent, and may have been deleted after the lost write", Version.NONE);
       case Restoration.Expired(long deadline) ->
           throw ApiException.of(
               Refusal.NOT_FOUND, "the lost value expired at %s", Instant.ofEpochMilli(deadline));

@@ -34,6 +34,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
 final class LedgerRoutesTest {
   private static final String SESSIONS = "/v1/tables/sessions";
+  private static final String DELETED = "/v1/tables/deleted";
   private static final String MARKUP = "<img src=x onerror=alert(1)> & \"é\"/";
 
   /// As they stand in a path, the first lost first. More than the routes ask for at once.
@@ -73,6 +74,7 @@ final class LedgerRoutesTest {
               + " 'partitions': 1}",
           "{'name': 'bags', 'strategy': 'leaderless', 'conflict': 'siblings'}",
           "{'name': 'orders'}",
+          "{'name': 'deleted', 'strategy': 'multi-leader', 'conflict': 'last-writer-wins'}",
           "{'name': 'logins', 'strategy': 'single-leader', 'acknowledge': 'async'}",
           "{'name': 'bookings', 'strategy': 'single-leader'}",
         }) {
@@ -86,6 +88,11 @@ final class LedgerRoutesTest {
       for (String key : KEYS) {
         json(200, send(node, "put", SESSIONS + "/items/" + key, node == 0 ? "<b>eu</b>" : "us"));
       }
+    }
+    for (String key : List.of("once", "twice")) {
+      json(200, send(0, "put", DELETED + "/items/" + key, "lost"));
+      LockSupport.parkNanos(5_000_000);
+      json(200, send(1, "delete", DELETED + "/items/" + key, ""));
     }
     cluster.heal("eu", "us");
     // Once the winners are here too.
@@ -251,5 +258,19 @@ final class LedgerRoutesTest {
     assertTrue(send(0, "get", items + "/long", "").headers().firstValue("gamut-expires").isEmpty());
     List<JsonNode> shown = get(200, items).findValues("expires");
     assertEquals(List.of(expires), shown.stream().map(JsonNode::stringValue).toList());
+  }
+
+  @Test
+  void aValueThatLostToADeleteIsRestoredUnlessTheKeyWasWrittenAgain() throws Exception {
+    while (get(200, DELETED + "/conflicts").get("values").size() < 2) {
+      LockSupport.parkNanos(20_000_000);
+    }
+    json(200, send(0, "put", DELETED + "/items/twice", "later"));
+    json(200, send(0, "delete", DELETED + "/items/twice", ""));
+    for (JsonNode lost : get(200, DELETED + "/conflicts").get("values")) {
+      assertEquals(
+          lost.get("key").stringValue().equals("once") ? 200 : 412,
+          send(0, "post", DELETED + "/conflicts/restore", body(lost, false)).statusCode());
+    }
   }
 }

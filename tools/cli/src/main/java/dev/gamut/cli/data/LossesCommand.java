@@ -20,7 +20,6 @@ import dev.gamut.client.core.LossRanges;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
-import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.StrategyKind;
@@ -105,7 +104,7 @@ public final class LossesCommand extends DataCommand {
       names = "--assume-not-deleted",
       description =
           "With --restore or --restore-all, also restore absent keys that may have been deleted"
-              + " after an online migration.")
+              + " without a record, as after an online migration.")
   private boolean isAssumingNotDeleted;
 
   @Override
@@ -291,7 +290,9 @@ public final class LossesCommand extends DataCommand {
     ExitCode restore(Reply.Conflict loss, Ledger ledger, boolean isOverwriting, boolean isCertain)
         throws InterruptedException {
       String name = Replies.shown(loss.key());
-      return switch (restoration(ledger, loss, isOverwriting)) {
+      Reply.Read read = read(loss.key());
+      Reply.Conflict listed = read.item() == null ? listAgain(ledger, loss) : loss;
+      return switch (restoration(ledger, listed, read, isOverwriting)) {
         case Restoration.Write write -> Replies.written(output, ask(write), "restored");
         case Restoration.Needless _ -> {
           output.say(
@@ -308,7 +309,7 @@ public final class LossesCommand extends DataCommand {
             throw CommandException.refused(
                 "'" + name + "' was deleted after the lost write",
                 "Add --overwrite to restore the lost value anyway.");
-        case Restoration.PossiblyDeleted _ -> throw possiblyDeleted("'" + name + "' is");
+        case Restoration.PossiblyDeleted _ -> throw possiblyDeleted("'" + name + "' is", ledger);
         case Restoration.Expired(long deadlineMillis) ->
             throw CommandException.refused(
                 Text.format(
@@ -327,7 +328,7 @@ public final class LossesCommand extends DataCommand {
       int expired = 0;
       int undecided = 0;
       for (Reply.Conflict loss : lastOf(told).values()) {
-        switch (restoration(Ledger.LOSSES, loss, false)) {
+        switch (restoration(Ledger.LOSSES, loss, read(loss.key()), false)) {
           case Restoration.Needless _ -> same++;
           case Restoration.Expired _ -> expired++;
           case Restoration.PossiblyDeleted _ -> undecided++;
@@ -356,17 +357,18 @@ public final class LossesCommand extends DataCommand {
               "possiblyDeleted", undecided));
       LedgerNotes.say(output, told, LedgerOptions.ALL);
       if (undecided > 0) {
-        throw possiblyDeleted(Text.count(undecided, "key") + (undecided == 1 ? " is" : " are"));
+        throw possiblyDeleted(
+            Text.count(undecided, "key") + (undecided == 1 ? " is" : " are"), Ledger.LOSSES);
       }
       return told.silent().isEmpty() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
     }
 
-    private static CommandException possiblyDeleted(String subject) {
+    private static CommandException possiblyDeleted(String subject, Ledger ledger) {
       return CommandException.refused(
-          "not restored: "
-              + subject
-              + " absent, and may have been deleted after an online migration",
-          "Add --assume-not-deleted to restore absent keys anyway.");
+          "not restored: " + subject + " absent, and may have been deleted after the lost write",
+          "Add "
+              + (ledger == Ledger.LOSSES ? "--assume-not-deleted" : "--overwrite")
+              + " to restore absent keys anyway.");
     }
 
     private static Map<Key, Reply.Conflict> lastOf(Reply.Conflicts told) {
@@ -377,14 +379,28 @@ public final class LossesCommand extends DataCommand {
       return last;
     }
 
-    private Restoration restoration(Ledger ledger, Reply.Conflict loss, boolean isOverwriting)
+    private Reply.Read read(Key key) throws InterruptedException {
+      Call get = new Call.Get(of.table, key, LostWrite.readTerms(table().spec(), timeoutNanos));
+      return client.ask(get, Reply.Read.class);
+    }
+
+    private Reply.Conflict listAgain(Ledger ledger, Reply.Conflict loss)
         throws InterruptedException {
-      Call get =
-          new Call.Get(of.table, loss.key(), LostWrite.readTerms(table().spec(), timeoutNanos));
-      Item found = client.ask(get, Reply.Read.class).item();
+      return of
+          .ask(client, ledger, loss.key(), LedgerOptions.ALL, timeoutNanos)
+          .conflicts()
+          .stream()
+          .filter(each -> each.lost().version().equals(loss.lost().version()))
+          .findFirst()
+          .orElse(loss);
+    }
+
+    private Restoration restoration(
+        Ledger ledger, Reply.Conflict loss, Reply.Read found, boolean isOverwriting)
+        throws InterruptedException {
       LostWrite lost = LostWrite.of(ledger, loss, table());
       return (isAssumingNotDeleted ? lost.assumingNotDeleted() : lost)
-          .restoration(found, isOverwriting, System.currentTimeMillis());
+          .restorationAfter(found, isOverwriting, System.currentTimeMillis());
     }
 
     private Table table() throws InterruptedException {

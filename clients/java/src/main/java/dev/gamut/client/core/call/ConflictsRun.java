@@ -16,9 +16,11 @@ import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
 import dev.gamut.model.LossReports;
+import dev.gamut.model.LostValue;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
@@ -216,6 +218,9 @@ final class ConflictsRun {
       // A replica that is behind has not heard of the delete yet.
       if (known == null || conflict.wasDeletedSince()) {
         found.put(loss, conflict);
+      } else {
+        Item.Sibling lost = LostValue.Absence.of(conflict.lost()).recordIn(known.lost());
+        found.put(loss, new Reply.Conflict(key, lost, known.winner(), known.foundMillis()));
       }
     } catch (MalformedException e) {
       fail(source, "the node sent an invalid key: " + e.getMessage());

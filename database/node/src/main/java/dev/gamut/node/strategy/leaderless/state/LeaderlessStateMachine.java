@@ -8,6 +8,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.model.LostValue;
 import dev.gamut.model.Markers;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SequenceWindow;
@@ -269,6 +270,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     ApplyResult applied =
         ApplyResult.of(
             record, encodedKey -> items.getOrDefault(encodedKey, Item.NOTHING), before, rules);
+    ledger.add(recordable(applied.lost()), !(record instanceof LogRecord.Conflicts), batch);
     applied
         .items()
         .forEach(
@@ -278,7 +280,7 @@ public final class LeaderlessStateMachine implements StateMachine {
               changes.changed(record, encodedKey, old, item);
             });
     changes.applied(entry, record, before.join(sync.unlisted()), batch);
-    ledger.add(applied.lost(), !(record instanceof LogRecord.Conflicts), batch);
+
     SyncState.Step step = sync.apply(record, applied.seen());
     seen = step.seen();
     sync = step.sync();
@@ -295,6 +297,13 @@ public final class LeaderlessStateMachine implements StateMachine {
     }
     notes.note(entry.index(), record, before, applied.items());
     done.result(new Result.Missing());
+  }
+
+  /// A handoff node does not receive the later writes of a key.
+  private List<LostValue> recordable(List<LostValue> lost) {
+    return rules.replica()
+        ? lost
+        : lost.stream().map(each -> each.with(LostValue.Absence.UNKNOWN)).toList();
   }
 
   @Override
@@ -348,6 +357,7 @@ public final class LeaderlessStateMachine implements StateMachine {
       tree.replace(encodedKey, old, item);
     }
     held.put(encodedKey, old, item, batch);
+    ledger.changed(encodedKey, old, item, batch);
     sequences.applied(old, item);
     hasStoredMarkers |= Markers.areIn(old) || Markers.areIn(item);
   }
