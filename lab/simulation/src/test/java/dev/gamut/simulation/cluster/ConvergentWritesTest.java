@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -335,5 +336,22 @@ final class ConvergentWritesTest {
           cluster.call(new Call.Scan("t", new ScanRange.All(), PageRequest.first(10), regular));
       assertEquals(List.of(), assertInstanceOf(Reply.Page.class, page).rows());
     }
+  }
+
+  @Test
+  void aCausalReadSeesWhatAnAuthorWroteBelowTheTablesQuorum() {
+    create(Quorums.majorities(3));
+    SessionMarks author = new SessionMarks(SessionToken.EMPTY);
+    write(DISTANT, put("cause", new WriteTerms(true, 1, TIMEOUT_NANOS).in(author)));
+    Key effect = Key.of("effect");
+    write(NEAR, new Call.Put("t", effect, Value.text("effect"), ALWAYS, PLAIN.in(author)));
+    SessionMarks reader = new SessionMarks(SessionToken.EMPTY);
+    Reply first = call(NEAR, new Call.Get("t", effect, ReadTerms.within(TIMEOUT_NANOS).in(reader)));
+    assertNotNull(assertInstanceOf(Reply.Read.class, first).item());
+    Call causal =
+        new Call.Get("t", KEY, new ReadTerms(Level.causal(), true, TIMEOUT_NANOS).in(reader));
+    assertNotNull(assertInstanceOf(Reply.Read.class, call(NEAR, causal)).item());
+    isolateDistantNode();
+    assertInstanceOf(Reply.Read.class, call(NEAR, causal));
   }
 }

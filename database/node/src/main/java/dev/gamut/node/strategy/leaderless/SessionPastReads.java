@@ -63,9 +63,10 @@ record SessionPastReads(
     if (key == null || need == Need.NONE || partition.isRebuilding(host.self())) {
       return false;
     }
-    Read read = new Read(call, key, session.mark(), need, partition);
-    boolean isOptional =
-        need == Need.IF_REACHABLE || (session.mark() == null && quorumSuffices(call));
+    // No mark records the past of other authors, which can have fewer copies than a quorum.
+    SessionMark mark = level(call) == Level.Kind.CAUSAL ? null : session.mark();
+    Read read = new Read(call, key, mark, need, partition);
+    boolean isOptional = need == Need.IF_REACHABLE || (mark == null && quorumSuffices(call));
     return polls.start(call, partition, !isOptional, read);
   }
 
@@ -76,19 +77,22 @@ record SessionPastReads(
         && (call.request().operation() instanceof Operation.Get || replica.terms().isDecided(call));
   }
 
+  private static Level.Kind level(NodeCall call) {
+    return call.request().envelope().level().rungs().getFirst().kind();
+  }
+
   private Need need(NodeCall call, boolean hasOverflowed) {
     Operation operation = call.request().operation();
     if (machine.table().quorums().conditionalOnly()) {
       return Need.NONE;
     }
     if (operation instanceof Operation.Get) {
-      Level.Kind level = call.request().envelope().level().rungs().getFirst().kind();
 
-      return switch (level) {
+      return switch (level(call)) {
         case EVENTUAL -> Need.NONE;
         // With a mark, the client sends these reads to a replica that has it.
-        case SESSION, CAUSAL -> hasOverflowed ? Need.REQUIRED : Need.NONE;
-        case OF_TABLE, BOUNDED, REGULAR, ATOMIC, LINEARIZABLE -> Need.REQUIRED;
+        case SESSION -> hasOverflowed ? Need.REQUIRED : Need.NONE;
+        case CAUSAL, OF_TABLE, BOUNDED, REGULAR, ATOMIC, LINEARIZABLE -> Need.REQUIRED;
       };
     }
     if (operation instanceof Operation.Update || replica.terms().isDecided(call)) {
