@@ -49,7 +49,8 @@ import picocli.CommandLine.Option;
       "Exit codes: 0 all replicas responded, or the value was restored; 1 the table or the lost"
           + " value was not found, or the key was written again; 2 the table does not discard"
           + " concurrent writes; 3 the outcome of the restore is unknown; 4 a node did not"
-          + " respond, so the list may be incomplete."
+          + " respond or has dropped entries,"
+          + " so the list may be incomplete."
     })
 public final class ConflictsCommand extends DataCommand {
   /// Of a value that is printed on a line.
@@ -84,7 +85,7 @@ public final class ConflictsCommand extends DataCommand {
       output.progress("(no concurrent value was lost in the last 24 hours)");
     }
     LedgerNotes.say(output, told, wanted.limit);
-    return told.silent().isEmpty() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
+    return LedgerOptions.exitCode(told, wanted.limit);
   }
 
   private LossRestore restorer(TcpClient client) {

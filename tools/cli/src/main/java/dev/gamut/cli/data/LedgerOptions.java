@@ -4,6 +4,7 @@ import dev.gamut.backup.item.LostWrite.Ledger;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
+import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.client.core.Call;
@@ -101,5 +102,11 @@ final class LedgerOptions {
     static String time(long millis) {
       return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
     }
+  }
+
+  /// Returns success only if no entry within the limit can be missing from a list.
+  static ExitCode exitCode(Reply.Conflicts listed, int limit) {
+    boolean lacksOldest = !listed.shortages().isEmpty() && listed.conflicts().size() < limit;
+    return listed.silent().isEmpty() && !lacksOldest ? ExitCode.DONE : ExitCode.UNAVAILABLE;
   }
 }

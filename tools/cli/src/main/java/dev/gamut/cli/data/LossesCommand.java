@@ -73,7 +73,8 @@ import picocli.CommandLine.Option;
       "Exit codes: 0 all replicas responded, or the write was restored; 1 the table or the lost"
           + " write was not found, or the key was written again or may have been deleted; 2 the"
           + " table cannot lose writes; 3 the outcome of the restore is unknown; 4 a node did not"
-          + " respond, so the list may be incomplete."
+          + " respond or has dropped entries,"
+          + " so the list may be incomplete."
     })
 public final class LossesCommand extends DataCommand {
   private static final int KEYS_A_CALL = 500;
@@ -141,7 +142,7 @@ public final class LossesCommand extends DataCommand {
     }
     LedgerNotes.say(output, told, wanted.limit);
     sayRanges(client, sources);
-    return told.silent().isEmpty() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
+    return LedgerOptions.exitCode(told, wanted.limit);
   }
 
   /// What is not listed yet, or never will be.
@@ -360,7 +361,7 @@ public final class LossesCommand extends DataCommand {
         throw possiblyDeleted(
             Text.count(undecided, "key") + (undecided == 1 ? " is" : " are"), Ledger.LOSSES);
       }
-      return told.silent().isEmpty() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
+      return LedgerOptions.exitCode(told, LedgerOptions.ALL);
     }
 
     private static CommandException possiblyDeleted(String subject, Ledger ledger) {
