@@ -27,6 +27,7 @@ import dev.gamut.wire.TransactionRequest;
 /// | 7 | the start of a conversion whose copy records the table's identity |
 /// | 8 | as 6, of a prepare whose outcome is stored without a timestamp |
 /// | 9 | as 6 and 7, of a catalog change, when all nodes accept pending replicas |
+/// | 10 | as 6, of a finish whose TTLs count from the prepare |
 ///
 /// In format 6 a repeated change is known whatever its table has become since, and a transaction is
 /// judged by the log and the items alone. [EarlierTransactions] judges those in format 1. A dropped
@@ -52,8 +53,10 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
   /// See [dev.gamut.model.PendingReplicas].
   public static final int FORMAT_PENDING_REPLICAS = 9;
 
+  private static final int FORMAT_TTL_FROM_PREPARE = 10;
+
   /// The last format that this release knows.
-  public static final int LAST_FORMAT = FORMAT_PENDING_REPLICAS;
+  public static final int LAST_FORMAT = FORMAT_TTL_FROM_PREPARE;
 
   public Command(long epoch, OperationId id, Operation operation) {
     this(epoch, id, operation, format(operation));
@@ -91,6 +94,19 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
     return format == FORMAT_UNTIMED_PREPARE;
   }
 
+  /// Returns this command in format 10 if it finishes a transaction.
+  public Command countingTtlFromPrepare() {
+    return operation instanceof Operation.OfTransaction(TransactionRequest.Finish _)
+        ? new Command(epoch, id, operation, FORMAT_TTL_FROM_PREPARE)
+        : this;
+  }
+
+  /// Returns whether the expiring values that an entry writes have the time of their prepare. A
+  /// fault can delay a finish until long after the transaction was acknowledged.
+  static boolean countsTtlFromPrepare(LogEntry entry) {
+    return entry.payload().get(0) == FORMAT_TTL_FROM_PREPARE;
+  }
+
   /// Returns this catalog change in format 9.
   public Command trackingPending() {
     return new Command(epoch, id, operation, FORMAT_PENDING_REPLICAS);
@@ -118,7 +134,7 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
 
   /// Whether earlier releases do not know the format.
   public boolean isPresent() {
-    return format == FORMAT_PRESENT || isUntimedPrepare() || tracksPending();
+    return format == FORMAT_PRESENT || format >= FORMAT_UNTIMED_PREPARE;
   }
 
   /// Returns whether an entry starts a conversion whose copy records the table's identity.

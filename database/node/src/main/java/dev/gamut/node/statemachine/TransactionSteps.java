@@ -6,6 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
+import dev.gamut.model.Value;
 import dev.gamut.node.apply.JudgedStep;
 import dev.gamut.node.apply.TransactionJudgement;
 import dev.gamut.storage.Store;
@@ -139,7 +140,7 @@ final class TransactionSteps {
         batch,
         () -> {
           check(judgement.fault() == null, "a locked item has changed: " + judgement.fault());
-          write(judgement.steps(), version, version.time(), batch, then);
+          write(judgement.steps(), version, version.time(), version.time(), batch, then);
         });
   }
 
@@ -147,10 +148,12 @@ final class TransactionSteps {
   /// changes nothing else.
   ///
   /// @param judged when that was
+  /// @param ttlStart the timestamp of the values that expire
   void write(
       List<JudgedStep> steps,
       Version version,
       HybridTime judged,
+      HybridTime ttlStart,
       Store.Batch batch,
       Runnable done) {
     boolean needsOld = writer.needsOld();
@@ -167,7 +170,10 @@ final class TransactionSteps {
         keys,
         (place, old) -> {
           JudgedStep step = written.get(place);
-          writer.write(step.encodedKey(), old, step.item(version), judged.millis(), batch);
+          Value next = step.next();
+          Version stamp =
+              next != null && next.expires() ? new Version(ttlStart, version.dot()) : version;
+          writer.write(step.encodedKey(), old, step.item(stamp), judged.millis(), batch);
         },
         done);
   }

@@ -330,6 +330,7 @@ public final class Transactions {
               judgement.steps(),
               version,
               entry.time(),
+              entry.time(),
               batch,
               () -> settle(new Outcome.Applied(version), command, entry, done));
         });
@@ -386,7 +387,8 @@ public final class Transactions {
     } else if (earlier.has(id)) {
       steps.judgeAgain(id, version(entry), batch, unlock);
     } else {
-      steps.write(known.steps(), version(entry), known.time(), batch, unlock);
+      HybridTime ttlStart = Command.countsTtlFromPrepare(entry) ? known.time() : entry.time();
+      steps.write(known.steps(), version(entry), known.time(), ttlStart, batch, unlock);
     }
   }
 

@@ -41,7 +41,7 @@ final class AlterationTest {
 
   /// Why it is refused; null when it is done.
   private Result.@Nullable Reason apply(CatalogChange operation) {
-    return apply(operation, Command.LAST_FORMAT);
+    return apply(operation, Command.FORMAT_PENDING_REPLICAS);
   }
 
   private Result.@Nullable Reason apply(CatalogChange operation, int format) {

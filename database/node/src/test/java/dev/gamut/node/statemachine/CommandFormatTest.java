@@ -13,6 +13,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest;
+import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,17 @@ final class CommandFormatTest {
             2, new OperationId(300, 5, 4, HybridTime.ZERO), new Operation.OfTransaction(prepare));
     assertEquals(FORMAT_8, command.encode().toHex());
     assertEquals(command, Command.decode(Bytes.wrap(HexFormat.of().parseHex(FORMAT_8))));
+  }
+
+  @Test
+  void format10IsWrittenAndReadAsInItsSample() throws MalformedException {
+    String sample = "0a02001e05ac02050900000001";
+    Operation finish =
+        new Operation.OfTransaction(
+            new TransactionRequest.Finish(new TransactionId(300, 5, 9), true));
+    Command command = new Command(2, OperationId.NONE, finish).countingTtlFromPrepare();
+    assertEquals(sample, command.encode().toHex());
+    assertEquals(command, Command.decode(Bytes.wrap(HexFormat.of().parseHex(sample))));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.consensus;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
@@ -166,8 +167,13 @@ final class PendingWrites {
     refusals.forEach(Runnable::run);
   }
 
-  private static Command inCurrentFormat(Command command) {
-    return command.operation() instanceof CatalogChange ? command.trackingPending() : command;
+  private Command inCurrentFormat(Command command) {
+    if (command.operation() instanceof CatalogChange) {
+      return command.trackingPending();
+    }
+    return host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+        ? command.countingTtlFromPrepare()
+        : command;
   }
 
   private Stream<NodeCall> unapplied() {
