@@ -21,6 +21,7 @@ import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PartitionPosition;
 import dev.gamut.model.Table;
+import dev.gamut.wire.FeedEnd;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Operation.ReadChanges;
 import dev.gamut.wire.Result;
@@ -93,10 +94,12 @@ final class ChangesRun {
       asked.answer(Reply.Failed.of(Failure.Reason.BAD_REQUEST, fault));
       return;
     }
-    if (call.waitMillis() != ConfirmedRead.WAIT
-        || (partition.isLeaderless()
-            && ConfirmedRead.quorum(table.table().spec(), partition) == 0)) {
+    if (call.waitMillis() != ConfirmedRead.WAIT) {
       new ChangesRun(dispatcher, asked, call, table, partition).begin();
+      return;
+    }
+    if (partition.isLeaderless() && ConfirmedRead.quorum(table.table().spec(), partition) == 0) {
+      new ChangesRun(dispatcher, asked, call, table, partition).beginUnlessReplaced();
       return;
     }
     try {
@@ -105,6 +108,21 @@ final class ChangesRun {
       asked.answer(
           Reply.Failed.of(Failure.Reason.BAD_REQUEST, "invalid position: " + e.getMessage()));
     }
+  }
+
+  /// A cutover locks every replica, so any one can confirm that the table still has its name.
+  private void beginUnlessReplaced() {
+    ReadTerms terms = new ReadTerms(Level.eventual(), false, call.timeoutNanos());
+    long deadlineNanos = asked.deadlineNanos();
+    dispatcher.submit(
+        table.spec(partition.from(), FeedEnd.REQUEST, terms, deadlineNanos),
+        reply -> {
+          if (reply instanceof Reply.Part(Result.ChangesResult unused)) {
+            begin();
+          } else {
+            answered(reply);
+          }
+        });
   }
 
   private void begin() {
