@@ -322,7 +322,7 @@ public final class ChangeConsumer {
       while (isOurs(partition, lock) || !changes.isPositionExact()) {
         boolean isMidEntry = !changes.isPositionExact();
         ChangeEvent change = changes.take(POLL).orElse(null);
-        if (change != null && progress.mustSave(change.readBefore())) {
+        if (change != null && progress.mustSave()) {
           progress.advanceTo(change.readBefore());
           save(progress, lock);
         }

@@ -2,10 +2,8 @@ package dev.gamut.client;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.gamut.base.MalformedException;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Key;
-import dev.gamut.model.PartitionPosition;
 import java.util.LinkedHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
@@ -43,20 +41,9 @@ final class PartitionProgress {
   }
 
   /// Returns whether the position before a change must be saved before the change is handled. The
-  /// meaning of `start` and `now` changes with time, and the replica of the saved position would
-  /// not correct an older value that another replica has delivered.
-  boolean mustSave(ChangePosition before) {
-    return saved.kind() != ChangePosition.Kind.OF_TABLE || origin(saved) != origin(before);
-  }
-
-  private static long origin(ChangePosition position) {
-    try {
-      return position.partitions().isEmpty()
-          ? 0
-          : PartitionPosition.read(position.partitions().values().iterator().next()).origin();
-    } catch (MalformedException unused) {
-      return 0;
-    }
+  /// meaning of `start` and `now` changes with time.
+  boolean mustSave() {
+    return saved.kind() != ChangePosition.Kind.OF_TABLE;
   }
 
   /// Advances the position, but not beyond a deferred change.

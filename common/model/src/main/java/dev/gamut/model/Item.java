@@ -232,6 +232,9 @@ public record Item(List<Sibling> siblings, Frontier context) {
     if (siblings.size() < 2) {
       return this;
     }
+    if (Markers.areIn(this)) {
+      return Markers.latest(this);
+    }
     Sibling last = siblings.getFirst();
     for (Sibling sibling : siblings) {
       last = sibling.version().compareTo(last.version()) > 0 ? sibling : last;

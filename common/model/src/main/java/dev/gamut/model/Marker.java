@@ -33,6 +33,9 @@ public sealed interface Marker {
     }
   }
 
+  /// Makes the change feed of each replica repeat the item's state when the marker arrives.
+  record Redelivery() implements Marker {}
+
   /// Identifies one attempt of a put. Once it is superseded, so is every other attempt.
   ///
   /// @param valueHash the [#hash] of the value, or [CallerWrites#UNKNOWN_VALUE] for any value
@@ -85,6 +88,7 @@ public sealed interface Marker {
   ///     reset         1 · origin varint · sequence varint · total text
   ///     session past  2 · frontier · name
   ///     attempt       3 · version 24 bytes · name · value hash i32
+  ///     redelivery    4
   default void write(ByteWriter out) {
     switch (this) {
       case Reset(Dot dot, BigDecimal total) ->
@@ -93,6 +97,7 @@ public sealed interface Marker {
         dots.write(out.u8(2));
         spared.write(out);
       }
+      case Redelivery() -> out.u8(4);
       case Attempt(Version version, WriteName name, int valueHash) -> {
         version.write(out.u8(3));
         name.write(out);
@@ -108,6 +113,7 @@ public sealed interface Marker {
       case 1 -> new Reset(new Dot(in.varint(), in.varint()), readNumber(in));
       case 2 -> new SessionPast(Frontier.read(in), WriteName.read(in));
       case 3 -> new Attempt(Version.read(in), WriteName.read(in), in.i32());
+      case 4 -> new Redelivery();
       default -> throw new MalformedException("unknown kind of marker " + kind);
     };
   }

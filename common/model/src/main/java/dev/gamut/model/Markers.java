@@ -3,6 +3,7 @@ package dev.gamut.model;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -30,6 +31,24 @@ public final class Markers {
     return areIn(item)
         ? item.siblings().stream().filter(Marker::isMarker).map(Markers::decoded).toList()
         : List.of();
+  }
+
+  /// Returns the versions of the writes that carry an item's [Marker.Redelivery] markers.
+  public static List<Version> redeliveries(Item item) {
+    return areIn(item)
+        ? item.siblings().stream()
+            .filter(each -> Marker.isMarker(each) && decoded(each) instanceof Marker.Redelivery)
+            .map(Item.Sibling::version)
+            .toList()
+        : List.of();
+  }
+
+  /// Returns the latest write of an item, with all of the item's markers.
+  static Item latest(Item item) {
+    Item latest = removeAll(item).latest();
+    List<Item.Sibling> siblings = new ArrayList<>(latest.siblings());
+    item.siblings().stream().filter(Marker::isMarker).forEach(siblings::add);
+    return new Item(siblings, latest.context());
   }
 
   /// Returns an item without its markers.
@@ -116,6 +135,10 @@ public final class Markers {
   private static boolean implies(
       Map.Entry<Item.Sibling, Marker> one, Map.Entry<Item.Sibling, Marker> other) {
     boolean isLater = ORDER.compare(one.getKey(), other.getKey()) > 0;
+    if (one.getValue() instanceof Marker.Redelivery
+        && other.getValue() instanceof Marker.Redelivery) {
+      return isLater && one.getKey().dot().origin() == other.getKey().dot().origin();
+    }
     if (one.getValue() instanceof Marker.Reset reset
         && other.getValue() instanceof Marker.Reset implied) {
       int order = reset.dot().compareTo(implied.dot());

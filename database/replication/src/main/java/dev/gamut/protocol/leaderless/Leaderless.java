@@ -211,14 +211,18 @@ public final class Leaderless {
   }
 
   private @Nullable Marking marking(LeaderlessEvent.Put put) {
-    return state.writesMarkers() || Markers.areIn(put.view())
+    return marksWrites(put.view())
         ? new Marking(put.isRetry(), put.past(), antiEntropy.common(), markersReplacing(put.view()))
         : null;
   }
 
+  private boolean marksWrites(Item view) {
+    return state.writesMarkers() || (state.start().rules().keepsSiblings() && Markers.areIn(view));
+  }
+
   /// Returns the markers of a write that replaces everything in an item.
   public List<Marker> markersReplacing(Item view) {
-    if (view.siblings().isEmpty() || !(state.writesMarkers() || Markers.areIn(view))) {
+    if (view.siblings().isEmpty() || !marksWrites(view)) {
       return List.of();
     }
     return new Marking(false, Frontier.EMPTY, antiEntropy.common(), List.of())
@@ -240,6 +244,16 @@ public final class Leaderless {
   /// dot outlive it in a crash, be durable before others have it, and be seen in the end.
   public @Nullable Version give(HybridTime after, Now now) {
     return clock.next(after, now);
+  }
+
+  /// Returns a write of only a marker, to be logged in this turn; null if none is permitted now.
+  public @Nullable LogRecord mark(Bytes encodedKey, Marker marker, HybridTime after, Now now) {
+    state.at(now);
+    Version version = state.nextOwnVersion(after);
+    return version == null
+        ? null
+        : new LogRecord.CoordinatedWrite(
+            encodedKey, marker.carriedBy(version), null, Marking.PLAIN);
   }
 
   /// For what gets into this replica's log by another way than its events.

@@ -2,10 +2,8 @@ package dev.gamut.client.core.call;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
-import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
-import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.TableChange;
 import dev.gamut.model.ChangePosition;
@@ -67,31 +65,11 @@ final class ChangePage {
         // All but the last of them have the position of before. Others can share an earlier one.
         before = position();
       }
-      before = onSameReplica(before, partition.id, record, encoded.position());
       add(partition, record, before, encoded.position());
       taken++;
     }
     partition.page = records.subList(taken, records.size());
     position = position();
-  }
-
-  /// After a failover, translates the position before a record to the record's replica, which may
-  /// repeat older values. The previous replica would not deliver the newer ones again.
-  private static ChangePosition onSameReplica(
-      ChangePosition before, PartitionId partition, ChangeRecord record, Bytes after)
-      throws MalformedException {
-    Frontier seen = record.seen();
-    Bytes previous = before.partitions().get(partition);
-    if (seen == null || previous == null) {
-      return before;
-    }
-    PartitionPosition next = PartitionPosition.read(after);
-    return PartitionPosition.read(previous).origin() == next.origin()
-        ? before
-        : before.with(
-            partition,
-            new PartitionPosition(next.lastRead() - 1, 0, next.origin(), seen).encode(),
-            null);
   }
 
   private boolean hasRoom(int recordSize, int changeCount) {

@@ -1,6 +1,7 @@
 package dev.gamut.client.core.call;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Reply;
@@ -78,12 +79,14 @@ final class FollowedPartition {
 
   /// Begins at a witness, if the position is behind it in the same log. Earlier releases hand on an
   /// old witness with a position that may be of another replica.
-  private void expect(ChangeWitness change, PartitionPosition position) {
+  private void expect(ChangeWitness change, PartitionPosition position) throws MalformedException {
     boolean isBefore = change.index() <= position.lastRead();
     if (isBefore && position.origin() == change.origin()) {
       witness = change;
       long index = Math.max(0, change.index() - 1);
-      before = new PartitionPosition(index, 0, position.origin(), position.seen()).encode();
+      Frontier seen =
+          position.isOfReplica() ? PartitionPosition.readFrontier(next) : Frontier.EMPTY;
+      before = new PartitionPosition(index, 0, position.origin(), seen).encode(seen);
     }
   }
 

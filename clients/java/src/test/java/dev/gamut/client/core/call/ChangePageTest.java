@@ -86,25 +86,6 @@ final class ChangePageTest {
   }
 
   @Test
-  void thePositionBeforeTheFirstChangeAfterAFailoverIsOnTheNewReplica() throws MalformedException {
-    FollowedPartition partition = partition(0, 1);
-    Frontier older = Frontier.ofRange(1, 1, 2);
-    Item item = Item.of(ToyCluster.version(3), Value.text("older"));
-    ItemChange change = new ItemChange(Key.of("k").place(PartitionBy.HASH), null, item);
-    ChangeRecord record = new ChangeRecord(HybridTime.ZERO, List.of(change), false, older);
-    Bytes after = new PartitionPosition(7, 0, 2, Frontier.ofRange(1, 1, 3)).encode();
-    partition.page = List.of(new EncodedChange(after, record.encode()));
-    Bytes saved = new PartitionPosition(9, 0, 1, Frontier.ofRange(1, 1, 5)).encode();
-    ChangePage page =
-        new ChangePage(
-            PartitionBy.HASH, position(1).with(partition.id, saved), ChangePage.SIZE_MAX);
-    page.take(partition);
-    assertEquals(
-        new PartitionPosition(6, 0, 2, older).encode(),
-        page.changes().getFirst().read().partitions().get(partition.id));
-  }
-
-  @Test
   void aPageEndsWhereAMessageWouldBeTooLong() throws MalformedException {
     List<String> keys = readAll(partition(900, 1), position(300));
     assertEquals(900, keys.size());

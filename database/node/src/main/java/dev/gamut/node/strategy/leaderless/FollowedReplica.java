@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Frontier;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
@@ -24,22 +25,25 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
   private final LeaderlessStateMachine machine;
   private final ChangeFeed feed;
   private final LeaderlessLog log;
+  private final FeedMarkers markers;
   private final ChangeFeedReader reader;
   private final ChangeRetention retention;
   private PartitionDescriptor descriptor;
   private boolean isOpen;
+  private boolean isReplaced;
   private boolean isClosed;
 
   FollowedReplica(
       ReplicaHost host,
       PartitionDescriptor descriptor,
       LeaderlessStateMachine machine,
-      LeaderlessLog log) {
+      FeedMarkers markers) {
     this.host = host;
     this.descriptor = descriptor;
     this.machine = machine;
     this.feed = machine.changes();
-    this.log = log;
+    this.markers = markers;
+    this.log = markers.log();
     this.reader = new ChangeFeedReader(host, feed, this);
     this.retention = new ChangeRetention(host, descriptor.table(), feed, this);
   }
@@ -51,6 +55,7 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
   }
 
   void alter(TableSpec table) {
+    isReplaced = TableCopy.isReplaced(table);
     retention.want(table.changesMillis());
   }
 
@@ -71,12 +76,21 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
   }
 
   void read(NodeCall call, Operation.ReadChanges asked) {
-    reader.read(asked, call.deadlineNanos(), result -> answer(call, result));
+    reader.read(asked, call.deadlineNanos(), result -> correct(call, result));
   }
 
   void read(NodeCall call, ReadChangedKeys asked) {
     new ChangedKeys(feed, position(), host.store()::scan)
         .ofReplica(host.store(), asked, result -> answer(call, result));
+  }
+
+  private void correct(NodeCall call, Result result) {
+    if (!isClosed && result instanceof Result.ChangesResult page && !page.records().isEmpty()) {
+      new FailoverPage(markers, machine, descriptor, page)
+          .correct(isReplaced, corrected -> answer(call, corrected));
+    } else {
+      answer(call, result);
+    }
   }
 
   private void answer(NodeCall call, Result result) {

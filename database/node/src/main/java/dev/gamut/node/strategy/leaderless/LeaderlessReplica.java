@@ -103,9 +103,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
             host.loop(), LeaderlessTimer.class, kind -> step(new LeaderlessEvent.TimerFired(kind)));
     this.log = new LeaderlessLog(host, machine, descriptor.id(), origin.log(), this::recovered);
     int page = config.fetchBytesMax();
-    this.collector =
-        new TombstoneCollector(
-            host, descriptor, machine, page, log, r -> log(r, new Continuation.Housekeeping()));
+    FeedMarkers markers = new FeedMarkers(host, core, log, this::log, this::converge);
+    this.collector = new TombstoneCollector(host, descriptor, machine, page, markers);
     this.treeBuilder = new MerkleTreeBuilder(host, descriptor, machine, config.comparing());
     this.paxos =
         new PaxosParticipant(
@@ -117,7 +116,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     var moves = new ReplicaMoveTask.Shared(machine, core, log, paxos, MOVING, page, this::seenMore);
     this.preparation = new CallPreparation(host, machine, core, paxos, this::dispatch);
     this.moveTask = new ReplicaMoveTask(host, descriptor, moves);
-    this.changes = new FollowedReplica(host, descriptor, machine, log);
+    this.changes = new FollowedReplica(host, descriptor, machine, markers);
     this.catchUpMonitor = new CatchUpMonitor(host, core.antiEntropy().catching());
     this.pages = new TransferPages(host, descriptor.id(), core.antiEntropy().catching());
     this.batcher = new WriteBatcher(host, core);

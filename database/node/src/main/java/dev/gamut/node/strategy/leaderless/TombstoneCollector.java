@@ -2,8 +2,11 @@ package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
+import dev.gamut.base.HybridTime;
 import dev.gamut.model.Item;
+import dev.gamut.model.Marker;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.Expiry;
 import dev.gamut.node.strategy.replica.ItemMaintenance;
@@ -38,6 +41,7 @@ final class TombstoneCollector {
   private final int recordBytesMax;
   private final LeaderlessLog applied;
   private final Consumer<LogRecord> log;
+  private final FeedMarkers markers;
   private final TombstoneCleanup cleanup;
   private @Nullable ItemMaintenance items;
   private Frontier collectable = Frontier.EMPTY;
@@ -53,14 +57,14 @@ final class TombstoneCollector {
       PartitionDescriptor descriptor,
       LeaderlessStateMachine machine,
       int recordBytesMax,
-      LeaderlessLog applied,
-      Consumer<LogRecord> log) {
+      FeedMarkers markers) {
     this.host = host;
     this.descriptor = descriptor;
     this.machine = machine;
     this.recordBytesMax = recordBytesMax;
-    this.applied = applied;
-    this.log = log;
+    this.markers = markers;
+    this.applied = markers.log();
+    this.log = markers::append;
     this.cleanup =
         new TombstoneCleanup(
             host,
@@ -116,13 +120,26 @@ final class TombstoneCollector {
   /// any could.
   private boolean expire(List<EncodedItem> items, long millis) {
     List<Bytes> encodedKeys = new ArrayList<>();
+    boolean hasMarked = false;
     for (EncodedItem each : items) {
-      if (!each.item().withoutExpired(millis, collectable).equals(each.item())) {
+      Frontier expired = each.item().expiredAt(millis).meet(collectable);
+      if (expired.isEmpty()) {
+        continue;
+      }
+      // An expiration without a dot could be missed by a reader that fails over.
+      Marker expiration = new Marker.SessionPast(expired, WriteName.NONE);
+      if (machine.changes().isKept()
+          && markers.write(each.encodedKey(), expiration, HybridTime.ZERO)) {
+        hasMarked = true;
+      } else {
         encodedKeys.add(each.encodedKey());
       }
     }
     log(encodedKeys, some -> new LogRecord.Expire(some, millis, collectable));
-    return !encodedKeys.isEmpty();
+    if (hasMarked) {
+      markers.replicate();
+    }
+    return hasMarked || !encodedKeys.isEmpty();
   }
 
   private void collect(List<Bytes> encodedKeys, Frontier collectable) {

@@ -42,7 +42,11 @@ public final class ChangeFeedReader {
 
   /// @param position in this replica's log
   private record Waiting(
-      ReadChanges asked, PartitionPosition position, long untilNanos, Consumer<Result> answer) {
+      ReadChanges asked,
+      PartitionPosition position,
+      FeedFloor floor,
+      long untilNanos,
+      Consumer<Result> answer) {
     /// The index up to which everything is read.
     long after() {
       return position.index();
@@ -95,8 +99,10 @@ public final class ChangeFeedReader {
       // nothing.
       long index = Math.clamp(feed.last(), feed.from(), progress.index());
       PartitionPosition end = at(index, 0, progress.seen());
-      Frontier seen = asked.equals(FeedEnd.REQUEST) ? progress.seen() : end.seen();
-      answer.accept(new Result.ChangesResult(List.of(), end.encode(seen), false));
+      Frontier seen = progress.seen();
+      Bytes next =
+          asked.equals(FeedEnd.REQUEST) ? end.encode(seen) : FeedFloor.NONE.encode(end, seen);
+      answer.accept(nothingBehind(next, false));
     } else {
       readBehind(asked, deadlineNanos, answer);
     }
@@ -104,6 +110,7 @@ public final class ChangeFeedReader {
 
   private void readBehind(ReadChanges asked, long deadlineNanos, Consumer<Result> answer) {
     PartitionPosition position;
+    FeedFloor floor;
     try {
       position =
           asked.after().equals(ReadChanges.FROM_FIRST)
@@ -112,6 +119,7 @@ public final class ChangeFeedReader {
       if (position.isOfReplica() != (progress.origin() != 0)) {
         throw new MalformedException("it belongs to a table with another strategy");
       }
+      floor = floor(asked.after(), position);
     } catch (MalformedException e) {
       answer.accept(
           Result.Refused.of(
@@ -121,12 +129,25 @@ public final class ChangeFeedReader {
     long now = host.monotonicNanos();
     // It is to hear that there is nothing before its time is up.
     long waitNanos = Math.min(asked.waitMillis() * MILLI, (deadlineNanos - now) / 2);
-    Waiting reader = new Waiting(asked, position, now + waitNanos, answer);
+    Waiting reader = new Waiting(asked, position, floor, now + waitNanos, answer);
     if (position.origin() == progress.origin() || Defect.TRUST_POSITION_OF_ANOTHER.isPlanted()) {
       read(reader);
     } else {
       find(reader);
     }
+  }
+
+  private FeedFloor floor(Bytes after, PartitionPosition position) throws MalformedException {
+    if (!position.isOfReplica() || after.equals(ReadChanges.FROM_FIRST)) {
+      return FeedFloor.NONE;
+    }
+    FeedFloor floor = FeedFloor.of(after);
+    if (position.origin() != progress.origin()) {
+      return new FeedFloor(floor.dots(), host.wallMillis());
+    }
+    // A floor with lost writes is never reached, but the positions that it protects expire.
+    boolean isExpired = (host.wallMillis() - floor.failoverMillis()) / 2 > feed.keptMillis();
+    return isExpired ? FeedFloor.NONE : floor;
   }
 
   /// Goes on here with a reader of another replica.
@@ -139,13 +160,18 @@ public final class ChangeFeedReader {
             gone(reader);
           } else {
             PartitionPosition here = at(index, 0, there.seen());
-            read(new Waiting(reader.asked(), here, reader.untilNanos(), reader.answer()));
+            read(
+                new Waiting(
+                    reader.asked(), here, reader.floor(), reader.untilNanos(), reader.answer()));
           }
         };
-    if (there.seen().reaches(progress.seen())) {
+    if (there.seen().isEmpty() && feed.begin() >= feed.from()) {
+      // The changes that a migration announced have no dots.
+      found.accept(feed.begin());
+    } else if (there.seen().reaches(progress.seen())) {
       found.accept(Math.max(all.index(), feed.from()));
     } else {
-      PositionSearch.run(host.store(), feed, feed.from(), there.seen(), found);
+      PositionSearch.run(host.store(), feed, feed.start(), there.seen(), found);
     }
   }
 
@@ -153,8 +179,8 @@ public final class ChangeFeedReader {
     return new PartitionPosition(index, records, progress.origin(), seen);
   }
 
-  private static Result nothingBehind(PartitionPosition position, boolean isGone) {
-    return new Result.ChangesResult(List.of(), position.encode(), isGone);
+  private static Result nothingBehind(Bytes position, boolean isGone) {
+    return new Result.ChangesResult(List.of(), position, isGone);
   }
 
   private void gone(Waiting reader) {
@@ -165,26 +191,29 @@ public final class ChangeFeedReader {
     if (feed.start() > progress.index()) {
       answer.accept(NOT_YET);
     } else {
-      atStart(start -> answer.accept(nothingBehind(start, isGone)));
+      long from = feed.start();
+      seenAfter(
+          from,
+          seen ->
+              answer.accept(nothingBehind(FeedFloor.NONE.encode(at(from, 0, seen), seen), isGone)));
     }
   }
 
-  /// Before the first change that is kept.
-  private void atStart(Consumer<PartitionPosition> start) {
-    long from = feed.start();
+  /// Finds what this replica had seen before the first change after an entry.
+  private void seenAfter(long index, Consumer<Frontier> found) {
+    Frontier seen = progress.seen();
     if (progress.origin() == 0) {
-      start.accept(at(from, 0, Frontier.EMPTY));
+      found.accept(seen);
       return;
     }
-    Frontier seen = progress.seen();
     host.store()
         .scan(
-            feed.firstFrom(from + 1),
-            page -> {
-              boolean isNone = page.entries().isEmpty();
-              start.accept(
-                  at(from, 0, isNone ? seen : PositionSearch.seen(page.entries().getFirst())));
-            });
+            feed.firstFrom(index + 1),
+            page ->
+                found.accept(
+                    page.entries().isEmpty()
+                        ? seen
+                        : PositionSearch.seen(page.entries().getFirst())));
   }
 
   private void read(Waiting reader) {
@@ -199,6 +228,7 @@ public final class ChangeFeedReader {
       return;
     }
     ReadChanges asked = reader.asked();
+    Frontier applied = progress.seen();
     host.store()
         .scan(
             feed.after(
@@ -210,28 +240,54 @@ public final class ChangeFeedReader {
               if (after < feed.from()) {
                 read(reader);
               } else {
-                reader.answer().accept(result(reader.position(), page, reached));
+                answer(reader, page, reached, applied);
               }
             });
   }
 
-  private Result result(PartitionPosition after, Store.Page page, PartitionPosition reached) {
+  private void answer(
+      Waiting reader, Store.Page page, PartitionPosition reached, Frontier applied) {
     List<Store.Entry> entries = page.entries();
-    long last = entries.isEmpty() ? after.index() : StoreKeys.changeIndex(entries.getLast().key());
+    long last = entries.isEmpty() ? reader.after() : StoreKeys.changeIndex(entries.getLast().key());
     // What was applied while the store was read may be on the page, or not.
-    boolean isAll = page.next() == null && last <= reached.index();
+    if (page.next() == null && last <= reached.index()) {
+      reader.answer().accept(result(reader, entries, reached, applied));
+    } else {
+      seenAfter(
+          last,
+          later -> {
+            if (last < feed.from()) {
+              gone(reader);
+            } else {
+              reader.answer().accept(result(reader, entries, null, later));
+            }
+          });
+    }
+  }
+
+  /// @param end the end of the feed; null unless the entries reach it
+  /// @param applied what the replica had seen after the last entry
+  private Result result(
+      Waiting reader,
+      List<Store.Entry> entries,
+      @Nullable PartitionPosition end,
+      Frontier applied) {
+    FeedFloor floor = reader.floor();
     ArrayDeque<Result.EncodedChange> records = new ArrayDeque<>();
     // Who has read a change has what was seen before the next one.
-    Frontier seen = isAll ? reached.seen() : null;
+    Frontier after = applied;
     for (Store.Entry entry : entries.reversed()) {
       Frontier before = PositionSearch.seen(entry);
-      boolean isWithin = ChangeRecord.hasMore(entry.value());
-      PartitionPosition behind = behind(entry, seen == null || isWithin ? before : seen);
-      records.addFirst(new Result.EncodedChange(behind.encode(), sendable(entry)));
-      seen = before;
+      PartitionPosition behind =
+          behind(entry, ChangeRecord.hasMore(entry.value()) ? before : after);
+      records.addFirst(new Result.EncodedChange(floor.encode(behind, after), sendable(entry)));
+      after = StoreKeys.changeNumber(entry.key()) == 0 ? before : after;
     }
-    Bytes next = records.isEmpty() ? after.encode() : records.getLast().position();
-    return new Result.ChangesResult(List.copyOf(records), isAll ? reached.encode() : next, false);
+    Bytes next =
+        end == null && !records.isEmpty()
+            ? records.getLast().position()
+            : floor.encode(end == null ? reader.position() : end, applied);
+    return new Result.ChangesResult(List.copyOf(records), next, false);
   }
 
   private static Bytes sendable(Store.Entry entry) {
@@ -252,7 +308,8 @@ public final class ChangeFeedReader {
   private void nothing(Waiting reader, PartitionPosition reached) {
     if (host.monotonicNanos() >= reader.untilNanos()) {
       boolean isBehind = reached.index() < reader.position().lastRead();
-      reader.answer().accept(nothingBehind(isBehind ? reader.position() : reached, false));
+      Bytes next = reader.floor().encode(isBehind ? reader.position() : reached, progress.seen());
+      reader.answer().accept(nothingBehind(next, false));
       return;
     }
     waiting.add(reader);

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a list of keys from a store, a few at a time, into one page.
-final class KeyListReader {
+public final class KeyListReader {
   private static final int CONCURRENT_READS = 32;
 
   private final Store store;
@@ -23,7 +23,7 @@ final class KeyListReader {
   private int pending;
 
   /// @param keys in ascending order
-  KeyListReader(Store store, List<Bytes> keys, int bytesMax, Consumer<Store.Page> answer) {
+  public KeyListReader(Store store, List<Bytes> keys, int bytesMax, Consumer<Store.Page> answer) {
     this.store = store;
     this.keys = keys;
     this.page = new PageBuilder(bytesMax);
@@ -31,7 +31,7 @@ final class KeyListReader {
   }
 
   /// Loops while the store responds immediately, and is called again by the last late response.
-  void read() {
+  public void read() {
     while (pending == 0) {
       for (Bytes key : keys.subList(start, end)) {
         Bytes value = values.remove(key);

@@ -84,7 +84,7 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
     if (values.isEmpty()) {
       return List.of();
     }
-    Item.Sibling winner = winner(addsWin ? values : known.siblings());
+    Item.Sibling winner = winner(addsWin ? values : Markers.removeAll(known).siblings());
     List<LostValue> lost = new ArrayList<>();
     for (Item.Sibling sibling : values) {
       boolean isWinner = sibling.dot().equals(winner.dot());
@@ -117,7 +117,9 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
     }
     // A marker proves that all nodes read format 3, even if this node has not learned so yet.
     Marking marking =
-        mint.marking() == null && Markers.areIn(held) ? Marking.PLAIN : mint.marking();
+        mint.marking() == null && keepsSiblings() && Markers.areIn(held)
+            ? Marking.PLAIN
+            : mint.marking();
     if (counts() && !mint.sibling().value().isTombstone()) {
       return add(mint, held, marking != null);
     }

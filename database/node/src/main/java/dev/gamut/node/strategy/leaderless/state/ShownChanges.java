@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.leaderless.state;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
+import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.Markers;
 import dev.gamut.model.Value;
@@ -13,17 +14,18 @@ import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.storage.Store;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The change feed of a leaderless replica: what callers see of each item, before and after.
 ///
 /// A write that an item takes counts also where nothing else is shown by it: who has read another
 /// replica may know what it replaced there. So a delete is there although nobody put anything here.
-final class ShownChanges {
+public final class ShownChanges {
   private final ChangeFeed feed;
   private final MergeRules rules;
 
-  ShownChanges(ChangeFeed feed, MergeRules rules) {
+  public ShownChanges(ChangeFeed feed, MergeRules rules) {
     this.feed = feed;
     this.rules = rules;
   }
@@ -38,9 +40,26 @@ final class ShownChanges {
     Item values = Markers.removeAll(after);
     boolean isWrite =
         !isCleaning && !Markers.removeAll(before).siblings().equals(values.siblings());
-    if (isWrite || !shownBefore.siblings().equals(shownAfter.siblings())) {
+    boolean isRedelivery = !Markers.redeliveries(before).containsAll(Markers.redeliveries(after));
+    if (isWrite || isRedelivery || !shownBefore.siblings().equals(shownAfter.siblings())) {
       feed.changed(encodedKey, orNull(shownBefore), orNull(orDelete(shownAfter, after)));
     }
+  }
+
+  /// Returns a stored item as a change reports it; null if nothing is stored.
+  public @Nullable Item stateOf(Item stored) {
+    return orNull(orDelete(shown(stored), stored));
+  }
+
+  /// Records the states of keys whose values a migration has changed. They have no dots, so their
+  /// record has an empty frontier, with which a reader that fails over starts before all of them.
+  void announced(LogEntry entry, List<Bytes> keys, Map<Bytes, Item> items, Store.Batch batch) {
+    Item deleted = Item.of(new Version(entry.time(), Version.NONE.dot()), Value.TOMBSTONE);
+    for (Bytes key : keys) {
+      Item state = stateOf(items.getOrDefault(key, Item.NOTHING));
+      feed.changed(key, state, state == null ? deleted : state);
+    }
+    feed.applied(entry, Frontier.EMPTY, batch);
   }
 
   /// @param before what the replica had seen
@@ -79,7 +98,8 @@ final class ShownChanges {
       return shown;
     }
     Item deletes = Markers.removeAll(item);
-    Item.Sibling last = (deletes.siblings().isEmpty() ? item : deletes).latest().single();
+    Item.Sibling last =
+        deletes.siblings().isEmpty() ? item.siblings().getLast() : deletes.latest().single();
     return Item.of(last.version(), Value.TOMBSTONE);
   }
 

@@ -1,0 +1,191 @@
+package dev.gamut.node.strategy.leaderless;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.Version;
+import dev.gamut.model.ChangeRecord;
+import dev.gamut.model.Item;
+import dev.gamut.model.Marker;
+import dev.gamut.model.Markers;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableId;
+import dev.gamut.node.statemachine.ItemWriter;
+import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
+import dev.gamut.node.strategy.leaderless.state.ShownChanges;
+import dev.gamut.node.strategy.replica.FeedFloor;
+import dev.gamut.node.strategy.replica.KeyListReader;
+import dev.gamut.storage.Store;
+import dev.gamut.wire.Result;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/// Corrects a page of changes below the reader's [FeedFloor]. Such a change can be older than one
+/// that another replica has delivered. If the reader then resumed from a position that it saved
+/// before the failover, it would keep the older state.
+///
+/// Each of these changes is therefore replaced by the key's current state. If this replica lacks
+/// writes of the floor, that state can be older too, and a [Marker.Redelivery] makes every replica
+/// deliver the key again. See decision 48.
+final class FailoverPage {
+  /// A timestamp this long after a failover is later than those of all writes before it.
+  private static final long SKEW_MILLIS = 3_000;
+
+  private static final int SIZE_MAX = 3 << 20;
+  private static final Result CANNOT_WRITE =
+      Result.Refused.forNow(
+          Result.Reason.RECOVERING,
+          "the replica lacks changes that this reader has received, and cannot write at present");
+
+  private final FeedMarkers markers;
+  private final ShownChanges shown;
+  private final TableId table;
+  private final long origin;
+  private final Result.ChangesResult page;
+  private final FeedFloor floor;
+
+  /// The first records of the page, as far as they are below the floor.
+  private final List<ChangeRecord> records = new ArrayList<>();
+
+  private final SortedSet<Bytes> suspect = new TreeSet<>();
+  private final Map<Bytes, Item> current = new HashMap<>();
+  private final SortedSet<Bytes> redelivered = new TreeSet<>();
+  private final boolean hasFloor;
+
+  /// @param page has at least one record
+  FailoverPage(
+      FeedMarkers markers,
+      LeaderlessStateMachine machine,
+      PartitionDescriptor partition,
+      Result.ChangesResult page) {
+    this.markers = markers;
+    this.shown = new ShownChanges(machine.changes(), machine.rules());
+    this.table = partition.table();
+    this.origin = partition.originOf(markers.host().self());
+    this.page = page;
+    try {
+      this.floor = FeedFloor.of(page.records().getFirst().position());
+      findSuspectKeys();
+    } catch (MalformedException e) {
+      throw new IllegalStateException("a change in the store cannot be read", e);
+    }
+    this.hasFloor = machine.seen().reaches(floor.dots());
+  }
+
+  private void findSuspectKeys() throws MalformedException {
+    for (Result.EncodedChange each : page.records()) {
+      FeedFloor after = FeedFloor.of(each.position());
+      if (after.failoverMillis() == 0) {
+        return;
+      }
+      ChangeRecord record = ChangeRecord.decode(each.record());
+      records.add(record);
+      // Such a record can be that of a marker, which must not cause another one.
+      boolean isNewOwnWrite =
+          isNew(record.time())
+              && after.dots().last(origin) > requireNonNull(record.seen()).last(origin);
+      if (!isNewOwnWrite) {
+        record.changes().stream().filter(this::isOld).forEach(old -> suspect.add(old.encodedKey()));
+      }
+    }
+  }
+
+  private boolean isNew(HybridTime time) {
+    return time.millis() - SKEW_MILLIS > floor.failoverMillis();
+  }
+
+  /// A newer write changes its key on every replica, after all positions from before the failover.
+  private boolean isOld(ChangeRecord.ItemChange change) {
+    Item after = change.after();
+    return after == null || !isNew(after.time());
+  }
+
+  /// Responds with the corrected page, once its markers are durable.
+  ///
+  /// @param isFinal whether the table has been replaced, so that all replicas have the same items
+  void correct(boolean isFinal, Consumer<Result> answer) {
+    if (suspect.isEmpty()) {
+      answer.accept(page);
+      return;
+    }
+    List<Bytes> keys = suspect.stream().map(key -> StoreKeys.item(table, key)).toList();
+    Consumer<Store.Page> found =
+        items -> {
+          remember(items);
+          Result result = corrected();
+          if (isFinal || redelivered.isEmpty() || !markers.areSupported()) {
+            answer.accept(result);
+          } else if (redelivered.stream().allMatch(this::mark)) {
+            markers.replicate();
+            markers.log().onceApplied(() -> answer.accept(result));
+          } else {
+            answer.accept(CANNOT_WRITE);
+          }
+        };
+    new KeyListReader(markers.host().store(), keys, SIZE_MAX, found).read();
+  }
+
+  private boolean mark(Bytes key) {
+    return markers.write(key, new Marker.Redelivery(), HybridTime.ZERO);
+  }
+
+  private void remember(Store.Page items) {
+    Bytes unread = items.next();
+    for (Bytes key : unread == null ? suspect : suspect.headSet(StoreKeys.encodedKeyOf(unread))) {
+      current.put(key, Item.NOTHING);
+    }
+    for (Store.Entry item : items.entries()) {
+      current.put(StoreKeys.encodedKeyOf(item.key()), ItemWriter.decode(item.value()));
+    }
+  }
+
+  /// A current state that does not fit into the page is redelivered instead.
+  private Result corrected() {
+    List<Result.EncodedChange> all = new ArrayList<>(page.records());
+    long room = SIZE_MAX - all.stream().mapToLong(each -> each.record().length()).sum();
+    for (int i = 0; i < records.size(); i++) {
+      ChangeRecord record = records.get(i);
+      List<ChangeRecord.ItemChange> changes = new ArrayList<>();
+      for (ChangeRecord.ItemChange change : record.changes()) {
+        Bytes key = change.encodedKey();
+        if (!suspect.contains(key) || !isOld(change)) {
+          changes.add(change);
+          continue;
+        }
+        Item item = current.getOrDefault(key, Item.NOTHING);
+        var latest = new ChangeRecord.ItemChange(key, change.before(), shown.stateOf(item));
+        long growth = latest.sizeBytes() - change.sizeBytes();
+        boolean fits = current.containsKey(key) && growth <= Math.max(0, room);
+        room -= fits ? growth : 0;
+        changes.add(fits ? latest : change);
+        if (!(fits && hasFloor) && !isDeliveredAgain(item)) {
+          redelivered.add(key);
+        }
+      }
+      Bytes encoded =
+          new ChangeRecord(record.time(), changes, record.hasMore(), record.seen()).encode();
+      all.set(i, new Result.EncodedChange(all.get(i).position(), encoded));
+    }
+    return new Result.ChangesResult(all, page.next(), false);
+  }
+
+  /// Returns whether an item has a write or marker that follows the reader's earlier positions.
+  private boolean isDeliveredAgain(Item item) {
+    for (Version marker : Markers.redeliveries(item)) {
+      boolean isOwnAndLater =
+          marker.dot().origin() == origin && marker.time().millis() >= floor.failoverMillis();
+      if (isOwnAndLater || isNew(marker.time()) || !floor.dots().covers(marker.dot())) {
+        return true;
+      }
+    }
+    return isNew(Markers.removeAll(item).time());
+  }
+}

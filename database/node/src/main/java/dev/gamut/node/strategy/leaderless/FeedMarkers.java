@@ -1,0 +1,46 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.HybridTime;
+import dev.gamut.model.Marker;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.protocol.leaderless.Leaderless;
+import dev.gamut.protocol.leaderless.message.Continuation;
+import dev.gamut.protocol.leaderless.message.LogRecord;
+import java.util.function.BiConsumer;
+
+/// Writes the markers that add a change to the feed of every replica. A marker has a new dot, so
+/// that change follows all existing positions, whichever replica serves them.
+///
+/// @param appender logs a record
+/// @param exchange starts anti-entropy, which replicates the markers
+record FeedMarkers(
+    ReplicaHost host,
+    Leaderless core,
+    LeaderlessLog log,
+    BiConsumer<LogRecord, Continuation> appender,
+    Runnable exchange) {
+  /// Returns whether all nodes can read markers.
+  boolean areSupported() {
+    return host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
+  }
+
+  /// Logs a marker with a timestamp after the given one. Returns false if the replica cannot write.
+  boolean write(Bytes encodedKey, Marker marker, HybridTime after) {
+    LogRecord record = areSupported() ? core.mark(encodedKey, marker, after, host.now()) : null;
+    if (record != null) {
+      append(record);
+    }
+    return record != null;
+  }
+
+  void append(LogRecord record) {
+    appender.accept(record, new Continuation.Housekeeping());
+  }
+
+  /// Replicates the markers that have been written, once they are durable.
+  void replicate() {
+    log.onceApplied(exchange);
+  }
+}
