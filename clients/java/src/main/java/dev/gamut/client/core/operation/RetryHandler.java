@@ -125,8 +125,8 @@ final class RetryHandler {
   /// nothing, nor any that works.
   void unresponsive(OperationAttempt attempt) {
     PendingOperation pending = attempt.pending;
-    if (!pending.isDone() && CoordinatorFailover.isIrreplaceable(attempt)) {
-      // The node may only be waiting for its quorum. Any response keeps the connection open.
+    if (!pending.isDone() && (attempt.passOn || CoordinatorFailover.isIrreplaceable(attempt))) {
+      // The node may only be waiting for others. Any response keeps the connection open.
       dispatcher.probe(attempt.peer, dispatcher.now());
     }
     if (pending.isDone() || !isCurrent(attempt) || pending.node != null) {
@@ -144,6 +144,17 @@ final class RetryHandler {
       attempt.pending.lastError = lastError;
       attempt.inVain(Result.Reason.NOT_REACHED, 0);
       elsewhere(attempt, false);
+      if (attempt.route != null) {
+        findEntryNode(dispatcher.now());
+      }
+    }
+  }
+
+  /// Any node can forward a request, but is used for that only once it has responded again.
+  private void findEntryNode(long nowNanos) {
+    CatalogView view = catalog.view();
+    if (view != null && view.members().stream().noneMatch(node -> node.isInReach(nowNanos))) {
+      view.members().forEach(node -> dispatcher.tryAgain(node, nowNanos));
     }
   }
 

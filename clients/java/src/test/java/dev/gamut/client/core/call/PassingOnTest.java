@@ -211,4 +211,29 @@ final class PassingOnTest {
     cluster.world.runMillis(10);
     assertEquals(asked + 1, writes(1).size(), "the leader itself is asked again");
   }
+
+  @Test
+  void aRelayThatWaitsForOneReplicaServesOtherRequests() {
+    refuseConnections(1, 2, 3, 5);
+    ToyNode relay = cluster.node(4);
+    relay.script = received -> cluster.aboutCatalog(relay, received);
+    cluster.put("waits", 1_500);
+    cluster.world.runMillis(1_600);
+    cluster.replies.clear();
+
+    serves(4, ToyCluster.applied());
+    cluster.put("k", 100);
+    cluster.world.runMillis(100);
+    assertEquals(WRITTEN, cluster.onlyReply());
+  }
+
+  @Test
+  void theOnlyRelayIsUsedAgainAfterItsRestart() {
+    refuseConnections(1, 2, 3, 4, 5);
+    cluster.put("k", 1_500);
+    cluster.world.runMillis(100);
+    cluster.node(5).isAccepting = true;
+    cluster.world.runMillis(1_400);
+    assertEquals(WRITTEN, cluster.onlyReply());
+  }
 }
