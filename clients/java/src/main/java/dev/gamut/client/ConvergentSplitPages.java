@@ -1,5 +1,7 @@
 package dev.gamut.client;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
@@ -16,15 +18,20 @@ import dev.gamut.client.snapshot.ReplicaScans;
 import dev.gamut.client.snapshot.RowPages;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
-import dev.gamut.model.TableId;
 import dev.gamut.model.TableIdentity;
 import java.io.IOException;
+import java.util.List;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a split of a leaderless or multi-leader table. Such a split may show later writes, so it
-/// continues in the target table of a migration, provided that its keys have the same order.
+/// continues in the target table of a migration.
 final class ConvergentSplitPages implements RowPages {
+  /// The memory for the rows of one pass over a reordered table.
+  private static final int REORDERED_BYTES_MAX = 32 << 20;
+
+  private static final int ROW_OVERHEAD_BYTES = 256;
+
   private final ClientSnapshotCalls client;
   private final SnapshotSplit split;
   private final Omissions omissions;
@@ -43,21 +50,18 @@ final class ConvergentSplitPages implements RowPages {
     this.split = split;
     this.omissions = omissions;
     this.from = split.bounds().from();
-    this.table = find(split.tableId());
+    this.table = find();
   }
 
-  /// Returns the table with this id, or the one to which it was migrated.
-  private Table find(TableId id) throws ViewLostException {
+  /// Returns the table of the split, or the one to which it was migrated.
+  private Table find() throws ViewLostException {
     Reply reply = client.ask(new Call.GetTable(split.table(), client.timeoutNanos()));
     if (isMissing(reply)) {
       throw new ViewLostException(ClusterSnapshot.describe(reply));
     }
     Table found = Results.as(Reply.TableIs.class, reply).table();
-    boolean isSuccessor =
-        TableIdentity.of(found).table().equals(id)
-            && TableIdentity.of(found).order() == found.spec().partitionBy();
-    if (!isSuccessor && !TableCopy.hasOrderOf(found, id)) {
-      throw new ViewLostException("table " + split.table() + " was converted or replaced");
+    if (!TableIdentity.of(found).table().equals(split.tableId())) {
+      throw new ViewLostException("table " + split.table() + " was replaced");
     }
     return found;
   }
@@ -70,10 +74,13 @@ final class ConvergentSplitPages implements RowPages {
   @Override
   public Reply.@Nullable Page next(int countMax) throws IOException, InterruptedException {
     while (from != null) {
+      if (table.spec().partitionBy() != split.order()) {
+        return reorder(from);
+      }
       try {
         return table.spec().strategy().hasQuorums() ? merge(from, countMax) : scan(from, countMax);
       } catch (ViewLostException lost) {
-        Table target = find(table.id());
+        Table target = find();
         if (target.id().equals(table.id())) {
           throw lost;
         }
@@ -83,6 +90,36 @@ final class ConvergentSplitPages implements RowPages {
       }
     }
     return null;
+  }
+
+  /// Reads the entire table, over which the split's keys are now spread, and returns the first of
+  /// them in their original order. [SnapshotSplit#after] depends on that order.
+  private Reply.Page reorder(Bytes start) throws IOException, InterruptedException {
+    RowPages all =
+        new ConvergentSplitPages(client, split.wholeTable(table.spec().partitionBy()), omissions);
+    TreeMap<Bytes, Reply.Row> rows = new TreeMap<>();
+    Bytes end = null;
+    long bytes = 0;
+    for (Reply.Page page = all.next(PAGE_COUNT); page != null; page = all.next(PAGE_COUNT)) {
+      for (Reply.Row row : page.rows()) {
+        Bytes key = row.key().place(split.order());
+        boolean isInPass = key.compareTo(start) >= 0 && (end == null || key.compareTo(end) < 0);
+        if (isInPass && split.contains(row.key())) {
+          rows.put(key, row);
+          bytes += sizeBytes(key, row);
+        }
+      }
+      while (bytes > REORDERED_BYTES_MAX) {
+        end = rows.lastKey();
+        bytes -= sizeBytes(end, requireNonNull(rows.remove(end)));
+      }
+    }
+    from = end;
+    return new Reply.Page(List.copyOf(rows.values()), end);
+  }
+
+  private static long sizeBytes(Bytes key, Reply.Row row) {
+    return ROW_OVERHEAD_BYTES + 2L * key.length() + row.item().sizeBytes();
   }
 
   private Reply.@Nullable Page merge(Bytes start, int countMax)

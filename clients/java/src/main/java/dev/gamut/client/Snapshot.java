@@ -21,6 +21,8 @@ import dev.gamut.model.InstanceMark;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableId;
+import dev.gamut.model.TableIdentity;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TrackedPosition;
 import dev.gamut.model.UndoMark;
@@ -173,8 +175,8 @@ public final class Snapshot implements AutoCloseable {
       PartitionDescriptor partition = found.partitions().get(i);
       ScanBounds bounds = all.within(partition.from(), partition.to());
       if (!bounds.isEmpty()) {
-        var source =
-            new SnapshotSplit.Source(table, found.id(), order, i, views.get(partition.id()));
+        TableId id = partition.isLeaderless() ? TableIdentity.of(found).table() : found.id();
+        var source = new SnapshotSplit.Source(table, id, order, i, views.get(partition.id()));
         splits.add(new SnapshotSplit(source, bounds));
       }
     }

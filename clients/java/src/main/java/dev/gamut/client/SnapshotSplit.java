@@ -11,6 +11,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.ScanBounds;
+import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.ViewAddress;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
@@ -39,6 +40,7 @@ public final class SnapshotSplit implements Serializable {
 
   /// The partition that a split belongs to.
   ///
+  /// @param tableId without a view, the ID of the table before all of its migrations
   /// @param view null for a leaderless or multi-leader table
   record Source(
       String table,
@@ -103,6 +105,17 @@ public final class SnapshotSplit implements Serializable {
 
   private static long token(Bytes encodedKey) {
     return ByteBuffer.wrap(Arrays.copyOf(encodedKey.toByteArray(), Long.BYTES)).getLong();
+  }
+
+  /// Returns a split of this one's entire table, in the given key order.
+  SnapshotSplit wholeTable(PartitionBy order) {
+    return new SnapshotSplit(
+        new Source(source.table(), source.tableId(), order, 0, null),
+        ScanBounds.of(new ScanRange.All(), order));
+  }
+
+  PartitionBy order() {
+    return source.order();
   }
 
   TableId tableId() {

@@ -243,7 +243,10 @@ final class SnapshotTest {
   void theSplitsOfALeaderlessTableContinueAfterAMigration() {
     Table table = filled(TableSpec.leaderless("moved").lastWriterWins().withPartitions(2), 200);
     for (TableSpec target :
-        List.of(table.spec().withPartitions(3), TableSpec.consensus("moved").withPartitions(2))) {
+        List.of(
+            table.spec().withPartitions(3),
+            TableSpec.leaderless("moved").lastWriterWins().byRange("k1"),
+            TableSpec.consensus("moved").withPartitions(2))) {
       try (Snapshot snapshot = GAMUT.snapshot("moved")) {
         List<SnapshotSplit> splits = snapshot.splits("moved");
         Iterator<Row> started = GAMUT.read(splits.getFirst()).iterator();
