@@ -113,11 +113,9 @@ public final class ClusterSnapshot implements AutoCloseable {
   /// Takes the snapshot of the named tables, or with null of [#all] tables.
   public void openNamed(@Nullable List<String> names) throws InterruptedException {
     openCurrent(names, Math.max(timeoutNanos, OPEN_NANOS));
-    noteFailovers(selected(catalog(), names));
   }
 
-  /// Takes the snapshot like [#openNamed], but does not report the writes that an asynchronous
-  /// table has lost in a failover.
+  /// Takes the snapshot like [#openNamed], within the given time.
   public void openCurrent(@Nullable List<String> names, long openNanos)
       throws InterruptedException {
     List<Reply.MemberStatus> members = client.members();
@@ -156,15 +154,6 @@ public final class ClusterSnapshot implements AutoCloseable {
     return names == null
         ? all(catalog)
         : names.stream().map(catalog::table).filter(Objects::nonNull).toList();
-  }
-
-  /// With asynchronous replication, a failed leader may have writes that no other replica has.
-  private void noteFailovers(List<Table> tables) throws InterruptedException {
-    List<Reply.MemberStatus> now =
-        tables.stream().anyMatch(ClusterSnapshot::isAsynchronous) ? client.members() : List.of();
-    for (Table table : tables) {
-      failovers(table, now).forEach(reason -> omissions.add(table.name(), null, reason));
-    }
   }
 
   /// Returns whether a failed leader of a table can have writes that no other replica has.

@@ -19,7 +19,6 @@ import dev.gamut.base.Bytes;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.client.snapshot.ReplicaScans;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
@@ -201,7 +200,7 @@ public final class Archiver {
       saved.add(
           Snapshots.table(
                   catalog.withGlobalIndexes(table),
-                  reasons(table, snapshot, result, members),
+                  reasons(table, snapshot, result),
                   Snapshots.fences(table, snapshot.views()))
               .with(
                   List.of(), List.of(), new Tracking(id, result.positions(), 0, writer.of(table))));
@@ -210,18 +209,13 @@ public final class Archiver {
   }
 
   private List<Reply.MemberStatus> members(List<Table> tables) throws InterruptedException {
-    boolean isNeeded =
-        tables.stream()
-            .anyMatch(
-                table ->
-                    table.spec().strategy().hasQuorums() || ClusterSnapshot.isAsynchronous(table));
+    boolean isNeeded = tables.stream().anyMatch(table -> table.spec().strategy().hasQuorums());
     return isNeeded
         ? calls.ask(new Call.GetStatus(STATUS_NANOS), Reply.Statuses.class).members()
         : List.of();
   }
 
-  private static List<String> reasons(
-      Table table, Reply.Views snapshot, Captured captured, List<Reply.MemberStatus> members) {
+  private static List<String> reasons(Table table, Reply.Views snapshot, Captured captured) {
     List<String> reasons =
         new ArrayList<>(
             snapshot.gaps().stream()
@@ -229,7 +223,6 @@ public final class Archiver {
                 .map(gap -> gap.partition() + ": " + gap.reason())
                 .toList());
     reasons.addAll(reasons.isEmpty() ? captured.reasons() : List.of());
-    reasons.addAll(ClusterSnapshot.failovers(table, members));
     return reasons.stream().limit(REASONS_MAX).toList();
   }
 

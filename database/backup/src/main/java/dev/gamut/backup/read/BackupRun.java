@@ -16,6 +16,7 @@ import dev.gamut.backup.repository.RegionCutter;
 import dev.gamut.backup.repository.Tracking;
 import dev.gamut.backup.storage.Concurrently;
 import dev.gamut.base.NameSuggestions;
+import dev.gamut.client.core.Reply;
 import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.client.snapshot.ClusterSnapshot.ViewLostException;
 import dev.gamut.model.Catalog;
@@ -123,7 +124,7 @@ public final class BackupRun {
   }
 
   /// @param names the tables; empty for the whole cluster, with flags and users
-  /// @param progress receives a line for each further attempt
+  /// @param progress receives a line for each further attempt or warning
   public Manifest run(List<String> names, Consumer<String> progress)
       throws IOException, InterruptedException {
     Catalog first = client.catalog();
@@ -147,10 +148,22 @@ public final class BackupRun {
         tables.forEach(table -> selected.put(table.name(), table));
         String loss = read(reader, unsaved(reader, tables), attempt == ATTEMPTS_MAX);
         if (loss == null) {
+          warnOfFailovers(tables, progress);
           return manifest(reader, tables, names.isEmpty());
         }
         progress.accept(loss + "; reading the affected tables again");
       }
+    }
+  }
+
+  /// The backup is complete without the writes that a failover has removed from its table.
+  private void warnOfFailovers(List<Table> tables, Consumer<String> progress)
+      throws InterruptedException {
+    List<Reply.MemberStatus> members =
+        tables.stream().anyMatch(ClusterSnapshot::isAsynchronous) ? client.members() : List.of();
+    for (Table table : tables) {
+      ClusterSnapshot.failovers(table, members)
+          .forEach(loss -> progress.accept("warning: table " + table.name() + ": " + loss));
     }
   }
 

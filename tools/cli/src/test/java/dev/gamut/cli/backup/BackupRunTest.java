@@ -182,7 +182,7 @@ final class BackupRunTest {
       assertTrue(table.items() > 0 && table.items() < ITEMS, name + ": " + table.items());
       assertTrue(table.reasons().getFirst().contains("n3"), table.reasons().toString());
     }
-    assertTrue(saved(manifest, "async", Status.PARTIAL).reasons().getFirst().contains("n3"));
+    assertEquals(ITEMS, saved(manifest, "async", Status.COMPLETE).items());
     assertTrue(saved(manifest, "hasty", Status.PARTIAL).items() > 0);
     assertEquals(ITEMS, saved(manifest, "sloppy", Status.PARTIAL).items(), "with the hints");
     assertEquals(ExitCode.UNAVAILABLE.code(), attempt("export sloppy").exit());
