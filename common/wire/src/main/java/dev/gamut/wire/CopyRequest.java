@@ -157,6 +157,14 @@ public sealed interface CopyRequest {
   /// @param attempt a later one counts anew, an earlier one not at all
   record Open(Copier copier, long attempt) implements OfCopy {}
 
+  /// Adds the current states of keys to the change feed of an opened copy, because the migration
+  /// has removed some of their values. Requires cluster version 1.
+  record Announce(Copier copier, List<Bytes> encodedKeys) implements OfCopy {
+    public Announce {
+      encodedKeys = List.copyOf(encodedKeys);
+    }
+  }
+
   /// Bytes of items that it brings.
   default int size() {
     return switch (this) {
@@ -171,6 +179,7 @@ public sealed interface CopyRequest {
       case NoteProgress(var unused, var unused2, Bytes progress) -> progress.length();
       case MergeOutcomes(var unused, List<Bytes> pages) ->
           pages.stream().mapToInt(Bytes::length).sum();
+      case Announce(var unused, List<Bytes> keys) -> keys.stream().mapToInt(Bytes::length).sum();
       case ReadOutcomes unused -> 0;
       case ReadLosses unused -> 0;
       case LockAll unused -> 0;
@@ -194,6 +203,10 @@ public sealed interface CopyRequest {
       case ReadOutcomes(long afterIndex, int sizeMax, WriteName from) ->
           from.write(out.u8(10).varint(afterIndex).varint(sizeMax));
       case ReadLosses() -> out.u8(11);
+      case Announce(Copier copier, List<Bytes> keys) -> {
+        copier.writeTo(out.u8(12));
+        out.list(keys, out::bytes);
+      }
       case Converge(long attempt) -> out.u8(8).varint(attempt);
       case Adopt(Copier copier, List<Adopted> items) -> {
         copier.writeTo(out.u8(3));
@@ -234,6 +247,7 @@ public sealed interface CopyRequest {
       case 9 -> new MergeOutcomes(Copier.read(in), in.list(1, ByteReader::bytes));
       case 10 -> new ReadOutcomes(in.varint(), in.natural(), WriteName.read(in));
       case 11 -> new ReadLosses();
+      case 12 -> new Announce(Copier.read(in), in.list(1, ByteReader::bytes));
       default -> throw new MalformedException("unknown request of a copy: " + kind);
     };
   }

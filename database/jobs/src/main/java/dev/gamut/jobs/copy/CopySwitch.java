@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///     converge   if it is leaderless: all its replicas come to have the same
 ///     catch up   the copy gets the last changes, while the last outcomes and losses are read
 ///     hand over  the copy gets those outcomes, and the fencing tokens
-///     open       each partition of the copy has everything
+///     open       each partition of the copy has everything, and announces keys that lost values
 ///     replace    the catalog gives the copy the name, unless the attempt took too long
 ///
 /// Only the catalog decides. Whoever else fails in between, its leader aborts the attempt when the
@@ -69,6 +69,7 @@ final class CopySwitch {
   private int unfinished = 2;
 
   private boolean isDrained = true;
+  private boolean hasAnnounced;
 
   CopySwitch(CopyTurn copying, Map<PartitionId, Long> transferred) {
     this.copying = copying;
@@ -296,6 +297,10 @@ final class CopySwitch {
               Collections.min(answers.stream().map(each -> each.state().at().time()).toList());
           if (haveOtherItems(answers)) {
             copying.restart();
+          } else if (!hasAnnounced && !copying.keysToAnnounce().isEmpty()) {
+            // Opening again is a later step, after which delayed announcements are rejected.
+            hasAnnounced = true;
+            copying.writer.announce(copy, copying.keysToAnnounce(), this::open);
           } else if (earliest.compareTo(latest) > 0) {
             replace();
           } else {

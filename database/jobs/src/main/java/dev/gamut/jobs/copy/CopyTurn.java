@@ -1,6 +1,7 @@
 package dev.gamut.jobs.copy;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
@@ -86,6 +87,8 @@ final class CopyTurn implements Backfill.Target {
   /// As of the last [#look].
   private List<Member> members = List.of();
 
+  private ClusterVersion clusterVersion = ClusterVersion.V0_5;
+
   /// The result of the [CutoverPreparation] for the next attempt; null if there is none yet.
   private @Nullable Map<PartitionId, Long> transferred;
 
@@ -127,6 +130,7 @@ final class CopyTurn implements Backfill.Target {
             turn.end();
           } else {
             members = catalog.members();
+            clusterVersion = catalog.clusterVersion();
             done.accept(catalog, now);
           }
         });
@@ -383,6 +387,12 @@ final class CopyTurn implements Backfill.Target {
   boolean maySwitch(Table table) {
     return (!hasLeftOver() || TableCopy.takesLatest(table.spec()))
         && table.partitions().stream().noneMatch(TableCopy::isChangingReplicas);
+  }
+
+  /// Returns the keys whose last change in the table's feed differs from their state in the copy.
+  List<Key> keysToAnnounce() {
+    boolean hasFeed = TableCopy.forNew(worker.copy.spec()).changesMillis() > 0;
+    return hasFeed && clusterVersion.isAtLeast(ClusterVersion.V0_6) ? leftOver.keys() : List.of();
   }
 
   boolean hasLeftOver() {

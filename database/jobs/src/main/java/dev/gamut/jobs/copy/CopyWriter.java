@@ -16,12 +16,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Writes to the tables that are filled in a turn, one step after the other.
 final class CopyWriter {
+  /// A replica has the items of one announcement in memory together.
+  private static final int ANNOUNCED_COUNT_MAX = 64;
+
   private final Turn turn;
   private long step;
   private long catalogVersion;
@@ -56,21 +61,46 @@ final class CopyWriter {
 
   /// Has a table hold these from now on; null for nothing.
   void adopt(Table table, Map<Key, @Nullable Item> items, Runnable then) {
-    Map<Integer, List<Adopted>> byPartition = new TreeMap<>();
+    List<Adopted> adopted = new ArrayList<>();
     items.forEach(
-        (key, item) -> {
-          Bytes place = key.place(table.spec().partitionBy());
-          byPartition
-              .computeIfAbsent(table.indexOf(place), _ -> new ArrayList<>())
-              .add(new Adopted(place, item));
-        });
+        (key, item) -> adopted.add(new Adopted(key.place(table.spec().partitionBy()), item)));
+    send(table, adopted, Adopted::encodedKey, Adopted::size, CopyRequest.Adopt::new, then);
+  }
+
+  /// Adds the states of keys to the change feed of an opened table.
+  void announce(Table table, List<Key> keys, Runnable then) {
+    List<Bytes> places = keys.stream().map(key -> key.place(table.spec().partitionBy())).toList();
+    int sizeMin = turn.surroundings().entryBytes() / ANNOUNCED_COUNT_MAX;
+    send(
+        table,
+        places,
+        key -> key,
+        key -> Math.max(sizeMin, key.length()),
+        CopyRequest.Announce::new,
+        then);
+  }
+
+  /// Sends each element to the partition of its key, in one step.
+  private <T> void send(
+      Table table,
+      List<T> elements,
+      Function<T, Bytes> keyOf,
+      ToIntFunction<T> sizeOf,
+      BiFunction<Copier, List<T>, CopyRequest> request,
+      Runnable then) {
+    Map<Integer, List<T>> byPartition = new TreeMap<>();
+    for (T each : elements) {
+      byPartition
+          .computeIfAbsent(table.indexOf(keyOf.apply(each)), _ -> new ArrayList<>())
+          .add(each);
+    }
     Copier copier = nextStep();
     List<Call> calls = new ArrayList<>();
     byPartition.forEach(
         (index, all) -> {
           for (CopyPart part : CopyPart.of(table, table.partitions().get(index))) {
-            for (List<Adopted> entry : entries(all, Adopted::size)) {
-              calls.add(part.ask(new CopyRequest.Adopt(copier, entry), Turn.TIMEOUT_NANOS));
+            for (List<T> entry : entries(all, sizeOf)) {
+              calls.add(part.ask(request.apply(copier, entry), Turn.TIMEOUT_NANOS));
             }
           }
         });

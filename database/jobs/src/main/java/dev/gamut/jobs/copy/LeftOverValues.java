@@ -11,7 +11,6 @@ import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Key;
 import dev.gamut.model.Table;
 import dev.gamut.wire.CopyRequest;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,13 +28,17 @@ final class LeftOverValues {
   /// Null where none can be left over.
   private final @Nullable Table table;
 
-  /// How many values of each key that table may have. Only looked up.
-  private final Map<Key, Integer> counts = new HashMap<>();
+  /// How many values of each key that table may have.
+  private final Map<Key, Integer> counts = new LinkedHashMap<>();
 
   LeftOverValues(Turn turn, CopyWriter writer, @Nullable Table table) {
     this.turn = turn;
     this.writer = writer;
     this.table = table;
+  }
+
+  List<Key> keys() {
+    return List.copyOf(counts.keySet());
   }
 
   int keyCount() {

@@ -91,7 +91,7 @@ public final class RestoreCheck {
   /// Returns whether a request is one that a restore sends to a staged table. It comes from a user,
   /// unlike the same request in a conversion, so replicas must not receive it unchecked.
   static boolean isLoad(CopyRequest request) {
-    return request instanceof CopyRequest.OfCopy;
+    return request instanceof CopyRequest.OfCopy && !(request instanceof CopyRequest.Announce);
   }
 
   private static @Nullable String fault(

@@ -114,7 +114,9 @@ public final class CopyMarks {
       DefensiveBranch.STALE_COPY_STEP_REJECTED.taken();
       return OVERTAKEN;
     }
-    if (openedFor > copier.catalogVersion() && !(request instanceof CopyRequest.Open)) {
+    boolean isOfCutover =
+        request instanceof CopyRequest.Open || request instanceof CopyRequest.Announce;
+    if (openedFor > copier.catalogVersion() && !isOfCutover) {
       return IN_PLACE;
     }
     token = copier.token();

@@ -20,6 +20,7 @@ import dev.gamut.wire.CopyRequest.LossSummary;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest.TransactionId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -154,6 +155,12 @@ public final class CopySteps {
         }
         done.result(new Result.Missing());
       }
+      case CopyRequest.Announce(_, List<Bytes> keys) ->
+          held.visitAll(
+              batch,
+              new ArrayList<@Nullable Bytes>(keys),
+              (place, item) -> writer.announce(keys.get(place), item),
+              () -> done.result(new Result.CopyState(Bytes.EMPTY, version)));
       case CopyRequest.ReadOutcomes asked -> done.result(read(asked, version));
       case CopyRequest.ReadLosses() ->
           done.result(new Result.CopyState(losses.apply(entry.time()).encode(), version));

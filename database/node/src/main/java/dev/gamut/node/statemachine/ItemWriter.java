@@ -36,6 +36,13 @@ public final class ItemWriter {
     return changes != null && changes.isKept();
   }
 
+  /// Adds an unchanged item to the change feed.
+  void announce(Bytes encodedKey, @Nullable Item item) {
+    if (changes != null) {
+      changes.changed(encodedKey, item, item);
+    }
+  }
+
   /// Writes what was judged at some time. An item whose time was up by then was gone before the
   /// write, and is a change of its own.
   ///

@@ -179,6 +179,7 @@ public final class ChangeReader {
 
   public void setConfirmation(Confirmation when) {
     confirmation = when;
+    search.acceptTemporaryFeed(when == Confirmation.NEVER);
   }
 
   /// Whether each partition has said where it begins. Nothing is handed out before, so that each

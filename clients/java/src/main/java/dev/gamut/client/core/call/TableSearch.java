@@ -36,11 +36,18 @@ final class TableSearch {
   /// The [Catalog#instance] in the last search.
   private long instance;
 
+  private boolean acceptsTemporaryFeed;
+
   /// @param only the number of the one partition to follow, from 0; -1 for all
   TableSearch(BiConsumer<Call, Consumer<Reply>> client, String name, int only) {
     this.client = client;
     this.name = name;
     this.only = only;
+  }
+
+  /// Also accepts the temporary feed of a migration, which lacks earlier writes.
+  void acceptTemporaryFeed(boolean accepts) {
+    acceptsTemporaryFeed = accepts;
   }
 
   boolean isNewest() {
@@ -92,7 +99,9 @@ final class TableSearch {
     boolean isOther =
         position.kind() == ChangePosition.Kind.OF_TABLE && !position.table().equals(found.id());
     boolean isFromStart = position.kind() == ChangePosition.Kind.START;
-    String fault = FollowedTables.fault(found.spec());
+    String fault =
+        FollowedTables.fault(
+            acceptsTemporaryFeed ? found.spec() : TableCopy.notCopied(found.spec()));
     undoneMillis = UndoMark.millis(found.spec());
     if (!isOther && UndoMark.invalidates(position, undoneMillis)) {
       done.accept(gone());

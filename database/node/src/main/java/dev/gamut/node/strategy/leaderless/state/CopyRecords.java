@@ -43,12 +43,19 @@ public final class CopyRecords {
   private final PartitionDescriptor descriptor;
   private final ItemStore held;
   private final MerkleTree tree;
+  private final ShownChanges changes;
   private final CopyMarks marks;
 
   /// Of writes to the table whose place this one has taken.
   private final DeduplicationTable inherited;
 
-  CopyRecords(Store store, PartitionDescriptor descriptor, ItemStore held, MerkleTree tree) {
+  CopyRecords(
+      Store store,
+      PartitionDescriptor descriptor,
+      ItemStore held,
+      MerkleTree tree,
+      ShownChanges changes) {
+    this.changes = changes;
     this.store = store;
     this.descriptor = descriptor;
     this.held = held;
@@ -100,6 +107,13 @@ public final class CopyRecords {
       held.read(
           items.stream().map(Adopted::encodedKey).toList(),
           old -> done.accept(new Result.Missing(), adopt(items, old, batch)));
+    } else if (request instanceof CopyRequest.Announce(_, List<Bytes> keys)) {
+      held.read(
+          keys,
+          items -> {
+            changes.announced(entry, keys, items, batch);
+            done.accept(new Result.CopyState(Bytes.EMPTY, Version.NONE), Frontier.EMPTY);
+          });
     } else {
       done.accept(new Result.CopyState(note(request, entry), Version.NONE), Frontier.EMPTY);
     }
@@ -121,6 +135,7 @@ public final class CopyRecords {
         return new ByteWriter(Long.BYTES).i64(marks.hash()).take();
       }
       case CopyRequest.Adopt _,
+          CopyRequest.Announce _,
           CopyRequest.Converge _,
           CopyRequest.ReadOutcomes _,
           CopyRequest.ReadLosses _,

@@ -109,7 +109,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     this.feed = feed;
     this.changes = new ShownChanges(feed, rules);
     this.records = new LogRecordCache(descriptor.id());
-    this.copying = new CopyRecords(store, descriptor, held, tree);
+    this.copying = new CopyRecords(store, descriptor, held, tree, changes);
     feed.beginBehind(copying.marks()::openedAt);
   }
 

@@ -1,0 +1,117 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.TableBoundCall;
+import dev.gamut.model.ChangePosition;
+import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.CopyRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// A feed that has caught up equals the table, also across a migration.
+final class MigratedFeedTest {
+  private static final NodeId NEAR = new NodeId(3);
+  private static final TableSpec CONSENSUS = withFeed(TableSpec.consensus("t"));
+  private static final TableSpec ONE_COPY =
+      withFeed(TableSpec.leaderless("t")).with(new Quorums(1, 1, false, ConflictPolicy.SIBLINGS));
+
+  private final ThreeSites sites = new ThreeSites();
+  private final ProgramClient near = sites.clientOf(NEAR);
+  private final FeedMirror mirror = new FeedMirror(sites.world);
+
+  private static TableSpec withFeed(TableSpec table) {
+    return table.withReplicas(3).withPartitions(1).withChanges(Duration.ofHours(1));
+  }
+
+  private void put(String key, String text) {
+    ThreeSites.write(sites.client, ConvertingCluster.put("t", key, text, new Condition.Always()));
+    sites.world.runFor(SECOND);
+  }
+
+  @Test
+  void aReplicaThatMissedTheCutoverDoesNotConfirmTheEndOfTheFeed() {
+    sites.create(ONE_COPY);
+    put("before", "v");
+    ChangePosition saved = mirror.catchUp(near, ChangePosition.START);
+    sites.workerReplies =
+        (call, reply) -> {
+          if (call instanceof TableBoundCall(_, CopyCall.AskOfCopy ask)
+              && ask.request() instanceof CopyRequest.Open) {
+            NetworkPartition _ = sites.isolate(NEAR, near);
+          }
+          return reply;
+        };
+    sites.convert(CONSENSUS);
+    put("after", "v");
+    Reply reply = mirror.poll(near, saved);
+    assertInstanceOf(Reply.Failed.class, reply, reply::toString);
+  }
+
+  @Test
+  void anIsolatedNodeServesTheFeedOfAMigratedTable() {
+    sites.create(ONE_COPY);
+    put("before", "v");
+    sites.convert(ONE_COPY.withPartitions(2));
+    put("after", "v");
+    NetworkPartition _ = sites.isolate(NEAR, near);
+    var _ = mirror.catchUp(near, ChangePosition.START);
+    assertEquals(Set.of("before", "after"), mirror.items.keySet());
+  }
+
+  @Test
+  void theTemporaryFeedOfAMigrationIsNotServed() {
+    sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1));
+    put("k", "siblings prevent");
+    put("k", "the cutover");
+    var _ = sites.begin(CONSENSUS);
+    Reply reply = mirror.poll(sites.client, ChangePosition.START);
+    assertEquals(
+        Failure.Reason.BAD_REQUEST, assertInstanceOf(Reply.Failed.class, reply).failure().reason());
+  }
+
+  static Stream<TableSpec> singleValued() {
+    return Stream.of(CONSENSUS, ONE_COPY.lastWriterWins());
+  }
+
+  @ParameterizedTest
+  @MethodSource("singleValued")
+  void siblingsThatAMigrationRemovesAreAChange(TableSpec target) {
+    sites.create(ONE_COPY);
+    put("single", "v");
+    for (String text : List.of("old", "new")) {
+      put("k", text);
+    }
+    ChangePosition saved = mirror.catchUp(near, ChangePosition.START);
+    Table before = sites.begin(target);
+    sites.change(new CatalogChange.ProceedCopy(before.id(), CatalogChange.CopyStep.TAKE_LATEST, 0));
+    assertTrue(sites.isReplacedWithin(before, 30));
+
+    Reply.Changes page = assertInstanceOf(Reply.Changes.class, mirror.poll(sites.client, saved));
+    assertEquals(1, page.changes().size());
+    for (NodeId node : sites.nodes()) {
+      FeedMirror resumed = new FeedMirror(sites.world);
+      var _ = resumed.catchUp(sites.clientOf(node), page.changes().getFirst().read());
+      assertEquals(Map.of("k", List.of("new")), resumed.items);
+    }
+  }
+}
