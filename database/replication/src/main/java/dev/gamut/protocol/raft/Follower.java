@@ -56,6 +56,14 @@ final class Follower {
     applier.runOnceMuch();
   }
 
+  /// Appends committed entries that directly follow the commit index.
+  void appendCommitted(List<Entry> entries) {
+    if (take(entries, 0)) {
+      state.advanceCommit(entries.getLast().index());
+      applier.run();
+    }
+  }
+
   void heartbeat(NodeId from, Heartbeat message) {
     state.firstRetained = message.firstRetained();
     if (!state.installing) {

@@ -92,17 +92,18 @@ final class Leader {
     append(inbox.take(proposals, uncommitted));
   }
 
-  void changeMember(NodeId node, MemberRole role) {
+  void changeMember(NodeId node, MemberRole role, @Nullable NodeId replaced) {
     Membership present = state.members.latest().members();
     if (present.roleOf(node) == role) {
       return;
     }
     ChangeRefusal refusal = changes.refusal(node, role);
     if (refusal == null) {
-      if (role == MemberRole.NONE) {
+      Membership next = present.toward(node, role, replaced);
+      if (!next.isMember(node)) {
         append(inbox.gone(followers.of(node)));
       }
-      append(inbox.members(present.with(node, role)));
+      append(inbox.members(next));
     } else {
       state.effects.add(new RaftEffect.ChangeRefused(node, role, refusal));
     }

@@ -64,7 +64,7 @@ final class MemberChanges {
     if (state.quorum.needsAll() && present.voters().stream().anyMatch(this::isRecovering)) {
       return ChangeRefusal.VOTER_RECOVERING;
     }
-    boolean goesOn = hasLiveMajority(present) && hasLiveMajority(present.with(node, role));
+    boolean goesOn = hasLiveMajority(present) && hasLiveMajority(present.toward(node, role, null));
     DefensiveBranch.RECONFIGURATION_WITHOUT_MAJORITY.takenIf(!goesOn);
     return goesOn ? null : ChangeRefusal.NO_LIVE_MAJORITY;
   }
@@ -79,8 +79,7 @@ final class MemberChanges {
   }
 
   private boolean hasLiveMajority(Membership members) {
-    long live = members.voters().stream().filter(this::isLive).count();
-    return live > members.voters().size() / 2;
+    return members.isQuorum(this::isLive);
   }
 
   private boolean isLive(NodeId node) {

@@ -5,7 +5,6 @@ import dev.gamut.base.Now;
 import dev.gamut.protocol.raft.log.Entry;
 import dev.gamut.protocol.raft.message.InitialState;
 import dev.gamut.protocol.raft.message.MemberLists;
-import dev.gamut.protocol.raft.message.Membership.MemberRole;
 import dev.gamut.protocol.raft.message.RaftEffect;
 import dev.gamut.protocol.raft.message.RaftEffect.ChangeRefusal;
 import dev.gamut.protocol.raft.message.RaftEffect.ProposalRefusal;
@@ -137,7 +136,7 @@ public final class Raft {
       case ChunkInstalled(var id, var chunk) -> snapshotReceiver.installed(id, chunk);
       case TransferLeadership(var to) when isLeader() -> leading.transfer(to);
       case TransferLeadership _ -> {}
-      case ChangeMember(var node, var role) -> changeMember(node, role);
+      case ChangeMember change -> changeMember(change);
       case Campaign() -> candidate.preCampaign();
       case PeerEnded(var peer) -> {
         candidate.peerEnded(peer);
@@ -160,11 +159,12 @@ public final class Raft {
     }
   }
 
-  private void changeMember(NodeId node, MemberRole role) {
+  private void changeMember(ChangeMember change) {
     if (isLeader()) {
-      leading.changeMember(node, role);
+      leading.changeMember(change.node(), change.role(), change.replaced());
     } else {
-      state.effects.add(new RaftEffect.ChangeRefused(node, role, ChangeRefusal.NOT_LEADER));
+      state.effects.add(
+          new RaftEffect.ChangeRefused(change.node(), change.role(), ChangeRefusal.NOT_LEADER));
     }
   }
 
@@ -233,6 +233,8 @@ public final class Raft {
       case RaftMessage.Recovery question -> recovery.asked(from, question);
       case RecoveryResponse response -> recovery.answered(from, response);
       case InstallSnapshot chunk -> receiveChunk(from, chunk);
+      case RaftMessage.CommitResponse response -> receiveCommitted(response);
+      case RaftMessage.CommitRequest _ -> {}
       case RequestVoteResponse _,
           AppendEntries _,
           Heartbeat _,
@@ -246,6 +248,17 @@ public final class Raft {
         }
       }
     }
+  }
+
+  /// Adopts the sender's term first, because the leader of an earlier one may lack these entries.
+  private void receiveCommitted(RaftMessage.CommitResponse response) {
+    if (isLeader() || isRecovering() || response.entries().getFirst().index() != state.commit + 1) {
+      return;
+    }
+    if (response.term() > state.term || state.role != Role.FOLLOWER) {
+      roles.follow(response.term(), null);
+    }
+    follower.appendCommitted(response.entries());
   }
 
   /// A running transfer continues in any term. Its chunks do not show that the sender still leads.
@@ -282,6 +295,8 @@ public final class Raft {
           PreVoteResponse _,
           RequestVote _,
           RaftMessage.Recovery _,
+          RaftMessage.CommitRequest _,
+          RaftMessage.CommitResponse _,
           RecoveryResponse _,
           FollowerResponse _ -> {}
     }

@@ -73,7 +73,11 @@ final class MemberSchedule {
       joining.add(id);
       world.place(node);
     }
-    leader.step(new RaftEvent.ChangeMember(id, role));
+    // Most promotions replace a voter, and so start a joint configuration.
+    int replaced = (node + changes()) % (present.voters().size() + 1);
+    leader.step(
+        new RaftEvent.ChangeMember(
+            id, role, replaced == 0 ? null : present.voters().get(replaced - 1)));
   }
 
   private boolean isLost(NodeId id) {

@@ -224,10 +224,11 @@ final class RaftInvariants {
           throw new Broken(replica.id + " committed " + index + ", which nobody had");
         }
         committed.add(entry);
-        List<NodeId> voters = replica.raft().members().latest().members().voters();
-        long copies = voters.stream().map(replicas::get).filter(node -> has(node, entry)).count();
+        Membership members = replica.raft().members().latest().members();
+        long copies =
+            members.voters().stream().map(replicas::get).filter(node -> has(node, entry)).count();
         hold(
-            copies > voters.size() / 2,
+            members.isQuorum(node -> has(Objects.requireNonNull(replicas.get(node)), entry)),
             "%s committed %s/%s with %s durable copies",
             replica.id,
             index,
@@ -274,16 +275,14 @@ final class RaftInvariants {
     private void elected(TestReplica replica, long term) {
       Set<NodeId> granted = votes.getOrDefault(new Candidacy(term, replica.id), Set.of());
       long end = replica.raft().lastIndex() + 1;
-      List<NodeId> voters = membersBefore(replica, end).members().voters();
-      long count =
-          voters.stream().filter(node -> node.equals(replica.id) || granted.contains(node)).count();
+      Membership members = membersBefore(replica, end).members();
       hold(
-          count > voters.size() / 2,
+          members.isQuorum(node -> node.equals(replica.id) || granted.contains(node)),
           "%s leads t%s by the votes of %s among %s",
           replica.id,
           term,
           granted,
-          voters);
+          members.voters());
     }
   }
 

@@ -78,6 +78,8 @@ public final class RaftText {
               + (m.leads() ? " leads commit=" + m.commit() : "")
               + (m.members() == null ? "" : " " + listed(m.members()));
       case RaftMessage.NonVotingResponse(RaftMessage.FollowerResponse answer) -> " " + of(answer);
+      case RaftMessage.CommitRequest m -> " commit=" + m.commit();
+      case RaftMessage.CommitResponse m -> " " + entries(m.entries());
       case RaftMessage.LostTail m -> " " + entries(m.entries());
       case RaftMessage.LostTailTaken m -> " up-to=" + place(m.index(), m.indexTerm());
     };

@@ -4,6 +4,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
+import dev.gamut.node.strategy.replica.ReplicaObserver.Voters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -86,7 +87,7 @@ final class ElectionSafety {
     forgetful.add(new Voter(partition, voter));
   }
 
-  void leads(PartitionId partition, long term, NodeId leader, List<NodeId> voters) {
+  void leads(PartitionId partition, long term, NodeId leader, Voters voters) {
     NodeId other = leaders.putIfAbsent(new Place(partition, term), leader);
     Invariant.check(
         other == null || other.equals(leader),
@@ -96,15 +97,15 @@ final class ElectionSafety {
         partition,
         term);
     long durable =
-        voters.stream().filter(v -> votesOf(partition, term, v).contains(leader)).count();
+        voters.nodes().stream().filter(v -> votesOf(partition, term, v).contains(leader)).count();
     Invariant.check(
-        durable > voters.size() / 2,
+        voters.isQuorum(voter -> votesOf(partition, term, voter).contains(leader)),
         "votes are durable: %s leads %s in term %d by %d durable votes of %d voters",
         leader,
         partition,
         term,
         durable,
-        voters.size());
+        voters.nodes().size());
   }
 
   private List<NodeId> votesOf(PartitionId partition, long term, NodeId voter) {

@@ -4,10 +4,10 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.node.strategy.replica.ReplicaObserver.Voters;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,7 @@ final class GroupLogs {
 
   /// Who voted lately, by the logs of the leaders, latest first. A change may be taken back, and an
   /// entry is applied a moment after it was committed.
-  private final ArrayDeque<List<NodeId>> voters = new ArrayDeque<>();
+  private final ArrayDeque<Voters> voters = new ArrayDeque<>();
 
   /// The index of the latest of these lists, or of the last entry that its leader began with.
   private long lastListed;
@@ -46,8 +46,8 @@ final class GroupLogs {
 
   /// Whether a node votes by the latest list.
   boolean isVoter(NodeId node) {
-    List<NodeId> latest = voters.peekFirst();
-    return latest != null && latest.contains(node);
+    Voters latest = voters.peekFirst();
+    return latest != null && latest.nodes().contains(node);
   }
 
   ReplicaLogs logs(NodeId node) {
@@ -74,7 +74,7 @@ final class GroupLogs {
   }
 
   /// A replica leads, and its log ends there. One that was paused may say so late.
-  void leads(long lastIndex, long term, List<NodeId> electors) {
+  void leads(long lastIndex, long term, Voters electors) {
     if (term >= lastTerm) {
       lastTerm = term;
       lastListed = lastIndex;
@@ -84,7 +84,7 @@ final class GroupLogs {
 
   /// A replica has appended a list; returns whether it was the first. Those that are behind append
   /// old ones, and a deposed leader may append one at any index.
-  boolean listed(long index, long term, List<NodeId> electors) {
+  boolean listed(long index, long term, Voters electors) {
     boolean isNew = term >= lastTerm && index > lastListed;
     if (isNew) {
       lastListed = index;
@@ -93,7 +93,7 @@ final class GroupLogs {
     return isNew;
   }
 
-  private void add(List<NodeId> electors) {
+  private void add(Voters electors) {
     if (!electors.equals(voters.peekFirst())) {
       voters.addFirst(electors);
     }
@@ -125,24 +125,21 @@ final class GroupLogs {
     boolean isCommitted =
         isDropped
             || voters.isEmpty()
-            || voters.stream().anyMatch(list -> copies(entry, list) > list.size() / 2);
+            || voters.stream().anyMatch(list -> list.isQuorum(voter -> hasDurable(voter, entry)));
     Invariant.check(
         isCommitted,
         "quorum durability: %s applies entry %d of %s, which %d of %s have durable",
         node,
         entry.index(),
         partition,
-        voters.isEmpty() ? 0 : copies(entry, voters.getFirst()),
+        voters.isEmpty()
+            ? 0
+            : voters.getFirst().nodes().stream().filter(voter -> hasDurable(voter, entry)).count(),
         voters);
   }
 
-  /// How many voters have it durable.
-  private int copies(LogEntry entry, List<NodeId> list) {
-    int durable = 0;
-    for (int i = 0; i < list.size(); i++) {
-      ReplicaLogs logs = replicas.get(list.get(i));
-      durable += logs != null && logs.holdDurably(entry) ? 1 : 0;
-    }
-    return durable;
+  private boolean hasDurable(NodeId voter, LogEntry entry) {
+    ReplicaLogs logs = replicas.get(voter);
+    return logs != null && logs.holdDurably(entry);
   }
 }

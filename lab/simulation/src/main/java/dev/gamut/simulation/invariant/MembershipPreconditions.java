@@ -1,5 +1,6 @@
 package dev.gamut.simulation.invariant;
 
+import java.util.SortedMap;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -7,6 +8,7 @@ import dev.gamut.base.Text;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.node.strategy.replica.ReplicaObserver.Voters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,7 +48,7 @@ final class MembershipPreconditions {
 
   /// @param previous the preceding configuration in the same log; null for the initial one
   private record Configuration(
-      long index, long term, List<NodeId> voters, @Nullable Configuration previous) {
+      long index, long term, Voters voters, @Nullable Configuration previous) {
     @Override
     public String toString() {
       return Text.format("%s (entry %d of term %d)", voters, index, term);
@@ -86,18 +88,16 @@ final class MembershipPreconditions {
         partition);
   }
 
-  private boolean isAcknowledged(LogEntry entry, List<NodeId> voters) {
-    Map<Long, Integer> countsByTerm = new HashMap<>();
-    for (NodeId voter : voters) {
-      TreeMap<Long, Long> stored = storedInTerm.getOrDefault(voter, new TreeMap<>());
-      for (Map.Entry<Long, Long> highest : stored.tailMap(entry.term()).entrySet()) {
-        if (highest.getValue() >= entry.index()
-            && countsByTerm.merge(highest.getKey(), 1, Integer::sum) > voters.size() / 2) {
-          return true;
-        }
-      }
-    }
-    return false;
+  private boolean isAcknowledged(LogEntry entry, Voters voters) {
+    return voters.nodes().stream()
+        .flatMap(voter -> storedBy(voter).tailMap(entry.term()).keySet().stream())
+        .anyMatch(
+            term ->
+                voters.isQuorum(voter -> storedBy(voter).getOrDefault(term, 0L) >= entry.index()));
+  }
+
+  private SortedMap<Long, Long> storedBy(NodeId node) {
+    return storedInTerm.getOrDefault(node, new TreeMap<>());
   }
 
   /// A write may be acknowledged only when enough voters of one configuration have stored it: of
@@ -113,7 +113,7 @@ final class MembershipPreconditions {
             .filter(each -> each.index() >= fromIndex)
             .mapToLong(
                 each ->
-                    Stream.concat(Stream.of(leader), each.voters().stream())
+                    Stream.concat(Stream.of(leader), each.voters().nodes().stream())
                         .distinct()
                         .filter(node -> hasReached(node, index, term))
                         .count())
@@ -130,7 +130,7 @@ final class MembershipPreconditions {
   }
 
   /// The first leader of a group is elected by its initial voters.
-  void elected(List<NodeId> voters) {
+  void elected(Voters voters) {
     if (lastApplied == null) {
       lastApplied = new Configuration(0, 0, voters, null);
       configurations.add(lastApplied);
@@ -146,7 +146,7 @@ final class MembershipPreconditions {
   }
 
   /// A replica has appended a configuration to `log`. The first to do so is the leader.
-  void appended(NodeId node, long index, List<NodeId> voters, MirroredLog log) {
+  void appended(NodeId node, long index, Voters voters, MirroredLog log) {
     long term = log.term(index);
     if (lastApplied == null
         || configurations.stream().anyMatch(each -> each.index() == index && each.term() == term)) {
@@ -162,8 +162,10 @@ final class MembershipPreconditions {
     Invariant.check(isCommitted(previous), "%s before the former is committed", change);
     Invariant.check(
         hasMajority(previous.voters(), 1, term), "%s before it has committed in its term", change);
-    List<NodeId> added = voters.stream().filter(each -> !previous.voters().contains(each)).toList();
-    long removed = previous.voters().stream().filter(each -> !voters.contains(each)).count();
+    List<NodeId> added =
+        voters.nodes().stream().filter(each -> !previous.voters().nodes().contains(each)).toList();
+    long removed =
+        previous.voters().nodes().stream().filter(each -> !voters.nodes().contains(each)).count();
     Invariant.check(added.size() + removed <= 1, "%s, by more than one voter", change);
     Invariant.check(
         added.stream().allMatch(each -> hasReached(each, previous.index(), previous.term())),
@@ -199,16 +201,14 @@ final class MembershipPreconditions {
         || hasMajority(configuration.voters(), configuration.index(), configuration.term());
   }
 
-  private boolean hasMajority(List<NodeId> voters, long index, long term) {
-    long count = voters.stream().filter(node -> hasReached(node, index, term)).count();
-    return count > voters.size() / 2;
+  private boolean hasMajority(Voters voters, long index, long term) {
+    return voters.isQuorum(node -> hasReached(node, index, term));
   }
 
   /// Returns whether a majority of the voters has stored an entry, not counting one node.
   boolean hasMajorityWithout(NodeId node, long index, long term) {
-    List<NodeId> voters = lastApplied == null ? List.of() : lastApplied.voters();
-    return voters.stream().filter(v -> !v.equals(node) && hasReached(v, index, term)).count()
-        > voters.size() / 2;
+    return lastApplied != null
+        && lastApplied.voters().isQuorum(v -> !v.equals(node) && hasReached(v, index, term));
   }
 
   private boolean hasReached(NodeId node, long index, long term) {
@@ -235,7 +235,7 @@ final class MembershipPreconditions {
       Invariant.check(
           configurations.stream()
               .filter(each -> each.index() >= applied.index() && isCommitted(each))
-              .anyMatch(each -> each.voters().contains(node) == votes),
+              .anyMatch(each -> each.voters().nodes().contains(node) == votes),
           "membership precondition: the catalog %s %s, but the voters of %s are %s",
           change,
           node,

@@ -3,10 +3,10 @@ package dev.gamut.simulation.invariant;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.node.strategy.replica.ReplicaObserver.Voters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -29,14 +29,15 @@ final class NoDisruptiveServers {
     this.world = world;
   }
 
-  void campaigns(PartitionId partition, NodeId node, long term, List<NodeId> voters) {
+  void campaigns(PartitionId partition, NodeId node, long term, Voters voters) {
     SimulatedMachine machine = machine(node);
     if (world.nowNanos() - machine.pausedUntil() < SLACK_NANOS) {
       return;
     }
-    long reached = voters.stream().filter(other -> reaches(machine, machine(other))).count();
+    long reached =
+        voters.nodes().stream().filter(other -> reaches(machine, machine(other))).count();
     Candidate candidate = new Candidate(partition, node);
-    if (reached > voters.size() / 2) {
+    if (voters.isQuorum(other -> reaches(machine, machine(other)))) {
       inVain.remove(candidate);
       return;
     }

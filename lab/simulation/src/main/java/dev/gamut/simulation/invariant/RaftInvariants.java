@@ -12,6 +12,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
+import dev.gamut.node.strategy.replica.ReplicaObserver.Voters;
 import dev.gamut.node.strategy.replica.StepObserver;
 import dev.gamut.simulation.invariant.GroupLogs.Applied;
 import dev.gamut.simulation.invariant.GroupLogs.Written;
@@ -367,9 +368,9 @@ public final class RaftInvariants {
     }
 
     @Override
-    public void members(PartitionId partition, long index, List<NodeId> voters) {
+    public void members(PartitionId partition, long index, Voters voters) {
       RunningReplica seat = seat(partition);
-      seat.lists.put(index, voters);
+      seat.lists.put(index, voters.nodes());
       preconditions.group(partition).appended(node, index, voters, seat.logs.appended);
       if (seat.group.listed(index, seat.logs.appended.term(index), voters)) {
         groupChanges.accept(machine);
@@ -390,13 +391,13 @@ public final class RaftInvariants {
     }
 
     @Override
-    public void stands(PartitionId partition, long term, List<NodeId> electors) {
+    public void stands(PartitionId partition, long term, Voters electors) {
       checks++;
       disruptions.campaigns(partition, node, term, electors);
     }
 
     @Override
-    public void leads(PartitionId partition, long term, List<NodeId> electors) {
+    public void leads(PartitionId partition, long term, Voters electors) {
       checks++;
       RunningReplica seat = seat(partition);
       seat.group.leads(seat.logs.appended.last(), term, electors);

@@ -52,7 +52,7 @@ final class IsolatedSiteTest {
   private static final Condition ALWAYS = new Condition.Always();
   private static final Key KEY = Key.of("k");
 
-  private final ConvertingCluster cluster = SiteFailureTest.inThreeSites(3);
+  private final ConvertingCluster cluster = new ThreeSites(3);
   private final List<String> failures = new ArrayList<>();
   private NodeId node = new NodeId(3);
 

@@ -4,23 +4,24 @@ import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Member;
 import dev.gamut.model.Outcome;
-import dev.gamut.model.PartitionBy;
-import dev.gamut.model.Quorums;
-import dev.gamut.model.StrategyKind;
+import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
@@ -36,7 +37,7 @@ final class SiteFailureTest {
   @ParameterizedTest
   @ValueSource(ints = {4, 7})
   void theCatalogAndTablesSurviveTheLargestSite(int nodes) {
-    ConvertingCluster cluster = inThreeSites(nodes);
+    ConvertingCluster cluster = new ThreeSites(nodes);
     cluster.create(TableSpec.consensus("old").withPartitions(8).withReplicas(3));
     cluster.world.runFor(10 * SECOND);
     requireNonNull(Member.sites(cluster.catalog().members()).get("s0")).forEach(cluster::stop);
@@ -46,10 +47,40 @@ final class SiteFailureTest {
     assertWritable(cluster, "new");
   }
 
+  /// The moves start at intervals, so that the failure finds one at every stage.
+  @Test
+  void aTableSurvivesTheSiteWithinWhichItsReplicasMove() {
+    ConvertingCluster cluster = new ThreeSites(4);
+    cluster.create(TableSpec.consensus("t").withPartitions(24).withReplicas(3));
+    cluster.world.runFor(2 * SECOND);
+    cluster.setRoundTrip(SECOND / 20);
+    List<NodeId> site = requireNonNull(Member.sites(cluster.catalog().members()).get("s0"));
+    for (PartitionDescriptor partition : cluster.table("t").partitions()) {
+      List<NodeId> ends = partition.replicas().contains(site.getFirst()) ? site : site.reversed();
+      var move =
+          new CatalogChange.MoveReplica(partition.id(), ends.getFirst(), ends.getLast(), false);
+      cluster.client.submit(new Call.Change(move, 5 * SECOND), _ -> {});
+      cluster.world.runFor(SECOND / 12);
+    }
+    site.forEach(cluster::stop);
+    cluster.world.runFor(10 * SECOND);
+    Call scan =
+        new Call.Scan("t", new ScanRange.All(), PageRequest.first(1), ReadTerms.within(5 * SECOND));
+    assertNull(ThreeSites.expect(Reply.Page.class, cluster.client, scan).resume());
+    assertWritable(cluster, "t");
+    site.forEach(node -> cluster.machine(node).restart());
+    assertTrue(
+        cluster.holdsWithin(
+            () ->
+                cluster.table("t").partitions().stream()
+                    .allMatch(each -> each.peers().move() == null),
+            20));
+  }
+
   /// With five voters, the first site would have two. It must not get them while there are four.
   @Test
   void aNodeThatHasNotStartedYetDoesNotWeakenTheCatalog() {
-    ConvertingCluster cluster = inThreeSites(4);
+    ConvertingCluster cluster = new ThreeSites(4);
     cluster.change(CatalogChange.AddMember.to(cluster.catalog(), "n5:1", "", "s1"));
     cluster.world.runFor(10 * SECOND);
     requireNonNull(Member.sites(cluster.catalog().members()).get("s0")).forEach(cluster::stop);
@@ -62,7 +93,7 @@ final class SiteFailureTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "s2"})
   void aNewClientInTheLastSiteDoesNotWaitForTheOthers(String site) {
-    ConvertingCluster cluster = inThreeSites(9);
+    ConvertingCluster cluster = new ThreeSites(9);
     cluster.create(
         TableSpec.multiLeader("carts").lastWriterWins().withPartitions(1).withReplicas(3));
     cluster.world.runFor(SECOND);
@@ -108,24 +139,6 @@ final class SiteFailureTest {
     cluster.world.runFor(5 * SECOND);
     assertEquals(old, cluster.table("old"));
     IntStream.range(0, 30).forEach(i -> assertEquals("v", cluster.read("new", "k" + i)));
-  }
-
-  static ConvertingCluster inThreeSites(int nodes) {
-    return new ConvertingCluster(
-        new RunParameters(
-            nodes,
-            1,
-            1,
-            1,
-            1,
-            1,
-            1,
-            1,
-            StrategyKind.MULTI_LEADER,
-            PartitionBy.HASH,
-            Quorums.majorities(1),
-            false,
-            true));
   }
 
   private static void assertWritable(ConvertingCluster cluster, String table) {

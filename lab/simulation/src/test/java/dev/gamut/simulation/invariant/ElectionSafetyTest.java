@@ -7,6 +7,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
+import dev.gamut.node.strategy.replica.ReplicaObserver.Voters;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +25,7 @@ final class ElectionSafetyTest {
   }
 
   private void leads(NodeId leader) {
-    safety.leads(GROUP, TERM, leader, List.of(N1, N2, N3));
+    safety.leads(GROUP, TERM, leader, new Voters(List.of(N1, N2, N3), null));
   }
 
   @Test

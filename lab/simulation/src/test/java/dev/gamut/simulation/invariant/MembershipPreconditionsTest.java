@@ -9,6 +9,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.node.strategy.replica.ReplicaObserver.Voters;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,7 @@ final class MembershipPreconditionsTest {
   @Test
   void copiesThatALaterLeaderMakesCommitAnEntryOnlyTogetherWithOneOfItsOwnTerm() {
     LogEntry entry = new LogEntry(2, 2, HybridTime.ofMillis(1), Bytes.EMPTY);
-    group.elected(List.of(N1, N2, new NodeId(3)));
+    group.elected(new Voters(List.of(N1, N2, new NodeId(3)), null));
     group.enteredTerm(N1, 2);
     group.durable(N1, 2, 2);
     group.enteredTerm(N1, 4);
@@ -37,7 +38,7 @@ final class MembershipPreconditionsTest {
 
   @Test
   void aLearnerDoesNotCountAsACopyOfAnAcknowledgedWrite() {
-    group.elected(List.of(N1, N2));
+    group.elected(new Voters(List.of(N1, N2), null));
     group.durable(N1, 5, 1);
     group.durable(new NodeId(3), 5, 1);
     assertThrows(Invariant.Violation.class, () -> group.checkCopies(N1, 5, 1, 2));

@@ -81,6 +81,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private final ReplicaReads replicaReads;
   private final RaftStatus status;
   private final StrangerFilter strangers;
+  private final CommitRelay relay;
   private final RaftLogWriter logWriter;
   private final AppendCoalescer appends;
   private Applier applier;
@@ -138,6 +139,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     this.raft = new Raft(origin.start(), host.now(), effects);
     this.status = new RaftStatus(descriptor, raft);
     this.strangers = new StrangerFilter(host, descriptor.id(), origin.tuning().raft());
+    this.relay = new CommitRelay(host, raft, this::sendIfOpen);
     this.appends = new AppendCoalescer(host, origin.tuning().raft(), this::deliver);
     feedAfter(() -> effects.forEach(this::execute));
   }
@@ -271,7 +273,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private void deliver(NodeId from, RaftMessage received) {
     if (received instanceof RaftMessage.InstallSnapshot chunk) {
       snapshots.receive(from, chunk, raft.term());
-    } else {
+    } else if (!relay.serves(from, received)) {
       step(new RaftEvent.Received(from, received));
     }
     status.received(received, host.monotonicNanos());
@@ -374,7 +376,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
       writes.leadershipLost();
       locks.leadershipLost(Refusals.notLeader(changed.leader()));
     }
-    reporter.roleChanged(changed, raft.members().latest().members().voters());
+    reporter.roleChanged(changed, raft.members().latest().members());
   }
 
   private void install(RaftEffect.InstallChunk chunk) {
@@ -403,6 +405,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     rebalancing.runMaintenance(raft, host.monotonicNanos(), this::step);
     members.proceed(raft);
     strangers.runMaintenance(raft);
+    relay.runMaintenance(descriptor.id());
     items.runMaintenance();
     locks.expire();
     if (transactions != null) {

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.consensus;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
@@ -244,9 +245,13 @@ final class GroupMembers {
         return new RaftEvent.ChangeMember(node, MemberRole.LEARNER);
       }
     }
+    NodeId outgoing = now.outgoing();
+    if (outgoing != null && !wanted.isVoter(outgoing)) {
+      return new RaftEvent.ChangeMember(outgoing, wanted.roleOf(outgoing));
+    }
     for (NodeId node : wanted.voters()) {
       if (!now.isVoter(node)) {
-        return new RaftEvent.ChangeMember(node, MemberRole.VOTER);
+        return new RaftEvent.ChangeMember(node, MemberRole.VOTER, replaced(now, wanted));
       }
     }
     for (NodeId node : now.voters()) {
@@ -260,6 +265,14 @@ final class GroupMembers {
       }
     }
     return null;
+  }
+
+  /// Returns the voter that a promotion replaces, or null. Release 0.5.0 has no joint
+  /// configurations.
+  private @Nullable NodeId replaced(Membership now, Membership wanted) {
+    return host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+        ? now.voters().stream().filter(node -> !wanted.isVoter(node)).findFirst().orElse(null)
+        : null;
   }
 
   private void suggest(boolean back) {

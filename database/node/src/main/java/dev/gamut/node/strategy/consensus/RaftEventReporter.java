@@ -3,7 +3,6 @@ package dev.gamut.node.strategy.consensus;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
-import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.LogEntry;
@@ -14,6 +13,7 @@ import dev.gamut.protocol.raft.log.Joined;
 import dev.gamut.protocol.raft.message.HardState;
 import dev.gamut.protocol.raft.message.InitialState;
 import dev.gamut.protocol.raft.message.MemberLists;
+import dev.gamut.protocol.raft.message.Membership;
 import dev.gamut.protocol.raft.message.RaftEffect;
 import dev.gamut.protocol.raft.message.Role;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ final class RaftEventReporter {
     if (probe != null) {
       probe.appended(partition, logEntry(entry));
       if (entry.kind() == Entry.Kind.MEMBERS) {
-        probe.members(partition, entry.index(), MemberLists.Listed.of(entry).members().voters());
+        probe.members(partition, entry.index(), voters(MemberLists.Listed.of(entry).members()));
       }
     }
   }
@@ -89,17 +89,21 @@ final class RaftEventReporter {
     }
   }
 
-  /// @param voters by the log of the replica
-  void roleChanged(RaftEffect.RoleChanged changed, List<NodeId> voters) {
+  /// @param members by the log of the replica
+  void roleChanged(RaftEffect.RoleChanged changed, Membership members) {
     if (probe != null && changed.role() == Role.CANDIDATE) {
-      probe.stands(partition, changed.term(), voters);
+      probe.stands(partition, changed.term(), voters(members));
     } else if (probe != null && changed.role() == Role.LEADER) {
-      probe.leads(partition, changed.term(), voters);
+      probe.leads(partition, changed.term(), voters(members));
     }
   }
 
   void close() {
     probe = null;
+  }
+
+  private static ReplicaObserver.Voters voters(Membership members) {
+    return new ReplicaObserver.Voters(members.voters(), members.outgoing());
   }
 
   private static ReplicaObserver.Ballot ballot(HardState state) {

@@ -9,6 +9,7 @@ import dev.gamut.model.Item;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.wire.Result;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Watches the replicas of a node from outside: where a simulation checks its invariants. A server
@@ -58,7 +59,7 @@ public interface ReplicaObserver {
   void applied(PartitionId partition, LogEntry entry, Result result);
 
   /// The log of a replica says from this index on that these vote, unless that is taken back.
-  void members(PartitionId partition, long index, List<NodeId> voters);
+  void members(PartitionId partition, long index, Voters voters);
 
   /// A replica has ended, and its node forgets all of it.
   ///
@@ -66,10 +67,36 @@ public interface ReplicaObserver {
   void removed(PartitionId partition, boolean exists);
 
   /// This node asks for votes in a new term.
-  void stands(PartitionId partition, long term, List<NodeId> voters);
+  void stands(PartitionId partition, long term, Voters voters);
 
   /// This node leads from now on, elected by these voters.
-  void leads(PartitionId partition, long term, List<NodeId> voters);
+  void leads(PartitionId partition, long term, Voters voters);
+
+  /// The voters of a Raft configuration.
+  ///
+  /// @param outgoing in a joint configuration, the voter that the last one replaces
+  record Voters(List<NodeId> nodes, @Nullable NodeId outgoing) {
+    /// Returns whether the voters with some property are a majority, before and after a swap.
+    public boolean isQuorum(Predicate<NodeId> counts) {
+      return isMajorityWithout(outgoing, counts)
+          && (outgoing == null || isMajorityWithout(nodes.getLast(), counts));
+    }
+
+    private boolean isMajorityWithout(@Nullable NodeId excluded, Predicate<NodeId> counts) {
+      int balance = 0;
+      for (NodeId node : nodes) {
+        if (!node.equals(excluded)) {
+          balance += counts.test(node) ? 1 : -1;
+        }
+      }
+      return balance > 0;
+    }
+
+    @Override
+    public String toString() {
+      return nodes + (outgoing == null ? "" : " replacing " + outgoing);
+    }
+  }
 
   /// A linearizable read begins; the id is not used again by this replica.
   void readAsked(PartitionId partition, long id);

@@ -10,13 +10,18 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The members of a group. As bytes: the voters, then the learners, each a count (varint) and so
-/// many nodes (varint).
+/// many nodes (varint). A joint configuration starts with a 0 and the outgoing voter (varint).
 ///
 /// @param voters count in elections and commits
 /// @param learners receive the log and count nowhere
-public record Membership(List<NodeId> voters, List<NodeId> learners) {
+/// @param outgoing in a joint configuration (Raft §4.3), the voter that the last one replaces. A
+///   quorum is then a majority without the one and a majority without the other, so the group
+///   survives the failure of a site that has both
+public record Membership(List<NodeId> voters, List<NodeId> learners, @Nullable NodeId outgoing) {
   public Membership {
     voters = List.copyOf(voters);
     learners = List.copyOf(learners);
@@ -26,6 +31,48 @@ public record Membership(List<NodeId> voters, List<NodeId> learners) {
         "a node is named twice: voters %s, learners %s",
         voters,
         learners);
+  }
+
+  public Membership(List<NodeId> voters, List<NodeId> learners) {
+    this(voters, learners, null);
+  }
+
+  /// With an even number of voters before and after, a joint quorum would exceed a majority.
+  private static boolean canBeJoint(List<NodeId> voters, @Nullable NodeId outgoing) {
+    return outgoing != null
+        && voters.size() > 2
+        && voters.size() % 2 == 0
+        && voters.contains(outgoing)
+        && !outgoing.equals(voters.getLast());
+  }
+
+  /// Returns whether a node is the outgoing or the incoming voter of a joint configuration.
+  public boolean isSwapped(NodeId node) {
+    return outgoing != null && (node.equals(outgoing) || node.equals(voters.getLast()));
+  }
+
+  /// Returns whether the voters with some property are a quorum.
+  public boolean isQuorum(Predicate<NodeId> counts) {
+    List<NodeId> counted = voters.stream().filter(counts).toList();
+    boolean isHalfEnough = outgoing != null && counted.stream().noneMatch(this::isSwapped);
+    return counted.size() + (isHalfEnough ? 1 : 0) > voters.size() / 2;
+  }
+
+  /// Returns the next configuration on the way to giving a node another role. A joint one ends
+  /// before a third voter changes, because the quorums would not intersect otherwise.
+  ///
+  /// @param replaced the voter that will be removed after this promotion; null for none
+  public Membership toward(NodeId node, MemberRole role, @Nullable NodeId replaced) {
+    Membership next = with(node, role);
+    if (role != MemberRole.VOTER && !isVoter(node)) {
+      return new Membership(voters, next.learners, outgoing);
+    }
+    if (outgoing != null && !isSwapped(node)) {
+      return new Membership(voters, learners);
+    }
+    return role == MemberRole.VOTER && canBeJoint(next.voters, replaced)
+        ? new Membership(next.voters, next.learners, replaced)
+        : next;
   }
 
   private static boolean areDistinct(List<NodeId> voters, List<NodeId> learners) {
@@ -78,6 +125,9 @@ public record Membership(List<NodeId> voters, List<NodeId> learners) {
   }
 
   void write(ByteWriter out) {
+    if (outgoing != null) {
+      out.varint(0).varint(outgoing.value());
+    }
     out.list(voters, node -> out.varint(node.value()));
     out.list(learners, node -> out.varint(node.value()));
   }
@@ -91,11 +141,16 @@ public record Membership(List<NodeId> voters, List<NodeId> learners) {
 
   static Membership read(ByteReader in) throws MalformedException {
     List<NodeId> voters = in.list(1, Membership::readNode);
+    NodeId outgoing = null;
+    if (voters.isEmpty()) {
+      outgoing = readNode(in);
+      voters = in.list(1, Membership::readNode);
+    }
     List<NodeId> learners = in.list(1, Membership::readNode);
-    if (voters.isEmpty() || !areDistinct(voters, learners)) {
+    if ((outgoing != null && !canBeJoint(voters, outgoing)) || !areDistinct(voters, learners)) {
       throw new MalformedException("members: voters " + voters + ", learners " + learners);
     }
-    return new Membership(voters, learners);
+    return new Membership(voters, learners, outgoing);
   }
 
   private static NodeId readNode(ByteReader in) throws MalformedException {

@@ -28,6 +28,10 @@ public final class Quorum {
   /// another, which may yet be truncated.
   private final long committedVoters;
 
+  /// The voters of the latest list that a swap does not affect; 0 unless that list is joint.
+  private final long stayingVoters;
+
+  private final MemberLists lists;
   private final boolean needsAll;
   private final boolean replacesAll;
 
@@ -47,6 +51,11 @@ public final class Quorum {
       bits |= 1L << slotOf(voter);
     }
     committedVoters = bits;
+    this.lists = lists;
+    stayingVoters =
+        latest.outgoing() == null
+            ? 0
+            : latestVoters() & ~(1L << slotOf(latest.outgoing()) | 1L << (voters - 1));
     needsAll = needsAll(latestVoters()) && needsAll(committedVoters);
     replacesAll = needsAll(committedVoters) && committedVoters != latestVoters();
   }
@@ -119,34 +128,31 @@ public final class Quorum {
     long agreed = Long.MIN_VALUE;
     for (int slot = 0; slot < voters; slot++) {
       long value = reached.applyAsLong(slot);
-      if (value > agreed && votersAt(value, reached) >= majority(voters)) {
+      if (value > agreed && reached(votersAt(value, reached))) {
         agreed = value;
       }
     }
     return agreed;
   }
 
-  private int votersAt(long value, IntToLongFunction reached) {
-    int count = 0;
+  private long votersAt(long value, IntToLongFunction reached) {
+    long slots = 0;
     for (int slot = 0; slot < voters; slot++) {
-      count += reached.applyAsLong(slot) >= value ? 1 : 0;
+      slots |= reached.applyAsLong(slot) >= value ? 1L << slot : 0;
     }
-    return count;
+    return slots;
   }
 
   /// Whether these members, one bit a slot, hold a majority of the voters.
   public boolean reached(long slots) {
-    return Long.bitCount(slots & latestVoters()) >= majority(voters);
+    return Long.bitCount(slots & latestVoters()) >= majority(voters)
+        || Long.bitCount(slots & stayingVoters) >= majority(voters - 1);
   }
 
   /// Whether every majority has one of these members, by the latest list and by the committed one.
   public boolean meetsEveryMajority(long slots) {
-    return meetsEveryMajority(slots, latestVoters()) && meetsEveryMajority(slots, committedVoters);
-  }
-
-  private static boolean meetsEveryMajority(long slots, long voters) {
-    int count = Long.bitCount(voters);
-    return Long.bitCount(slots & voters) > count - majority(count);
+    return !reached(~slots)
+        && !lists.committed().members().isQuorum(node -> (slots & 1L << slotOf(node)) == 0);
   }
 
   /// Whether a majority is all voters, by either list: then whoever has everything is always part

@@ -63,6 +63,8 @@ public final class RaftCodec {
   private static final int VOTE_AFTER_CHANGE = 18;
   private static final int WITH_MEMBERS = 19;
   private static final int SNAPSHOT_DEFERRED = 20;
+  private static final int COMMIT_REQUEST = 21;
+  private static final int COMMIT_RESPONSE = 22;
 
   /// Term, time, kind and length of an entry in a message need at least this much.
   private static final int ENTRY_SIZE_MIN = 11;
@@ -97,6 +99,9 @@ public final class RaftCodec {
           head(out, SNAPSHOT_CHUNK_RESPONSE, m).varint(m.snapshotId()).varint(m.nextChunk());
       case SnapshotDeferred m ->
           head(out, SNAPSHOT_DEFERRED, m).varint(m.snapshotId()).varint(m.waitNanos());
+      case RaftMessage.CommitRequest m -> head(out, COMMIT_REQUEST, m).varint(m.commit());
+      case RaftMessage.CommitResponse m ->
+          head(out, COMMIT_RESPONSE, m).list(m.entries(), entry -> entry.write(out));
       case TimeoutNow m -> head(out, TIMEOUT_NOW, m);
       case Recovery m -> head(out, RECOVERY, m).i64(m.nonce());
       case RecoveryResponse m ->
@@ -143,21 +148,36 @@ public final class RaftCodec {
       case RECOVERY -> new Recovery(term, in.i64());
       case RECOVERY_RESPONSE ->
           new RecoveryResponse(term, in.i64(), in.bool(), in.bool(), in.bool(), number(in));
-      case LOST_TAIL -> readLostTail(term, in);
+      case COMMIT_REQUEST -> new RaftMessage.CommitRequest(term, number(in));
+      case COMMIT_RESPONSE -> readCommitResponse(term, in);
+      case LOST_TAIL -> new LostTail(term, readEntries(in));
       case LOST_TAIL_TAKEN -> new LostTailTaken(term, number(in), number(in));
       default -> throw new MalformedException("unknown kind of message " + kind);
     };
   }
 
-  private static LostTail readLostTail(long term, ByteReader in) throws MalformedException {
+  private static RaftMessage readCommitResponse(long term, ByteReader in)
+      throws MalformedException {
+    List<Entry> entries = readEntries(in);
+    for (int i = 0; i < entries.size(); i++) {
+      Entry entry = entries.get(i);
+      long termMax = i + 1 < entries.size() ? entries.get(i + 1).term() : term;
+      if (entry.index() != entries.getFirst().index() + i || entry.term() > termMax) {
+        throw new MalformedException("committed entry " + entry.index() + " is out of order");
+      }
+    }
+    return new RaftMessage.CommitResponse(term, entries);
+  }
+
+  private static List<Entry> readEntries(ByteReader in) throws MalformedException {
     Entry[] entries = new Entry[in.count(ENTRY_SIZE_MIN)];
     for (int i = 0; i < entries.length; i++) {
       entries[i] = Entry.read(in);
     }
     if (entries.length == 0) {
-      throw new MalformedException("a tail without entries");
+      throw new MalformedException("an empty list of entries");
     }
-    return new LostTail(term, Collections.unmodifiableList(Arrays.asList(entries)));
+    return Collections.unmodifiableList(Arrays.asList(entries));
   }
 
   private static NonVotingResponse readUncounted(ByteReader in) throws MalformedException {

@@ -6,6 +6,7 @@ import dev.gamut.protocol.raft.log.Entry;
 import dev.gamut.protocol.raft.log.SnapshotPoint;
 import dev.gamut.protocol.raft.message.Membership.MemberRole;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// An event of a replica.
 public sealed interface RaftEvent {
@@ -68,7 +69,14 @@ public sealed interface RaftEvent {
   ///
   /// Older releases cannot read that entry: all nodes must run one that can. A replica that is to
   /// join begins before it is added, as [InitialState.Standing#BLANK].
-  record ChangeMember(NodeId node, MemberRole role) implements RaftEvent {}
+  ///
+  /// @param replaced see [Membership#toward]
+  record ChangeMember(NodeId node, MemberRole role, @Nullable NodeId replaced)
+      implements RaftEvent {
+    public ChangeMember(NodeId node, MemberRole role) {
+      this(node, role, null);
+    }
+  }
 
   /// Asks for leadership at once instead of waiting for a timeout; for the replica that should lead
   /// a new group.

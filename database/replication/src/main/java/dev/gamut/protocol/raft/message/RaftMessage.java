@@ -136,6 +136,12 @@ public sealed interface RaftMessage {
   /// The leader has the entries of a [LostTail], up to this one, durably in its own log as lost.
   record LostTailTaken(long term, long index, long indexTerm) implements RaftMessage {}
 
+  /// Asks any replica for the committed entries after `commit`. Its node responds from the journal.
+  record CommitRequest(long term, long commit) implements RaftMessage {}
+
+  /// One or more consecutive entries that were committed in this term or an earlier one.
+  record CommitResponse(long term, List<Entry> entries) implements RaftMessage {}
+
   /// Campaign now (Raft §3.10).
   record TimeoutNow(long term) implements RaftMessage {}
 

@@ -86,8 +86,13 @@ class RaftCodecTest {
 
   private static final RaftMessage DEFERRED = new RaftMessage.SnapshotDeferred(7, 3, 300);
 
+  private static final List<RaftMessage> RELAYED =
+      List.of(
+          new RaftMessage.CommitRequest(7, 300),
+          new RaftMessage.CommitResponse(7, List.of(ENTRIES.getFirst())));
+
   static final List<RaftMessage> ALL =
-      Stream.of(MESSAGES, ABOUT_LOST_ENTRIES, AFTER_CHANGE, List.of(DEFERRED))
+      Stream.of(MESSAGES, ABOUT_LOST_ENTRIES, AFTER_CHANGE, List.of(DEFERRED), RELAYED)
           .flatMap(List::stream)
           .toList();
 
@@ -103,6 +108,25 @@ class RaftCodecTest {
     out.clear();
     state.write(out);
     assertEquals(state, HardState.read(new ByteReader(out.toBytes())));
+  }
+
+  @Test
+  void relayedCommitsKeepTheirFormat() {
+    assertEquals(
+        List.of("1507ac02", "160701ad020600000068e5cf8b010000"),
+        RELAYED.stream().map(message -> write(message).toHex()).toList());
+    Bytes reversed = write(new RaftMessage.CommitResponse(7, ENTRIES.reversed()));
+    assertThrows(MalformedException.class, () -> read(reversed));
+  }
+
+  @Test
+  void aJointConfigurationKeepsItsFormat() throws MalformedException {
+    NodeId outgoing = new NodeId(2);
+    Membership joint =
+        Membership.ofVoters(new NodeId(1), outgoing, new NodeId(3))
+            .toward(new NodeId(4), Membership.MemberRole.VOTER, outgoing);
+    assertEquals("0002" + "0401020304" + "00", joint.encode().toHex());
+    assertEquals(joint, Membership.decode(joint.encode()));
   }
 
   @Test
