@@ -355,7 +355,7 @@ final class Router {
     }
     return switch (call.request().operation()) {
       case CatalogChange change -> forCatalog ? checkChange(change, call, replica) : notHere();
-      case Operation.NewestCatalog _ -> forCatalog ? null : notHere();
+      case Operation.NewestCatalog _ -> forCatalog || descriptor.isLeaderless() ? null : notHere();
       case Operation.ScanReplica _, ReadChangedKeys _ ->
           descriptor.isLeaderless() ? null : notHere();
       case Operation.PagedRead _ -> forCatalog ? notHere() : null;

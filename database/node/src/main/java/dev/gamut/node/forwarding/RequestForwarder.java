@@ -227,6 +227,8 @@ public final class RequestForwarder {
       return List.of();
     }
     return tablesOfSites.contains(descriptor.table())
+            && descriptor.replicas().stream()
+                .anyMatch(node -> site.contains(node) && !descriptor.isRebuilding(node))
         ? descriptor.participants().stream().filter(site::contains).toList()
         : descriptor.participants();
   }

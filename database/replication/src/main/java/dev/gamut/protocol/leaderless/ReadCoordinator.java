@@ -84,6 +84,12 @@ final class ReadCoordinator {
       for (NodeId replica : asked) {
         ask(id, begun, replica);
       }
+      if (asked.size() < others) {
+        // The quorum needs a rebuilding replica.
+        replicaSet.nearOthers().stream()
+            .filter(node -> !asked.contains(node))
+            .forEach(node -> ask(id, begun, node));
+      }
       if (asked.size() < others || asked.stream().anyMatch(state.unresponsive()::isAway)) {
         useHandoffNode(id, begun);
       }

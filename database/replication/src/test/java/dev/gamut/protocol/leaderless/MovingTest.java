@@ -79,6 +79,14 @@ public final class MovingTest {
     assertEquals(List.of(C), replicaSet.counted(List.of(A, C), false));
   }
 
+  @Test
+  void aReplicaThatHasYetToBeCopiedNeedsNoJointQuorum() {
+    ReplicaSet replicaSet = new ReplicaSet(C, JOINING, () -> true);
+    assertTrue(replicaSet.isQuorum(List.of(A, C), 2, false));
+    assertFalse(replicaSet.isQuorum(List.of(A, D), 2, false), "B may have copied both already");
+    assertFalse(replicaSet.isQuorum(List.of(B, C), 2, false));
+  }
+
   private static final Members REBUILDING =
       new Members(List.of(A, C, D), List.of(), null, null, false, null, List.of(A));
 
@@ -88,12 +96,14 @@ public final class MovingTest {
     assertTrue(replicaSet.isQuorum(List.of(C, D), 2, false));
     assertFalse(replicaSet.isQuorum(List.of(A, C), 2, false), "A is being rebuilt");
     assertFalse(replicaSet.isQuorum(List.of(A, D), 2, false));
-    assertFalse(replicaSet.isQuorum(List.of(A, C, D), 3, false), "as many as ever are needed");
+    assertFalse(replicaSet.isQuorum(List.of(C, D), 3, false), "as many as ever are needed");
+    assertTrue(
+        replicaSet.isQuorum(List.of(A, C, D), 3, false), "C and D have all that A will have");
     assertEquals(List.of(C), replicaSet.counted(List.of(A, C), false));
   }
 
   @Test
-  void whoIsRebuiltCountsInNoQuorumAndIsSentEverything() {
+  void aRebuildingReplicaCountsOnlyWithItsSourcesAndIsSentEverything() {
     countsNobodyWhoIsRebuilt();
     ReplicaSet replicaSet = new ReplicaSet(C, REBUILDING);
     assertEquals(List.of(A, D), replicaSet.others());

@@ -75,8 +75,7 @@ final class ScanDuringMoveTest {
     return cluster.table("t").partitions().getFirst();
   }
 
-  /// Starts to move the first replica. A held move cannot complete, because the two nodes are cut
-  /// off from each other.
+  /// Starts to move the first replica. A held move stops just before it would complete.
   private void startMove(PartitionDescriptor partition, boolean isHeld) {
     NodeId source = partition.replicas().getFirst();
     NodeId target =
@@ -86,7 +85,7 @@ final class ScanDuringMoveTest {
             .toList()
             .getLast();
     if (isHeld) {
-      cut(List.of(cluster.machine(source)), List.of(cluster.machine(target)));
+      HeldMaintenance.CUTOVER.hold(cluster, partition);
     }
     cluster.change(new CatalogChange.MoveReplica(partition.id(), source, target, false));
   }
@@ -121,7 +120,6 @@ final class ScanDuringMoveTest {
     others.removeAll(stale);
     cut(stale, others);
     cluster.world.runFor(10 * SECOND);
-    // The table is empty, so the new replica has nothing to copy.
     cluster.change(new CatalogChange.AdvanceMove(before.id(), partition().stage(), false));
     put("k");
     return reader;

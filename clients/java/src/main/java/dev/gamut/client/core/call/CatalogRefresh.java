@@ -5,6 +5,7 @@ import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogWaiter;
 import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.client.core.operation.PendingOperation;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.function.Consumer;
@@ -66,10 +67,10 @@ public final class CatalogRefresh {
   }
 
   /// Updates the client's catalog from the catalog leader, and reports whether that succeeded.
-  static void askLeader(
+  static PendingOperation askLeader(
       OperationDispatcher dispatcher, long deadlineNanos, Consumer<Boolean> succeeded) {
     CatalogView view = dispatcher.catalog().view();
-    dispatcher.askCatalog(
+    return dispatcher.askCatalog(
         new Operation.NewestCatalog(view == null ? 0 : view.catalog().version()),
         deadlineNanos,
         reply ->

@@ -2,13 +2,19 @@ package dev.gamut.client.core.call;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.client.core.operation.PendingOperation;
+import dev.gamut.model.Level;
 import dev.gamut.model.Move;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
+import dev.gamut.wire.Operation;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// While a replica joins, the next epoch can begin without the knowledge of the replica that it
 /// replaces, and its write quorums exclude that replica. A read that depends on that replica is
-/// therefore valid only if the catalog leader confirms the epoch afterward.
+/// therefore valid only if the epoch is confirmed afterward: by the joining node, by a replica that
+/// is not locked for the cutover, or by the catalog leader. The same applies to a read that has too
+/// few replicas because one is being rebuilt.
 ///
 /// @param partition the description with which the read started
 record EpochCheck(OperationDispatcher dispatcher, PartitionDescriptor partition) {
@@ -44,15 +52,16 @@ record EpochCheck(OperationDispatcher dispatcher, PartitionDescriptor partition)
     return NameGeneration.partitionEpoch(latest().epoch()) == NameGeneration.partitionEpoch(epoch);
   }
 
-  /// Asks the catalog leader, and then runs exactly one of the actions.
+  /// Requests a confirmation from every node that may give one, and runs exactly one of the
+  /// actions.
   void confirm(long deadlineNanos, Runnable valid, Runnable changed, Consumer<Reply> failed) {
-    CatalogRefresh.askLeader(
-        dispatcher,
-        deadlineNanos,
-        isNewest -> {
+    List<PendingOperation> pending = new ArrayList<>();
+    Consumer<Boolean> finish =
+        isConfirmed -> {
+          pending.forEach(dispatcher::cancel);
           if (hasChanged()) {
             changed.run();
-          } else if (isNewest) {
+          } else if (isConfirmed) {
             valid.run();
           } else {
             failed.accept(
@@ -60,9 +69,41 @@ record EpochCheck(OperationDispatcher dispatcher, PartitionDescriptor partition)
                     Failure.Reason.UNAVAILABLE,
                     "a replica of "
                         + partition.id()
-                        + " is being moved, and the catalog leader could not be reached to confirm"
-                        + " that the replicas that responded are current; try again later"));
+                        + " is being replaced, and neither the new replica nor the catalog leader"
+                        + " could be reached to confirm the result; try again later"));
           }
-        });
+        };
+    PendingOperation leader = CatalogRefresh.askLeader(dispatcher, deadlineNanos, finish);
+    pending.add(leader);
+    CatalogView view = dispatcher.catalog().view();
+    Table table = view == null ? null : view.catalog().table(partition.table());
+    CatalogView.TableView routes = view == null || table == null ? null : view.table(table.name());
+    ReadTerms terms =
+        new ReadTerms(Level.eventual(), false, Math.max(1, deadlineNanos - dispatcher.now()));
+    for (NodeId node : witnesses()) {
+      if (routes != null && !leader.isDone()) {
+        PendingOperation request =
+            dispatcher.prepare(
+                routes
+                    .spec(partition.from(), new Operation.NewestCatalog(0), terms, deadlineNanos)
+                    .at(node),
+                reply -> {
+                  if (reply instanceof Reply.Read || hasChanged()) {
+                    finish.accept(true);
+                  }
+                });
+        pending.add(request);
+        dispatcher.submit(request);
+      }
+    }
+  }
+
+  /// A rebuilding replica can confirm only that its own rebuild is incomplete.
+  private List<NodeId> witnesses() {
+    List<NodeId> rebuilding = partition.peers().rebuilding();
+    if (replaced() == null) {
+      return rebuilding.size() == 1 ? rebuilding : List.of();
+    }
+    return partition.participants().stream().filter(node -> !rebuilding.contains(node)).toList();
   }
 }

@@ -60,6 +60,9 @@ final class QuorumPage {
   /// The number of pages from replicas that remain replicas in the next epoch.
   private int lasting;
 
+  /// The number of pages required. A rebuilding replica has no more than all the others together.
+  private int needed;
+
   private @Nullable QuorumMarks marks;
   private boolean checksSession;
   private boolean isDone;
@@ -98,7 +101,9 @@ final class QuorumPage {
     lasting = 0;
     end = null;
     failure = null;
-    List<NodeId> replicas = fit(partition, nearest(partition.sites(plan.table().table().spec())));
+    List<NodeId> complete = nearest(completeSites(partition));
+    needed = epoch.replaced() == null ? Math.min(readers, complete.size()) : readers;
+    List<NodeId> replicas = fit(complete);
     checksSession = needsSessionPast(partition) && !readsEveryCopy(partition);
     ReadTerms each = terms(checksSession ? Level.session() : Level.eventual(), 0);
     SessionView session = each.session();
@@ -162,16 +167,26 @@ final class QuorumPage {
     List<List<NodeId>> order = new ArrayList<>(sites);
     order.sort(Comparator.comparing(site -> view == null || !view.isNear(site.getFirst())));
     return order.stream()
-        .filter(site -> reached(site).size() >= readers)
+        .filter(site -> reached(site).size() >= Math.min(readers, site.size()))
         .findFirst()
         .orElse(order.getFirst());
   }
 
-  /// Returns the replicas that can serve the scan, or all if those are too few. One that is being
-  /// rebuilt rejects every attempt, so the page would wait for it until the deadline.
-  private List<NodeId> fit(PartitionDescriptor partition, List<NodeId> replicas) {
+  /// Omits rebuilding replicas, which reject scans, and the sites that have no others.
+  private List<List<NodeId>> completeSites(PartitionDescriptor partition) {
+    List<List<NodeId>> sites = partition.sites(plan.table().table().spec());
+    List<List<NodeId>> complete =
+        sites.stream()
+            .map(site -> site.stream().filter(node -> !partition.isRebuilding(node)).toList())
+            .filter(site -> !site.isEmpty())
+            .toList();
+    return complete.isEmpty() ? sites : complete;
+  }
+
+  /// Returns the replicas that can serve the scan, or all if those are too few.
+  private List<NodeId> fit(List<NodeId> replicas) {
     List<NodeId> fit = new ArrayList<>(replicas);
-    fit.removeIf(replica -> partition.isRebuilding(replica) || reached(List.of(replica)).isEmpty());
+    fit.removeIf(replica -> reached(List.of(replica)).isEmpty());
     return fit.size() >= readers ? fit : replicas;
   }
 
@@ -213,7 +228,7 @@ final class QuorumPage {
       ask();
     } else if (lasting >= readers) {
       compare();
-    } else if (pages.size() >= readers) {
+    } else if (pages.size() >= needed) {
       epoch.confirm(
           asked.deadlineNanos(),
           () -> unlessDone(this::compare),
@@ -252,7 +267,7 @@ final class QuorumPage {
 
   private void compare() {
     if (marks != null) {
-      marks.record(readers);
+      marks.record(needed);
     }
 
     TreeMap<Bytes, List<Item>> found = new TreeMap<>();

@@ -163,8 +163,11 @@ public final class OperationDispatcher {
   }
 
   /// Asks the catalog's group for something that the client needs for itself.
-  public void askCatalog(Operation operation, long deadlineNanos, Consumer<Reply> done) {
-    begin(prepare(spec(operation, deadlineNanos), done));
+  public PendingOperation askCatalog(
+      Operation operation, long deadlineNanos, Consumer<Reply> done) {
+    PendingOperation pending = prepare(spec(operation, deadlineNanos), done);
+    begin(pending);
+    return pending;
   }
 
   private void begin(PendingOperation pending) {

@@ -305,7 +305,7 @@ public final class PendingOperation extends CatalogWaiter {
     return where == null ? TableId.CATALOG : where.id();
   }
 
-  boolean isDone() {
+  public boolean isDone() {
     return state == State.DONE;
   }
 

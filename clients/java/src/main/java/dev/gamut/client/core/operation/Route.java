@@ -87,7 +87,7 @@ public final class Route {
     this.whole = descriptor == null ? this.replicas : whole(descriptor, this.replicas);
     this.members = List.copyOf(members);
     List<RequestChannel> inSite =
-        coordinators(descriptor, this.replicas, nearness).stream()
+        coordinators(descriptor, this.replicas).stream()
             .filter(nearness.nodes()::contains)
             .toList();
     this.near = inSite.isEmpty() ? this.replicas : inSite;
@@ -111,13 +111,10 @@ public final class Route {
     return whole;
   }
 
-  /// Returns the participants that accept requests. A multi-leader client stays in its site even if
-  /// none there does.
+  /// Returns the participants that accept requests.
   private static List<RequestChannel> coordinators(
-      @Nullable PartitionDescriptor descriptor,
-      List<RequestChannel> participants,
-      Nearness nearness) {
-    if (descriptor == null || !descriptor.isLeaderless() || nearness.isOfSites()) {
+      @Nullable PartitionDescriptor descriptor, List<RequestChannel> participants) {
+    if (descriptor == null || !descriptor.isLeaderless()) {
       return participants;
     }
     List<NodeId> nodes = descriptor.participants();

@@ -7,6 +7,9 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.RandomSource;
 import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.node.strategy.leaderless.state.CutoverLock;
+import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
+import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.leaderless.state.ReplicaIdentity.ReplicaMarker;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import java.util.List;
@@ -29,31 +32,45 @@ final class Incarnation {
   private final ReplicaHost host;
   private final ReplicaMarker initial;
   private final boolean isFirst;
+  private final LeaderlessStateMachine machine;
+  private final CutoverLock cutover;
+  private long loggedEpoch;
   private PartitionDescriptor partition;
   private long dotOrigin;
 
   /// Whether the log has every dot of [#dotOrigin], provided that the disk is current.
   private boolean isComplete;
 
-  /// @param initial the marker of a new replica
   /// @param recovered the marker of the previous process; null if there was none
   Incarnation(
       ReplicaHost host,
       PartitionDescriptor partition,
-      ReplicaMarker initial,
+      LeaderlessStateMachine machine,
       @Nullable Bytes recovered) {
+    this.initial = machine.identity().mark(partition);
     ReplicaMarker previous =
         recovered == null || recovered.isEmpty() ? initial : ReplicaMarker.decode(recovered);
     this.host = host;
     this.partition = partition;
-    this.initial = initial;
+    this.machine = machine;
     this.isFirst = recovered == null;
     this.dotOrigin = previous.dotOrigin();
     this.isComplete = isFirst || previous.isStopped();
+    this.loggedEpoch = isFirst ? 0 : previous.epoch();
+    this.cutover = machine.identity().cutover();
+    cutover.prepare(previous.epoch(), previous.isUnlocked());
+    cutover.logWith(() -> log(false));
   }
 
   /// Logs that the replica runs in an epoch.
   void enter(PartitionDescriptor next) {
+    if (next.epoch() > loggedEpoch) {
+      loggedEpoch = next.epoch();
+      cutover.prepare(
+          next.epoch(),
+          host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+              && LeaderlessRoles.suppliesJoiningNode(machine.table(), next, host.self()));
+    }
     partition = next;
     log(false);
   }
@@ -100,7 +117,12 @@ final class Incarnation {
   private void log(boolean isStopped) {
     host.logState(
         new ReplicaMarker(
-                initial.origin(), partition.epoch(), initial.isHandoffNode(), dotOrigin, isStopped)
+                initial.origin(),
+                partition.epoch(),
+                initial.isHandoffNode(),
+                dotOrigin,
+                isStopped,
+                cutover.isOpenIn(partition.epoch()))
             .encode());
   }
 }

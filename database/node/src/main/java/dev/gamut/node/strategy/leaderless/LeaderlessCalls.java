@@ -92,7 +92,8 @@ final class LeaderlessCalls {
     this.machine = machine;
     this.table = machine.table();
     this.items = items;
-    this.rounds = new QuorumRounds(host, LeaderlessRoles.members(table, descriptor), items);
+    this.rounds =
+        new QuorumRounds(host, LeaderlessRoles.replicaSet(machine, descriptor, host.self()), items);
     this.expiry = Expiry.byClock(host);
     this.sync = new QuorumSync(host, descriptor, machine, rounds, asked.keySet());
     this.terms = sync.follow(table, descriptor);
@@ -241,6 +242,10 @@ final class LeaderlessCalls {
               call,
               update.condition(),
               new Draft(update.encodedKey(), CounterWrites.amount(update)));
+      case Operation.NewestCatalog _ -> {
+        LeaderlessRoles.confirmEpoch(machine, descriptor, host.self(), call);
+        yield null;
+      }
       case Operation.GetConflicts conflicts -> {
         machine.ledger().read(conflicts, result -> call.answer(result, null));
         yield null;
@@ -250,7 +255,6 @@ final class LeaderlessCalls {
           Operation.OfCut _,
           Operation.KeepChanges _,
           Operation.NodeRead _,
-          Operation.NewestCatalog _,
           Operation.OfLocks _,
           Operation.OfCopy _,
           Operation.OfTransaction _ -> {

@@ -97,13 +97,17 @@ record LeaderlessReceipts(
 
   /// Every replica is asked to keep a write; who else has it was asked too.
   @Nullable Receipt ofWrite(NodeCall call, Level.Kind level, List<NodeId> stored, Version version) {
+    return of(call, level, replicasAnd(stored), stored, version);
+  }
+
+  private List<NodeId> replicasAnd(List<NodeId> others) {
     List<NodeId> asked = new ArrayList<>(descriptor.replicas());
-    for (NodeId node : stored) {
+    for (NodeId node : others) {
       if (!asked.contains(node)) {
         asked.add(node);
       }
     }
-    return of(call, level, asked, stored, version);
+    return asked;
   }
 
   /// Of what Paxos decided.
@@ -113,7 +117,7 @@ record LeaderlessReceipts(
       NodeCall call, Result result, List<NodeId> answered, PaxosOperation operation) {
     Level.Kind level = operation.level;
     Item stored = operation.view;
-    List<NodeId> asked = descriptor.replicas();
+    List<NodeId> asked = replicasAnd(answered);
     return switch (result) {
       case Result.Found(Item item) -> ofFound(call, level, asked, answered, item, stored);
       case Result.Missing _, Result.Written(Outcome.Rejected _) ->

@@ -32,7 +32,6 @@ import dev.gamut.protocol.leaderless.message.Write;
 import dev.gamut.protocol.leaderless.state.DotSequence;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
-import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import dev.gamut.protocol.paxos.GarbageCollectionConfig;
 import dev.gamut.protocol.paxos.PaxosMessage;
 import dev.gamut.storage.journal.RecoveredGroup;
@@ -120,11 +119,7 @@ public final class LeaderlessStarter {
       machine.resumeRole(group.state());
     }
     Incarnation incarnation =
-        new Incarnation(
-            host,
-            descriptor,
-            machine.identity().mark(descriptor),
-            group == null ? null : group.state());
+        new Incarnation(host, descriptor, machine, group == null ? null : group.state());
     incarnation.enter(descriptor);
     long last = group == null ? 0 : group.lastIndex();
     long first = group == null ? 1 : group.firstIndex();
@@ -201,7 +196,7 @@ public final class LeaderlessStarter {
     Leaderless core =
         new Leaderless(
             new LeaderlessInitialState(
-                new ReplicaSet(host.self(), LeaderlessRoles.members(machine.table(), descriptor)),
+                LeaderlessRoles.replicaSet(machine, descriptor, host.self()),
                 config,
                 machine.rules(),
                 new DotSequence(

@@ -31,6 +31,7 @@ import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.TransferredItem;
 import dev.gamut.protocol.leaderless.message.Write;
+import dev.gamut.protocol.paxos.AcceptorState;
 import dev.gamut.protocol.paxos.Ballot;
 import dev.gamut.protocol.paxos.GarbageCollectionConfig;
 import dev.gamut.protocol.paxos.PaxosCodec;
@@ -58,6 +59,8 @@ final class PaxosParticipant implements PaxosHost {
   /// Of the dots that this process gave to proposals, the last that is in the log.
   private long loggedSequence;
 
+  private boolean isIncomplete;
+
   /// What it shares with its replica.
   record Shared(
       LeaderlessStateMachine machine,
@@ -77,10 +80,12 @@ final class PaxosParticipant implements PaxosHost {
     this.replica = replica;
     this.partition = descriptor.id();
     this.origin = descriptor.originOf(host.self());
+    this.isIncomplete = LeaderlessRoles.isIncomplete(descriptor, host.self());
     this.conditional =
         new PaxosCoordinator(
             host,
-            LeaderlessRoles.acceptors(descriptor, host.self()),
+            LeaderlessRoles.acceptors(
+                descriptor, host.self(), replica.machine().identity().cutover()),
             origin,
             replica.machine().rules(),
             this);
@@ -93,9 +98,11 @@ final class PaxosParticipant implements PaxosHost {
             config);
   }
 
-  /// The catalog's next epoch has begun.
+  /// Restarts all rounds, in a new epoch or after locking for a cutover.
   void reconfigure(PartitionDescriptor next) {
-    conditional.reconfigure(LeaderlessRoles.acceptors(next, host.self()));
+    isIncomplete = LeaderlessRoles.isIncomplete(next, host.self());
+    conditional.reconfigure(
+        LeaderlessRoles.acceptors(next, host.self(), replica.machine().identity().cutover()));
     collector.reconfigure(next);
   }
 
@@ -253,9 +260,17 @@ final class PaxosParticipant implements PaxosHost {
               }
               if (answer != null) {
                 observe(question, answer);
-                send(from, answer);
+                send(from, isIncomplete ? withoutHistory(answer) : answer);
               }
             });
+  }
+
+  /// An incomplete replica can have adopted a decision that its item lacks. If it reported that,
+  /// the proposer would neither complete the proposal nor see its value.
+  private static PaxosMessage withoutHistory(PaxosMessage answer) {
+    return answer instanceof PaxosMessage.Promise(long id, Ballot ballot, _, _, Bytes view)
+        ? new PaxosMessage.Promise(id, ballot, AcceptorState.NOTHING.prepare(ballot), 0, view)
+        : answer;
   }
 
   private void observe(PaxosMessage question, PaxosMessage answer) {

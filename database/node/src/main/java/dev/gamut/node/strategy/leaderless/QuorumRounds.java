@@ -59,9 +59,9 @@ final class QuorumRounds {
     NONE
   }
 
-  QuorumRounds(ReplicaHost host, ReplicaSet.Members members, ItemTransferReader items) {
+  QuorumRounds(ReplicaHost host, ReplicaSet replicas, ItemTransferReader items) {
     this.host = host;
-    this.replicas = new ReplicaSet(host.self(), members);
+    this.replicas = replicas;
     this.items = items;
   }
 
@@ -230,7 +230,7 @@ final class QuorumRounds {
     }
 
     private List<NodeId> missing() {
-      List<NodeId> missing = new ArrayList<>(replicas.othersThatCount());
+      List<NodeId> missing = new ArrayList<>(replicas.nearOthers());
       if (!request.isLogged()) {
         missing.addAll(replicas.handoffNodes());
       }

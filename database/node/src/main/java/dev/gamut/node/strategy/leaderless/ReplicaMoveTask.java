@@ -11,6 +11,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.model.LostValue;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
@@ -40,6 +41,9 @@ final class ReplicaMoveTask {
   /// A suggestion may be lost; it is made again until the catalog has gone on.
   private static final long SUGGEST_NANOS = 500_000_000;
 
+  /// How long a cutover may block a quorum before the move is canceled.
+  private static final long BLOCKED_NANOS_MAX = 3_000_000_000L;
+
   private static final int NOTES_MAX = 512;
   private static final int STATES_MAX = 512;
 
@@ -63,6 +67,8 @@ final class ReplicaMoveTask {
   private long askedNanos;
   private long suggestedNanos = Long.MIN_VALUE;
   private int adopting;
+  private long lockedEpoch;
+  private long unblockedNanos;
 
   /// The conflict ledger's values from this number on have been handed over; 0 when all have.
   private long notesBelow = Long.MAX_VALUE;
@@ -97,6 +103,8 @@ final class ReplicaMoveTask {
   /// The catalog's next epoch has begun, or the replica.
   void reconfigure(PartitionDescriptor next) {
     descriptor = next;
+    replica.machine().identity().cutover().enter(next.epoch());
+    unblockedNanos = host.monotonicNanos();
     gapRepair.reconfigure(next);
     sequences.reconfigure(next);
     asked = 0;
@@ -122,6 +130,35 @@ final class ReplicaMoveTask {
       gapRepair.runMaintenance();
       sequences.runMaintenance();
     }
+    if (!isQuorumBlocked()) {
+      unblockedNanos = host.monotonicNanos();
+    } else if (isDue(unblockedNanos, BLOCKED_NANOS_MAX) && isDue(suggestedNanos, SUGGEST_NANOS)) {
+      suggestedNanos = host.monotonicNanos();
+      host.suggest(new CatalogChange.AdvanceMove(descriptor.id(), descriptor.epoch(), true));
+    }
+  }
+
+  /// Returns whether the reachable replicas would form one of the table's quorums, if the cutover
+  /// did not also require the unreachable joining node.
+  private boolean isQuorumBlocked() {
+    NodeId joining = LeaderlessRoles.joiningNode(descriptor);
+    if (joining == null
+        || !LeaderlessRoles.suppliesJoiningNode(table(), descriptor, host.self())
+        || !host.isUnreachable(joining)) {
+      return false;
+    }
+    QuorumRounds rounds = replica.paxos().rounds();
+    LeaderlessCapabilities terms = replica.paxos().terms();
+    Quorums quorums = terms.table().quorums();
+    int count =
+        (int) rounds.reachable().stream().filter(node -> !descriptor.isRebuilding(node)).count();
+    return !rounds.reaches(count)
+        && List.of(
+                quorums.read(),
+                quorums.write(),
+                terms.majority(),
+                terms.replicaCount() + 1 - quorums.write())
+            .contains(count);
   }
 
   /// The move in which this node is neither replica nor handoff node; null for none.
@@ -266,14 +303,7 @@ final class ReplicaMoveTask {
     switch (in.u8()) {
       case SequenceExchange.PAGE -> sequences.receivePage(sender, in);
       case SequenceExchange.ACKNOWLEDGMENT -> sequences.acknowledged(sender, in.varint());
-      case ASK -> {
-        // A joining replica then logs the numbers before it has finished.
-        sequences.send(sender);
-        page(
-            in.varint(),
-            in.bytes(),
-            page -> host.send(sender, out -> page.write(out.u8(replica.channel()).u8(PAGE))));
-      }
+      case ASK -> lockAndSendPage(sender, in.varint(), in.bytes());
       case PAGE -> handlePage(sender, AcceptorStateReader.Page.read(in));
       case NOTES -> note(sender, in.varint(), in.bytes());
       case NOTED -> {
@@ -283,6 +313,27 @@ final class ReplicaMoveTask {
         }
       }
       default -> throw new MalformedException("nothing that one who moves says");
+    }
+  }
+
+  private void lockAndSendPage(NodeId to, long id, Bytes from) {
+    if (!to.equals(LeaderlessRoles.joiningNode(descriptor))) {
+      sendPage(to, id, from);
+      return;
+    }
+    replica.machine().identity().cutover().lock();
+    if (lockedEpoch != descriptor.epoch()) {
+      lockedEpoch = descriptor.epoch();
+      replica.paxos().reconfigure(descriptor);
+    }
+    host.onceDurable(() -> sendPage(to, id, from));
+  }
+
+  private void sendPage(NodeId to, long id, Bytes from) {
+    if (!closed) {
+      // A joining replica then logs the numbers before it has finished.
+      sequences.send(to);
+      page(id, from, page -> host.send(to, out -> page.write(out.u8(replica.channel()).u8(PAGE))));
     }
   }
 

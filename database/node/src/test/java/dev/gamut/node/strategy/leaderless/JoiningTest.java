@@ -25,6 +25,8 @@ import dev.gamut.protocol.paxos.AcceptorGarbageCollection.GarbageCollectionEvent
 import dev.gamut.protocol.paxos.AcceptorState;
 import dev.gamut.protocol.paxos.Ballot;
 import dev.gamut.protocol.paxos.BallotFloor;
+import dev.gamut.protocol.paxos.PaxosCodec;
+import dev.gamut.protocol.paxos.PaxosMessage;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -105,6 +107,25 @@ final class JoiningTest {
     assertEquals(1, home.machine.acceptor().count());
     home.pass();
     assertEquals(ID, home.host.suggested.getFirst().partition());
+  }
+
+  @Test
+  void itPromisesWithoutReportingDecisionsThatItsItemsMayLack() throws MalformedException {
+    assertAdoptsAcceptorStates();
+    home.host.sent.clear();
+    Ballot ballot = new Ballot(10, 1);
+    PaxosMessage prepare = new PaxosMessage.Prepare(5, Bytes.utf8("k"), ballot);
+    home.receive(A, out -> PaxosCodec.write(out.u8(LoneHome.PAXOS), prepare));
+    home.pass();
+    List<AcceptorState> reported = new ArrayList<>();
+    for (LoneReplicaHost.Sent sent : home.host.sent) {
+      ByteReader in = new ByteReader(sent.body());
+      if (in.u8() == LoneHome.PAXOS
+          && PaxosCodec.read(in) instanceof PaxosMessage.Promise promise) {
+        reported.add(promise.state());
+      }
+    }
+    assertEquals(List.of(AcceptorState.NOTHING.prepare(ballot)), reported);
   }
 
   @Test

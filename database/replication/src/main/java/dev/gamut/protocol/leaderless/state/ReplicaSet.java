@@ -6,6 +6,7 @@ import dev.gamut.base.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The members of a partition, as one of them sees it: its *replicas*, which keep it, and its
@@ -29,8 +30,7 @@ public final class ReplicaSet {
   ///   of the one that leaves; null for none
   /// @param lost whether that replica is gone for good
   /// @param leaving was a replica or a handoff node, and takes nothing any more; null for none
-  /// @param rebuilding replicas that have lost what they had, and count in no quorum before they
-  ///   have taken it over from the others
+  /// @param rebuilding replicas that have lost what they had, and copy it from the others
   public record Members(
       List<NodeId> replicaSet,
       int countInSite,
@@ -95,6 +95,7 @@ public final class ReplicaSet {
   }
 
   private final NodeId self;
+  private final BooleanSupplier precedesCutover;
   private Members members;
   private List<NodeId> keepers = List.of();
   private List<NodeId> others = List.of();
@@ -112,6 +113,13 @@ public final class ReplicaSet {
   }
 
   public ReplicaSet(NodeId self, Members members) {
+    this(self, members, () -> false);
+  }
+
+  /// @param precedesCutover whether the joining node has yet to copy all that this replica stores,
+  ///   so that a quorum with this replica need not be joint
+  public ReplicaSet(NodeId self, Members members, BooleanSupplier precedesCutover) {
+    this.precedesCutover = precedesCutover;
     this.self = self;
     this.members = members;
     reconfigure(members);
@@ -270,33 +278,39 @@ public final class ReplicaSet {
   public List<NodeId> counted(Collection<NodeId> nodes, boolean handoffNodes) {
     List<NodeId> counted = new ArrayList<>(nodes.size());
     for (NodeId node : nodes) {
-      if (counts(node, handoffNodes)) {
+      if (counts(node, near, nodes, handoffNodes)) {
         counted.add(node);
       }
     }
     return counted;
   }
 
-  private boolean counts(NodeId node, boolean handoffNodes) {
-    return (isNear(node) && isWhole(node))
+  private boolean counts(
+      NodeId node, List<NodeId> set, Collection<NodeId> nodes, boolean handoffNodes) {
+    return (set.contains(node) && (isWhole(node) || includesAllSources(nodes)))
         || (handoffNodes && members.handoffNodes().contains(node));
   }
 
-  /// Whether some nodes are a quorum, of every set: of its replicas that have lost nothing, as many
-  /// as ever. What was acknowledged by one that lost it, W - 1 of the others have, and so one of
-  /// those that answer a read; were the lost one counted again, or fewer asked, they could miss
-  /// each other.
+  private boolean includesAllSources(Collection<NodeId> nodes) {
+    List<NodeId> sources = sets.getFirst().stream().filter(this::isWhole).toList();
+    return !sources.isEmpty() && nodes.containsAll(sources);
+  }
+
+  /// Returns whether some nodes are a quorum of every set. A rebuilding replica has lost writes, so
+  /// it counts only together with all the replicas from which it copies them.
   public boolean isQuorum(Collection<NodeId> nodes, int quorum, boolean handoffNodes) {
     for (List<NodeId> set : sets) {
       int count = 0;
       for (NodeId node : nodes) {
-        if ((set.contains(node) && isWhole(node))
-            || (handoffNodes && members.handoffNodes().contains(node))) {
+        if (counts(node, set, nodes, handoffNodes)) {
           count++;
         }
       }
       if (count < quorum) {
         return false;
+      }
+      if (isJoint() && precedesCutover.getAsBoolean() && nodes.contains(self)) {
+        break;
       }
     }
     return true;

@@ -40,9 +40,46 @@ public final class LeaderlessRoles {
         rebuilding);
   }
 
-  /// A node that joins or is rebuilt does not promise yet, but a majority without it must. One that
-  /// leaves has its own proposals in its own log first.
-  public static Acceptors acceptors(PartitionDescriptor partition, NodeId self) {
+  public static ReplicaSet replicaSet(
+      LeaderlessStateMachine machine, PartitionDescriptor partition, NodeId self) {
+    return new ReplicaSet(
+        self, members(machine.table(), partition), machine.identity().cutover()::isOpen);
+  }
+
+  /// Returns the node that is joining, or null.
+  public static @Nullable NodeId joiningNode(PartitionDescriptor partition) {
+    Move move = partition.peers().move();
+    return move != null && move.stage() == Move.Stage.JOINING ? move.to() : null;
+  }
+
+  /// Returns whether a node's replica is joining or being rebuilt.
+  public static boolean isIncomplete(PartitionDescriptor partition, NodeId node) {
+    return node.equals(joiningNode(partition)) || partition.isRebuilding(node);
+  }
+
+  /// Returns whether a joining node must copy the state of this replica.
+  public static boolean suppliesJoiningNode(
+      TableSpec table, PartitionDescriptor partition, NodeId replica) {
+    NodeId joining = joiningNode(partition);
+    return joining != null && sourceReplicas(table, partition, joining).contains(replica);
+  }
+
+  /// Confirms to a client that the new replica has not counted as a complete one yet, if this node
+  /// can know that.
+  public static void confirmEpoch(
+      LeaderlessStateMachine machine, PartitionDescriptor partition, NodeId self, NodeCall call) {
+    if (isIncomplete(partition, self) || machine.identity().cutover().isOpen()) {
+      call.answer(new Result.Missing(), null);
+    } else {
+      call.refuse(
+          Result.Reason.BAD_REQUEST,
+          "this replica cannot confirm the epoch: ask the catalog leader");
+    }
+  }
+
+  /// Returns the acceptors of a proposer. A node that leaves still logs its own proposals first.
+  public static Acceptors acceptors(
+      PartitionDescriptor partition, NodeId self, CutoverLock cutover) {
     List<NodeId> homes = partition.replicas();
     List<NodeId> asked = new ArrayList<>(homes);
     if (!asked.contains(self)) {
@@ -51,7 +88,12 @@ public final class LeaderlessRoles {
     List<List<NodeId>> sets = new ArrayList<>();
     sets.add(homes);
     Move move = partition.peers().move();
-    if (move != null && move.stage() == Move.Stage.JOINING) {
+    if (move != null
+        && move.stage() == Move.Stage.JOINING
+        && !cutover.isOpenIn(partition.epoch())) {
+      if (!asked.contains(move.to())) {
+        asked.add(move.to());
+      }
       List<NodeId> then = new ArrayList<>(homes);
       then.replaceAll(home -> home.equals(move.from()) ? move.to() : home);
       sets.add(then);
@@ -66,8 +108,11 @@ public final class LeaderlessRoles {
 
   /// Refuses a caller's request where a node takes none of its kind.
   public static boolean turnAway(PartitionDescriptor partition, NodeId node, NodeCall call) {
+    Operation operation = call.request().operation();
     Result.Refused refused =
-        call.request().operation() instanceof Operation.NodeRead ? null : refusal(partition, node);
+        operation instanceof Operation.NodeRead || operation instanceof Operation.NewestCatalog
+            ? null
+            : refusal(partition, node);
     if (refused != null) {
       call.answer(refused, null);
     }
@@ -89,21 +134,22 @@ public final class LeaderlessRoles {
   /// Whom a node takes everything over from; nobody if it has what it must.
   public static List<NodeId> sourceReplicas(
       TableSpec table, PartitionDescriptor partition, NodeId node) {
-    Move move = partition.peers().move();
-    boolean joins = move != null && move.guest().equals(node) && move.stage() == Move.Stage.JOINING;
-    return joins || partition.isRebuilding(node)
+    return isIncomplete(partition, node)
         ? new ReplicaSet(node, members(table, partition)).sourceReplicas()
         : List.of();
   }
 
-  /// Whether a node answers in Paxos: one that joins only once it is a replica, and one that is
-  /// rebuilt only once it knows what the others have promised.
+  /// Returns whether a node responds in Paxos. An incomplete replica does if the rest of each
+  /// quorum knows all earlier decisions: a majority of the current replicas, or the only other one.
   public static boolean promises(PartitionDescriptor partition, NodeId node) {
     if (partition.isRebuilding(node) && !Defect.PROMISE_BEFORE_REBUILT.isPlanted()) {
-      return false;
+      return partition.replicas().size() == 2;
     }
     Move move = partition.peers().move();
-    return move == null || !move.guest().equals(node) || move.stage() == Move.Stage.LEAVING;
+    return move == null
+        || !move.guest().equals(node)
+        || move.stage() == Move.Stage.JOINING
+        || move.stage() == Move.Stage.LEAVING;
   }
 
   /// Whether a node keeps everything, or did. For a node that withdraws, the description cannot
