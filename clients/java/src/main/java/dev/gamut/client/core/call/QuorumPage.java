@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// One page of a leaderless partition as a quorum of its replicas has it.
@@ -59,6 +60,10 @@ final class QuorumPage {
 
   /// The number of pages from replicas that remain replicas in the next epoch.
   private int lasting;
+
+  /// The replicas that were responsive when the page was requested, and have not responded yet. The
+  /// page waits for others only until it has its quorum.
+  private final List<NodeId> awaited = new ArrayList<>();
 
   /// The number of pages required. A rebuilding replica has no more than all the others together.
   private int needed;
@@ -103,7 +108,8 @@ final class QuorumPage {
     failure = null;
     List<NodeId> complete = nearest(completeSites(partition));
     needed = epoch.replaced() == null ? Math.min(readers, complete.size()) : readers;
-    List<NodeId> replicas = fit(complete);
+    awaited.clear();
+    awaited.addAll(matching(complete, node -> isInReach(node) && node.isFit(dispatcher.now())));
     checksSession = needsSessionPast(partition) && !readsEveryCopy(partition);
     ReadTerms each = terms(checksSession ? Level.session() : Level.eventual(), 0);
     SessionView session = each.session();
@@ -116,7 +122,7 @@ final class QuorumPage {
     // One that is silent must not use up the time that reading single keys takes.
     long now = dispatcher.now();
     long deadline = now + (asked.deadlineNanos() - now) / 2;
-    for (NodeId replica : replicas) {
+    for (NodeId replica : complete) {
       PendingOperation.Spec spec =
           plan.table()
               .spec(asked.scan().from(), asked.scan(), each, deadline)
@@ -167,7 +173,7 @@ final class QuorumPage {
     List<List<NodeId>> order = new ArrayList<>(sites);
     order.sort(Comparator.comparing(site -> view == null || !view.isNear(site.getFirst())));
     return order.stream()
-        .filter(site -> reached(site).size() >= Math.min(readers, site.size()))
+        .filter(site -> matching(site, this::isInReach).size() >= Math.min(readers, site.size()))
         .findFirst()
         .orElse(order.getFirst());
   }
@@ -183,25 +189,20 @@ final class QuorumPage {
     return complete.isEmpty() ? sites : complete;
   }
 
-  /// Returns the replicas that can serve the scan, or all if those are too few.
-  private List<NodeId> fit(List<NodeId> replicas) {
-    List<NodeId> fit = new ArrayList<>(replicas);
-    fit.removeIf(replica -> reached(List.of(replica)).isEmpty());
-    return fit.size() >= readers ? fit : replicas;
+  private boolean isInReach(RequestChannel node) {
+    return node.isInReach(dispatcher.now());
   }
 
-  private List<RequestChannel> reached(List<NodeId> replicas) {
+  private List<NodeId> matching(List<NodeId> replicas, Predicate<RequestChannel> condition) {
     CatalogView view = dispatcher.catalog().view();
-    List<RequestChannel> reached = new ArrayList<>();
+    List<NodeId> matching = new ArrayList<>();
     for (NodeId replica : replicas) {
       RequestChannel channel = view == null ? null : view.nodeOrNull(replica);
-      if (channel != null
-          && channel.isInReach(dispatcher.now())
-          && channel.isFit(dispatcher.now())) {
-        reached.add(channel);
+      if (channel != null && condition.test(channel)) {
+        matching.add(replica);
       }
     }
-    return reached;
+    return matching;
   }
 
   private void answered(int index, NodeId replica, Reply reply) {
@@ -216,8 +217,9 @@ final class QuorumPage {
     } else {
       failure = reply;
     }
-    if (checksSession && pages.size() >= readers) {
-      // A replica that is behind the session rejects every attempt until it has caught up.
+    awaited.remove(replica);
+    // A replica that is behind the session rejects every attempt until it has caught up.
+    if ((checksSession || awaited.isEmpty()) && pages.size() >= readers) {
       pending.forEach(dispatcher::cancel);
       waiting = 0;
     }

@@ -221,4 +221,15 @@ final class QuorumScanTest {
               .allMatch(request -> request.envelope().level().equals(Level.eventual())));
     }
   }
+
+  @Test
+  void aReplicaThatWasUnreachableReplacesOneThatHasJustFailed() {
+    Map<String, String> wanted = holdBack(1);
+    cluster.node(3).isAccepting = false;
+    assertEquals(wanted, all(100, REGULAR));
+
+    cluster.node(3).isAccepting = true;
+    cluster.node(2).script = received -> {};
+    assertEquals(wanted, all(100, REGULAR));
+  }
 }
