@@ -24,17 +24,25 @@ public sealed interface Marker {
   /// Supersedes the values that a session had seen, but the coordinator had not. These dots cannot
   /// be part of the write's context, because Paxos treats every dot in a context as applied.
   ///
-  /// @param dots can instead be the [NameDots] of a context
   /// @param spared the name of a retried put, whose other attempts `dots` may include; else none
   record SessionPast(Frontier dots, WriteName spared) implements Marker {
     boolean supersedes(Item.Sibling sibling) {
-      return (dots.covers(sibling.dot()) || NameDots.covers(dots, sibling.name()))
-          && (spared.isNone() || !spared.equals(sibling.name()));
+      return dots.covers(sibling.dot()) && (spared.isNone() || !spared.equals(sibling.name()));
     }
   }
 
   /// Makes the change feed of each replica repeat the item's state when the marker arrives.
   record Redelivery() implements Marker {}
+
+  /// Supersedes every attempt of some puts, in a few bytes per put.
+  ///
+  /// @param names their [NameDots]
+  record Replaced(Frontier names) implements Marker {
+    /// Returns whether this marker lists a put.
+    public boolean contains(WriteName name) {
+      return NameDots.covers(names, name);
+    }
+  }
 
   /// Identifies one attempt of a put. Once it is superseded, so is every other attempt.
   ///
@@ -89,6 +97,7 @@ public sealed interface Marker {
   ///     session past  2 · frontier · name
   ///     attempt       3 · version 24 bytes · name · value hash i32
   ///     redelivery    4
+  ///     replaced      5 · frontier
   default void write(ByteWriter out) {
     switch (this) {
       case Reset(Dot dot, BigDecimal total) ->
@@ -103,6 +112,7 @@ public sealed interface Marker {
         name.write(out);
         out.i32(valueHash);
       }
+      case Replaced(Frontier names) -> names.write(out.u8(5));
     }
   }
 
@@ -114,6 +124,7 @@ public sealed interface Marker {
       case 2 -> new SessionPast(Frontier.read(in), WriteName.read(in));
       case 3 -> new Attempt(Version.read(in), WriteName.read(in), in.i32());
       case 4 -> new Redelivery();
+      case 5 -> new Replaced(Frontier.read(in));
       default -> throw new MalformedException("unknown kind of marker " + kind);
     };
   }

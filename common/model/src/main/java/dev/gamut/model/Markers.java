@@ -5,11 +5,14 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Finds, merges and applies the [Marker]s of items. Internal.
 ///
@@ -18,6 +21,13 @@ import java.util.function.Predicate;
 public final class Markers {
   private static final Comparator<Item.Sibling> ORDER =
       Comparator.comparing(Item.Sibling::version).thenComparing(each -> each.value().bytes());
+
+  /// The number of markers of replaced puts at which a write combines them.
+  private static final int COMBINED_COUNT = 8;
+
+  /// A [Marker.Replaced] of this size is not combined further, so that it can be collected even if
+  /// its key is written continuously.
+  private static final int SEALED_BYTES = 512;
 
   private Markers() {}
 
@@ -49,6 +59,44 @@ public final class Markers {
     List<Item.Sibling> siblings = new ArrayList<>(latest.siblings());
     item.siblings().stream().filter(Marker::isMarker).forEach(siblings::add);
     return new Item(siblings, latest.context());
+  }
+
+  /// Returns the approximate stored size of an item's markers.
+  public static int sizeBytes(Item item) {
+    int size = 0;
+    for (int i = item.siblings().size() - 1;
+        i >= 0 && Marker.isMarker(item.siblings().get(i));
+        i--) {
+      size += Version.SIZE + item.siblings().get(i).value().bytes().length();
+    }
+    return size;
+  }
+
+  /// Returns one marker that implies the small markers of replaced puts, or null if they are few.
+  ///
+  /// @param item with its full context
+  public static @Nullable Marker combined(Item item) {
+    if (item.siblings().size() < COMBINED_COUNT) {
+      return null;
+    }
+    List<Frontier> parts = new ArrayList<>();
+    for (Item.Sibling sibling : item.siblings()) {
+      Marker marker = Marker.isMarker(sibling) && !isSealed(sibling) ? decoded(sibling) : null;
+      if (marker instanceof Marker.Replaced(Frontier names)) {
+        parts.add(names);
+      } else if (marker instanceof Marker.Attempt attempt
+          && attempt.isSupersededIn(item)
+          && item.live().stream().noneMatch(value -> value.name().equals(attempt.name()))) {
+        parts.add(NameDots.of(attempt.name()));
+      }
+    }
+    return parts.size() < COMBINED_COUNT
+        ? null
+        : new Marker.Replaced(parts.stream().reduce(Frontier.EMPTY, Frontier::join));
+  }
+
+  private static boolean isSealed(Item.Sibling marker) {
+    return marker.value().bytes().length() >= SEALED_BYTES;
   }
 
   /// Returns an item without its markers.
@@ -92,7 +140,7 @@ public final class Markers {
   }
 
   static Item merge(Item one, Item other) {
-    Map<Item.Sibling, Marker> markers = new TreeMap<>(ORDER);
+    NavigableMap<Item.Sibling, Marker> markers = new TreeMap<>(ORDER);
     for (Item item : List.of(one, other)) {
       for (Item.Sibling sibling : item.siblings()) {
         if (Marker.isMarker(sibling)) {
@@ -104,6 +152,8 @@ public final class Markers {
     for (Marker marker : markers.values()) {
       if (marker instanceof Marker.SessionPast past) {
         merged = supersede(merged, past::supersedes);
+      } else if (marker instanceof Marker.Replaced puts && !Defect.IGNORE_TWINS.isPlanted()) {
+        merged = supersede(merged, value -> puts.contains(value.name()));
       }
     }
     for (Marker marker : markers.values()) {
@@ -115,8 +165,7 @@ public final class Markers {
     }
     List<Item.Sibling> siblings = new ArrayList<>(merged.siblings());
     for (Map.Entry<Item.Sibling, Marker> marker : markers.entrySet()) {
-      if (marker.getValue() instanceof Marker.Attempt
-          || markers.entrySet().stream().noneMatch(each -> implies(each, marker))) {
+      if (!isImplied(marker.getKey(), marker.getValue(), markers)) {
         siblings.add(marker.getKey());
       }
     }
@@ -132,23 +181,46 @@ public final class Markers {
   }
 
   /// Defines a strict partial order, so that all replicas retain the same markers.
-  private static boolean implies(
-      Map.Entry<Item.Sibling, Marker> one, Map.Entry<Item.Sibling, Marker> other) {
-    boolean isLater = ORDER.compare(one.getKey(), other.getKey()) > 0;
-    if (one.getValue() instanceof Marker.Redelivery
-        && other.getValue() instanceof Marker.Redelivery) {
-      return isLater && one.getKey().dot().origin() == other.getKey().dot().origin();
-    }
-    if (one.getValue() instanceof Marker.Reset reset
-        && other.getValue() instanceof Marker.Reset implied) {
-      int order = reset.dot().compareTo(implied.dot());
-      return reset.dot().origin() == implied.dot().origin()
-          && (order > 0 || (order == 0 && isLater));
-    }
-    return isLater
-        && one.getValue() instanceof Marker.SessionPast past
-        && other.getValue() instanceof Marker.SessionPast implied
-        && past.spared().isNone()
-        && past.dots().coversAll(implied.dots());
+  private static boolean isImplied(
+      Item.Sibling stored, Marker marker, NavigableMap<Item.Sibling, Marker> all) {
+    Collection<Marker> later = all.tailMap(stored, false).values();
+    return switch (marker) {
+      case Marker.Reset reset ->
+          later.stream()
+                  .anyMatch(
+                      each -> each instanceof Marker.Reset other && other.dot().equals(reset.dot()))
+              || all.values().stream()
+                  .anyMatch(
+                      each ->
+                          each instanceof Marker.Reset other
+                              && other.dot().origin() == reset.dot().origin()
+                              && other.dot().compareTo(reset.dot()) > 0);
+      case Marker.SessionPast implied ->
+          later.stream()
+              .anyMatch(
+                  each ->
+                      each instanceof Marker.SessionPast past
+                          && past.spared().isNone()
+                          && past.dots().coversAll(implied.dots()));
+      case Marker.Redelivery() ->
+          all.tailMap(stored, false).entrySet().stream()
+              .anyMatch(
+                  each ->
+                      each.getValue() instanceof Marker.Redelivery
+                          && each.getKey().dot().origin() == stored.dot().origin());
+      case Marker.Attempt attempt ->
+          later.stream()
+              .anyMatch(
+                  each ->
+                      each.equals(attempt)
+                          || (each instanceof Marker.Replaced puts
+                              && puts.contains(attempt.name())));
+      case Marker.Replaced(Frontier names) ->
+          !isSealed(stored)
+              && later.stream()
+                  .anyMatch(
+                      each ->
+                          each instanceof Marker.Replaced puts && puts.names().coversAll(names));
+    };
   }
 }

@@ -23,11 +23,18 @@ public final class NameDots {
   public static Frontier of(Item item, Frontier common) {
     Frontier names = Frontier.EMPTY;
     for (Item.Sibling value : item.live()) {
-      if (isRepresentable(value.name()) && !common.covers(value.dot())) {
-        names = names.with(new Dot(FIRST_ORIGIN + value.name().client(), value.name().sequence()));
+      if (!common.covers(value.dot())) {
+        names = names.join(of(value.name()));
       }
     }
     return names;
+  }
+
+  /// Returns the dot for an operation ID, if it has one.
+  public static Frontier of(WriteName name) {
+    return isRepresentable(name)
+        ? Frontier.of(new Dot(FIRST_ORIGIN + name.client(), name.sequence()))
+        : Frontier.EMPTY;
   }
 
   /// Returns those of the given dots that represent operation IDs.

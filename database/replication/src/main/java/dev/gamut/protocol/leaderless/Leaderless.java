@@ -35,6 +35,7 @@ import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.LeaderlessState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import dev.gamut.protocol.leaderless.state.WritePermits;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -68,10 +69,10 @@ public final class Leaderless {
     state = new LeaderlessState(start);
     replicaSet = start.replicaSet();
     clock = state.clock();
-    deduplication = new WriteDeduplication(state);
+    antiEntropy = new AntiEntropy(state);
+    deduplication = new WriteDeduplication(state, antiEntropy);
     writing = new WriteCoordinator(state, deduplication);
     reading = new ReadCoordinator(state);
-    antiEntropy = new AntiEntropy(state);
     consistencyCheck = new ConsistencyCheck(state, antiEntropy);
   }
 
@@ -206,14 +207,21 @@ public final class Leaderless {
     Item.Sibling sibling = new Item.Sibling(version, put.value(), put.name());
     deduplication.note(put.encodedKey(), sibling);
     LogRecord.CoordinatedWrite mint =
-        new LogRecord.CoordinatedWrite(put.encodedKey(), sibling, replaced(put), marking(put));
+        new LogRecord.CoordinatedWrite(
+            put.encodedKey(), sibling, replaced(put), marking(put, sibling));
     state.add(new LeaderlessEffect.Log(mint, new Continuation.Write(put, mint.dot())));
   }
 
-  private @Nullable Marking marking(LeaderlessEvent.Put put) {
-    return marksWrites(put.view())
-        ? new Marking(put.isRetry(), put.past(), antiEntropy.common(), markersReplacing(put.view()))
-        : null;
+  private @Nullable Marking marking(LeaderlessEvent.Put put, Item.Sibling sibling) {
+    if (!marksWrites(put.view())) {
+      return null;
+    }
+    List<Marker> markers = markersReplacing(put.view());
+    if (replicaSet.canHandOff() && !put.value().isTombstone() && !put.name().isNone()) {
+      markers = new ArrayList<>(markers);
+      markers.add(Marker.Attempt.of(sibling));
+    }
+    return new Marking(put.isRetry(), put.past(), antiEntropy.common(), markers);
   }
 
   private boolean marksWrites(Item view) {

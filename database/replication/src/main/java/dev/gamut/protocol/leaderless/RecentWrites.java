@@ -9,11 +9,13 @@ import dev.gamut.base.Now;
 import dev.gamut.base.Version;
 import dev.gamut.model.CallerWrites;
 import dev.gamut.model.Item;
+import dev.gamut.model.Marker;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -43,6 +45,7 @@ final class RecentWrites {
   private static final int CALLER_COUNT_MAX = 16_384;
 
   private static final int FOUND_COUNT_MAX = 1_000;
+  private static final int REPLACED_COUNT_MAX = 256;
 
   /// Names of a partition: 2 MiB.
   static final int CAPACITY_MAX = 32_768;
@@ -78,6 +81,9 @@ final class RecentWrites {
 
   /// Names that nobody has had, until their writes are carried out. Only looked up.
   private final Set<WriteName> found = new HashSet<>();
+
+  /// The latest markers that list puts without their versions.
+  private final LinkedHashSet<Marker.Replaced> replaced = new LinkedHashSet<>();
 
   /// @param capacityMax names at most, a power of two
   /// @param keptNanos as long as the oldest is younger, more room is taken
@@ -128,6 +134,18 @@ final class RecentWrites {
     encodedKeys[slot(count)] = encodedKey.hashCode();
     values[slot(count)] = value;
     link();
+  }
+
+  void noteReplaced(Marker.Replaced puts) {
+    replaced.addLast(puts);
+    if (replaced.size() > REPLACED_COUNT_MAX) {
+      replaced.removeFirst();
+    }
+  }
+
+  /// Returns whether a recent marker shows that a put was applied.
+  boolean isReplaced(WriteName name) {
+    return replaced.stream().anyMatch(puts -> puts.contains(name));
   }
 
   private void overwrite(WriteName name) {

@@ -45,8 +45,6 @@ final class RetryLookup {
 
   private static final long RESEND_NANOS_MAX = MARGIN_NANOS / 2;
 
-  private static final long REPLICA_WAIT_NANOS = 1_000_000_000L;
-
   /// So old that only a replica which has never forgotten anything remembers it. What is not found
   /// then may have been carried out all the same.
   static final long UNKNOWN_AGE_NANOS = 1L << 60;
@@ -61,6 +59,8 @@ final class RetryLookup {
   private final RecentWrites recentWrites;
   private final MergeRules rules;
   private final DuplicateWrites duplicates;
+  private final SloppyRetries sloppy;
+  private final FirstLookups firstLookups = new FirstLookups(MARGIN_NANOS);
 
   /// For writes that count again if they are carried out twice; null where that is mended.
   private final @Nullable RetryPromises promises;
@@ -110,7 +110,9 @@ final class RetryLookup {
       LeaderlessState state,
       RecentWrites recentWrites,
       @Nullable RetryPromises promises,
-      DuplicateWrites duplicates) {
+      DuplicateWrites duplicates,
+      SloppyRetries sloppy) {
+    this.sloppy = sloppy;
     this.duplicates = duplicates;
     this.state = state;
     this.replicaSet = state.start().replicaSet();
@@ -201,6 +203,13 @@ final class RetryLookup {
       long now = state.nowNanos();
       promises.give(question.name(), question.encodedKey(), now - question.ageNanos(), now);
     }
+    if (!rules.keepsSiblings() && answer.kind() == Kind.NEVER_CAME) {
+      firstLookups.record(question.name(), from, state.nowNanos());
+      if (state.isUpgraded()
+          && firstLookups.isContested(question.name(), List.of(from), state.nowNanos())) {
+        return new RetryLookupResponse(question.id(), Kind.CONTESTED, Version.NONE);
+      }
+    }
     return answer;
   }
 
@@ -212,7 +221,8 @@ final class RetryLookup {
       return new RetryLookupResponse(question.id(), kind, version);
     }
     long sent = state.nowNanos() - question.ageNanos() - MARGIN_NANOS;
-    Kind kind = recentWrites.isCompleteSince(sent) ? Kind.NEVER_CAME : Kind.NOT_REMEMBERED;
+    boolean isNew = recentWrites.isCompleteSince(sent) && !recentWrites.isReplaced(question.name());
+    Kind kind = isNew ? Kind.NEVER_CAME : Kind.NOT_REMEMBERED;
     return new RetryLookupResponse(question.id(), kind, Version.NONE);
   }
 
@@ -244,12 +254,13 @@ final class RetryLookup {
       return finishOnce(one, promises);
     }
     int needed = found ? one.of.quorum() : neverCame(one.of.copies());
-    List<NodeId> saying = found ? storing(one) : saying(one, Kind.NEVER_CAME);
+    List<NodeId> saying = found ? storing(one) : lacking(one);
     if (promises != null && !saying.contains(replicaSet.self())) {
       // Its caller is told the sum as it is here.
       return false;
     }
     if (!replicaSet.isQuorum(saying, needed, replicaSet.canHandOff())
+        || (!found && !sloppy.mayExecute(one.of, saying, one.begunNanos))
         || (!found && !one.of.isOfSite() && mayBeElsewhere(saying, needed))) {
       if (!found && haveAllAnswered(one)) {
         DefensiveBranch.RETRY_OUTCOME_FORGOTTEN.taken();
@@ -259,7 +270,7 @@ final class RetryLookup {
       return false;
     }
     List<NodeId> counted = replicaSet.counted(saying, replicaSet.canHandOff());
-    if (found ? isToBeShown(one, counted) : (waitsForRivals(one) || waitsForReplicas(one))) {
+    if (found ? isToBeShown(one, counted) : waits(one)) {
       return false;
     }
     DefensiveBranch.RETRY_FOUND_ON_REPLICAS.takenIf(found);
@@ -279,19 +290,20 @@ final class RetryLookup {
     return true;
   }
 
-  /// Handoff nodes never receive a write that the replicas acknowledged. If it is old enough to
-  /// have been replaced and its markers collected, the other nodes get time to respond.
-  private boolean waitsForReplicas(Pending one) {
-    long waitNanos = Math.min(REPLICA_WAIT_NANOS, (one.of.deadlineNanos() - one.begunNanos) / 2);
-    return replicaSet.canHandOff()
-        && one.of.ageNanos() >= REPLICA_WAIT_NANOS
-        && !haveAllAnswered(one)
-        && state.nowNanos() - one.begunNanos < waitNanos;
+  /// Returns the nodes that rule the write out. A contest ends once the rival has responded.
+  private List<NodeId> lacking(Pending one) {
+    List<NodeId> nodes = new ArrayList<>(saying(one, Kind.NEVER_CAME));
+    if (haveAllAnswered(one)) {
+      nodes.addAll(saying(one, Kind.CONTESTED));
+    }
+    return nodes;
   }
 
-  private boolean waitsForRivals(Pending one) {
+  private boolean waits(Pending one) {
     RivalLookups others = rivals.get(one.of.name());
-    return others != null && others.mustWait(one.answers.keySet(), state.nowNanos());
+    return (others != null && others.mustWait(one.answers.keySet(), state.nowNanos()))
+        || firstLookups.isContested(one.of.name(), one.answers.keySet(), state.nowNanos())
+        || (!haveAllAnswered(one) && sloppy.waits(one.of, one.begunNanos));
   }
 
   /// Returns whether every node has reported the same attempt.

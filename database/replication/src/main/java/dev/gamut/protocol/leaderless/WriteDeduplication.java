@@ -12,6 +12,7 @@ import dev.gamut.model.Marker;
 import dev.gamut.model.Markers;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
+import dev.gamut.protocol.leaderless.antientropy.AntiEntropy;
 import dev.gamut.protocol.leaderless.message.Continuation;
 import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
@@ -43,14 +44,16 @@ final class WriteDeduplication {
 
   private final DuplicateWrites duplicates;
 
-  WriteDeduplication(LeaderlessState state) {
+  WriteDeduplication(LeaderlessState state, AntiEntropy antiEntropy) {
     this.state = state;
     this.rules = state.start().rules();
     this.promises = rules.counts() ? new RetryPromises() : null;
     this.recentWrites =
         new RecentWrites(RecentWrites.CAPACITY_MAX, state.start().config().namesKeptNanos());
     this.duplicates = new DuplicateWrites(state, recentWrites);
-    this.retryLookup = new RetryLookup(state, recentWrites, promises, duplicates);
+    this.retryLookup =
+        new RetryLookup(
+            state, recentWrites, promises, duplicates, new SloppyRetries(state, antiEntropy));
   }
 
   void start(Frontier seen, List<LeaderlessInitialState.Left> left) {
@@ -225,6 +228,8 @@ final class WriteDeduplication {
           && known(encodedKey, attempt.name()) == null) {
         Item.Sibling named = new Item.Sibling(attempt.version(), Value.TOMBSTONE, attempt.name());
         note(encodedKey, named, RecentWrites.ANY_VALUE);
+      } else if (marker instanceof Marker.Replaced puts) {
+        recentWrites.noteReplaced(puts);
       }
     }
   }

@@ -20,6 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two attempts of one write are looked up concurrently on distant replicas. If both were executed,
 /// the abandoned one could follow the acknowledgment and replace a later write.
@@ -28,7 +29,9 @@ final class CrossingLookupsTest {
   private static final long ONE_WAY_MILLIS = 200;
   private static final Bytes KEY = Bytes.utf8("k");
   private static final WriteName NAME = new WriteName(7, 1);
-  private static final List<NodeId> NODES = List.of(new NodeId(1), new NodeId(2));
+
+  /// Only neighbors in this list are connected.
+  private final List<NodeId> nodes = new ArrayList<>(List.of(new NodeId(1), new NodeId(2)));
 
   private final ArrayDeque<Delivery> messages = new ArrayDeque<>();
   private final List<HomeReplica> replicas = new ArrayList<>();
@@ -66,16 +69,32 @@ final class CrossingLookupsTest {
     assertEquals(1, acknowledged);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anAttemptWaitsForAnEarlierLookupThatOnlyAThirdNodeKnows(boolean isDelete) {
+    value = isDelete ? Value.TOMBSTONE : value;
+    nodes.add(new NodeId(3));
+    start(ConflictPolicy.LAST_WRITER_WINS);
+
+    lookUp(0, 10_000);
+    runFor(30);
+    lookUp(2, 10_000);
+    runFor(1_500);
+
+    assertEquals(1, executed);
+  }
+
   private void start(ConflictPolicy policy) {
-    for (NodeId id : NODES) {
+    for (NodeId id : nodes) {
       replicas.add(
           new HomeReplica(
               id,
-              new ReplicaSet(id, NODES, List.of()),
+              new ReplicaSet(id, nodes, List.of()),
               new MergeRules(policy, 64, true),
               LeaderlessConfig.defaults(),
               this::execute));
     }
+    replicas.forEach(replica -> replica.writesMarkers = true);
     replicas.forEach(replica -> replica.start(now()));
   }
 
@@ -84,12 +103,15 @@ final class CrossingLookupsTest {
     replicas
         .get(replica)
         .step(
-            new LeaderlessEvent.LookUpRetry(1, KEY, value, NAME, 1, false, 1, 1, deadline), now());
+            new LeaderlessEvent.LookUpRetry(
+                1, KEY, value, NAME, 1, false, nodes.size() - 1, deadline),
+            now());
   }
 
   private void execute(HomeReplica from, LeaderlessEffect effect) {
-    if (effect instanceof LeaderlessEffect.Send(var to, var message)) {
-      HomeReplica receiver = replicas.get(NODES.indexOf(to));
+    if (effect instanceof LeaderlessEffect.Send(var to, var message)
+        && Math.abs(to.value() - from.id.value()) == 1) {
+      HomeReplica receiver = replicas.get(nodes.indexOf(to));
       LeaderlessEvent event = new LeaderlessEvent.Received(from.id, message);
       messages.add(new Delivery(millis + ONE_WAY_MILLIS, () -> receiver.step(event, now())));
     } else if (effect instanceof LeaderlessEffect.NotFound) {

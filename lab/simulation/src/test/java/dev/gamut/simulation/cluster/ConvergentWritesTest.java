@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
+import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.PageRequest;
@@ -109,8 +110,11 @@ final class ConvergentWritesTest {
   }
 
   private static Call undated(Call write, long number) {
-    HybridTime never = HybridTime.ofMillis(1L << 44);
-    return new Call.Named(write, new OperationId(9, number, 1, never));
+    return new Call.Named(write, id(number));
+  }
+
+  private static OperationId id(long number) {
+    return new OperationId(9, number, 1, HybridTime.ofMillis(1L << 44));
   }
 
   private Reply call(int node, Call call) {
@@ -286,7 +290,7 @@ final class ConvergentWritesTest {
   void anIsolatedNodeDoesNotRepeatADeleteWhoseSuccessorItHasCopied() {
     create(ConflictPolicy.LAST_WRITER_WINS);
     isolateDistantNode();
-    write(NEAR, undated(delete(PLAIN), 1));
+    write(NEAR, new Call.Named(delete(PLAIN), id(1), AttemptAge.first(0)));
     write(NEAR, put("later", PLAIN));
     world.runFor(20 * SECOND);
     assertConvergesTo("later");

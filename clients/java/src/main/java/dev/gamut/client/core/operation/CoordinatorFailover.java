@@ -17,6 +17,9 @@ final class CoordinatorFailover {
   private static final Result NOT_FOUND_YET =
       new Result.Written(new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED));
 
+  private static final Result FORGOTTEN =
+      new Result.Written(new Outcome.Unknown(Outcome.Cause.FORGOTTEN));
+
   private CoordinatorFailover() {}
 
   /// Returns the node for the next attempt. A route prefers the client's site as long as its nodes
@@ -68,14 +71,21 @@ final class CoordinatorFailover {
         && !RequestShape.of(write, Level.OF_TABLE, 0).guard().isPlain();
   }
 
+  /// Returns whether an unknown outcome concerns only this client's other attempts, because the
+  /// node looked them up and executed nothing. If they are all rejected, the write can start again.
+  private static boolean isFailedLookup(OperationAttempt attempt, Result result) {
+    return attempt.followsOwnAttempt
+        && attempt.route != null
+        && attempt.route.isLeaderless()
+        && (FORGOTTEN.equals(result)
+            ? !attempt.pending.outcome.hasLostAttempt()
+            : NOT_FOUND_YET.equals(result) && isConditional(attempt));
+  }
+
   /// Records the result of an attempt, and returns what it means for the operation.
-  ///
-  /// A node only looks up the retry of a conditional write, and never executes it. An unknown
-  /// outcome then adds no doubt: if the other attempts are rejected, the write can start again.
   static Result record(OperationAttempt attempt, Result result) {
-    boolean isLookup = attempt.followsOwnAttempt && isConditional(attempt);
     Result meant =
-        isLookup && NOT_FOUND_YET.equals(result)
+        isFailedLookup(attempt, result)
             ? Result.Refused.forNow(
                 Result.Reason.QUORUM_NOT_REACHED, "an earlier attempt has not reached a quorum")
             : result;

@@ -63,6 +63,11 @@ public final class OutcomeTracker {
     return !changes || (lost == null && outstanding == 0);
   }
 
+  /// Returns whether an attempt has ended without a definite result.
+  boolean hasLostAttempt() {
+    return lost != null;
+  }
+
   /// Why the outcome is unknown.
   Cause cause() {
     return lost == null ? Cause.TIMED_OUT : lost;

@@ -14,6 +14,7 @@ import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
+import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionToken;
@@ -122,6 +123,30 @@ final class RepeatedAfterReplacementTest {
             .flatMap(node -> node.unanswered.stream())
             .map(attempt -> attempt.request.envelope().partition())
             .toList());
+  }
+
+  @Test
+  void aWriteIsSentAsNewIfItsLookupFailsAndItsOnlyOtherAttemptIsRejected() {
+    List<ToyNode> nodes = List.of(cluster.node(1), cluster.node(2), cluster.node(3));
+    cluster.addLeaderless("likes", OLD.value());
+    cluster.put("likes", "k", 10_000);
+    ToyNode.Received first = nextAttempt(nodes);
+    nextAttempt(nodes).answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.FORGOTTEN)));
+    first.answer(ToyCluster.refused(Result.Reason.RECOVERING));
+
+    assertEquals(0, nextAttempt(nodes).request.envelope().attempts().ageNanos());
+  }
+
+  private ToyNode.Received nextAttempt(List<ToyNode> nodes) {
+    for (int i = 0; i < 500; i++) {
+      cluster.world.runMillis(10);
+      for (ToyNode node : nodes) {
+        if (!node.unanswered.isEmpty()) {
+          return node.unanswered.removeFirst();
+        }
+      }
+    }
+    throw new AssertionError("no further attempt after " + cluster.onlyReply());
   }
 
   private Set<PartitionId> askedAgain() {

@@ -1,11 +1,15 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.SessionNeed;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
+import dev.gamut.wire.Operation;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// on: its earlier attempts ([UndatedWrites]), and then its session's past ([SessionPastReads]).
 final class CallPreparation {
   private final LeaderlessStateMachine machine;
+  private final ReplicaHost host;
+  private final Leaderless core;
   private final PaxosHost replica;
   private final PartitionPolls polls;
   private final UndatedWrites undated;
@@ -28,6 +34,8 @@ final class CallPreparation {
       PaxosHost replica,
       Consumer<NodeCall> dispatch) {
     this.machine = machine;
+    this.host = host;
+    this.core = core;
     this.replica = replica;
     this.dispatch = dispatch;
     this.polls = new PartitionPolls(host);
@@ -41,13 +49,70 @@ final class CallPreparation {
     boolean isRedirected = !machine.rules().replica() && replica.terms().isDecided(call);
     return !call.equals(prepared)
         && !isRedirected
-        && (undated.check(call, replica.terms().descriptor(), isRetry -> checked(call, isRetry))
+        && (undated.check(call, replica.terms().descriptor(), finding -> checked(call, finding))
             || pastReads.start(call));
   }
 
-  private void checked(NodeCall call, boolean isRetry) {
-    if (isRetry || !pastReads.start(call)) {
+  private void checked(NodeCall call, UndatedWrites.Finding finding) {
+    if (!finding.isRetry() && mayRepeatAcknowledged(call, finding.missing())) {
+      executeIfHarmless(call);
+    } else if (finding.isRetry() || !pastReads.start(call)) {
       resume(call);
+    }
+  }
+
+  /// Returns whether the missing nodes may have acknowledged a write that no marker deduplicates.
+  private boolean mayRepeatAcknowledged(NodeCall call, List<NodeId> missing) {
+    LeaderlessCapabilities terms = replica.terms();
+    if (terms.isDecided(call)) {
+      return missing.stream().filter(terms.descriptor().replicas()::contains).count()
+          >= terms.majority();
+    }
+    int own = call.request().envelope().quorum();
+    return WriteAttempts.deletesLatest(call, machine.rules())
+        && copiesAmong(missing) >= (own == 0 ? terms.copies() : own);
+  }
+
+  /// Returns how many of some nodes count toward one write quorum, in any site.
+  private long copiesAmong(List<NodeId> nodes) {
+    List<NodeId> replicas = replica.terms().descriptor().replicas();
+    int perSite = replica.terms().replicaCount();
+    long most = 0;
+    for (int from = 0; from + perSite <= replicas.size(); from += perSite) {
+      List<NodeId> site = replicas.subList(from, from + perSite);
+      most =
+          Math.max(
+              most,
+              nodes.stream()
+                  .filter(node -> site.contains(node) || !replicas.contains(node))
+                  .count());
+    }
+    return most;
+  }
+
+  /// A delete can be repeated if it replaces only values that precede all of its attempts.
+  private void executeIfHarmless(NodeCall call) {
+    SessionNeed session = call.sessionNeed();
+    if (!(call.request().operation() instanceof Operation.Delete delete)
+        || replica.terms().isDecided(call)
+        || !machine.rules().keepsSiblings()
+        || (session != null && session.mark() == null)) {
+      call.answer(WriteAttempts.NEEDS_AGE, null);
+      return;
+    }
+    QuorumRounds.Goal readers = replica.terms().deleteReaders(call);
+    new DeleteViews(host, replica.rounds(), this::deleteIfConverged)
+        .read(call, delete.encodedKey(), readers == null ? new QuorumRounds.Goal(1, 1) : readers);
+  }
+
+  private void deleteIfConverged(NodeCall call) {
+    Frontier converged = core.antiEntropy().collectable();
+    if (call instanceof DeleteViews.ViewedDelete viewed
+        && viewed.view().live().stream().allMatch(value -> converged.covers(value.dot()))
+        && viewed.view().seen().coversAll(SessionRequests.past(call, machine.rules().conflict()))) {
+      resume(call);
+    } else {
+      call.answer(WriteAttempts.NEEDS_AGE, null);
     }
   }
 

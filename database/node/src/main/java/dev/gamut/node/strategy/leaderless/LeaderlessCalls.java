@@ -190,6 +190,7 @@ final class LeaderlessCalls {
         envelope.attempts().isOfSite(),
         quorum,
         copies,
+        WriteAttempts.isRepeatable(call, machine.rules()),
         limit.untilNanos());
   }
 
@@ -203,6 +204,7 @@ final class LeaderlessCalls {
   private boolean isLookupBlocked(Envelope envelope, int copies) {
     boolean needsAll =
         machine.rules().counts()
+            || table.quorums().sloppy()
             || (table.strategy().isOfSites() && !envelope.attempts().isOfSite());
     return needsAll
         ? Contexts.hasUnreachableNode(descriptor, host)
@@ -396,8 +398,7 @@ final class LeaderlessCalls {
           call.answer(
               new Result.Written(new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED)),
               receipts.ofWrite(call, done.level(), stored, Version.NONE));
-      case LeaderlessEffect.WriteRefused(_, LeaderlessEffect.Reason reason) ->
-          call.answer(ConditionEvaluator.refused(call, reason), null);
+      case LeaderlessEffect.WriteRefused(_, var why) -> WriteAttempts.reject(call, why, items);
 
       case LeaderlessEffect.Read read -> respond(done, read);
       case LeaderlessEffect.ReadFailed(_, _, List<NodeId> answered) ->

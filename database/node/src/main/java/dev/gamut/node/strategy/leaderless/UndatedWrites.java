@@ -27,10 +27,14 @@ import java.util.function.Consumer;
 /// @param copy has the outcomes from before a migration, which handoff nodes and new replicas lack
 record UndatedWrites(
     PartitionPolls polls, Leaderless core, ClientSequences sequences, CopyRecords copy) {
-  /// Starts a check, or returns false if the call needs none.
+  /// The result of a check.
   ///
-  /// @param done receives whether another node has applied the write, or may have
-  boolean check(NodeCall call, PartitionDescriptor partition, Consumer<Boolean> done) {
+  /// @param isRetry whether a node has applied the write, or may have forgotten it
+  /// @param missing the nodes that did not respond
+  record Finding(boolean isRetry, List<NodeId> missing) {}
+
+  /// Starts a check, or returns false if the call needs none.
+  boolean check(NodeCall call, PartitionDescriptor partition, Consumer<Finding> done) {
     if (!(call.request().operation() instanceof Operation.Write write)
         || !WriteAttempts.isUndated(call)) {
       return false;
@@ -64,10 +68,11 @@ record UndatedWrites(
   private final class Check implements PartitionPolls.Poll {
     private final Bytes key;
     private final WriteName name;
-    private final Consumer<Boolean> done;
+    private final Consumer<Finding> done;
     private boolean isRetry;
+    private List<NodeId> unanswered = List.of();
 
-    Check(Bytes key, WriteName name, Consumer<Boolean> done) {
+    Check(Bytes key, WriteName name, Consumer<Finding> done) {
       this.key = key;
       this.name = name;
       this.done = done;
@@ -89,6 +94,7 @@ record UndatedWrites(
 
     @Override
     public boolean isCompleteWithout(List<NodeId> missing) {
+      unanswered = List.copyOf(missing);
       return isRetry;
     }
 
@@ -96,7 +102,7 @@ record UndatedWrites(
     public void finish(boolean isComplete) {
       isRetry |= !isComplete && sequences.mayBeRemote(name);
       sequences.checked(name, isRetry);
-      done.accept(isRetry);
+      done.accept(new Finding(isRetry, isComplete ? List.of() : unanswered));
     }
   }
 }

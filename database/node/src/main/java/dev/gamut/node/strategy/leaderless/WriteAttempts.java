@@ -1,8 +1,12 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.model.Condition;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.protocol.leaderless.Leaderless;
+import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
+import dev.gamut.protocol.leaderless.message.Marking;
+import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -15,6 +19,12 @@ final class WriteAttempts {
           Result.Reason.RECOVERING,
           "this replica started after the write was first sent and cannot determine whether"
               + " it was applied elsewhere: retry on another replica");
+
+  static final Result.Refused NEEDS_AGE =
+      Result.Refused.forNow(
+          Result.Reason.QUORUM_NOT_REACHED,
+          "this write has an operation id but no attempt age, and an unreachable node may have"
+              + " applied it: send the header Gamut-Attempt-Age-Millis, with 0 for a first attempt");
 
   private WriteAttempts() {}
 
@@ -45,5 +55,33 @@ final class WriteAttempts {
     return call.request().operation() instanceof Operation.Write
         && envelope.attempts().ageNanos() == 0
         && core.mayBeForgotten(call.arrivedNanos() - envelope.attempts().transitNanos());
+  }
+
+  /// Returns whether a request is a delete that replaces whatever precedes its execution.
+  static boolean deletesLatest(NodeCall call, MergeRules rules) {
+    return call.request().operation() instanceof Operation.Delete(_, Condition condition)
+        && (condition instanceof Condition.Always || !rules.keepsSiblings());
+  }
+
+  /// Returns false for a delete that could remove writes made after its acknowledgment. A client
+  /// that generates its own IDs sends no attempt after that, but an earlier one can arrive late.
+  static boolean isRepeatable(NodeCall call, MergeRules rules) {
+    Envelope envelope = call.request().envelope();
+    return !deletesLatest(call, rules)
+        || !(WriteName.of(envelope.operation()).isOfCaller() || envelope.attempts().isDelayed());
+  }
+
+  /// Rejects a write. If its item cannot mark another retry, the rejection is temporary.
+  static void reject(NodeCall call, LeaderlessEffect.Reason reason, ItemTransferReader items) {
+    Result usual = ConditionEvaluator.refused(call, reason);
+    if (reason == LeaderlessEffect.Reason.TOO_MANY_SIBLINGS
+        && mayBeRetry(call)
+        && call.request().operation() instanceof Operation.Put put) {
+      Result temporary = isUndated(call) ? NEEDS_AGE : Result.Refused.LOOKUP_BLOCKED;
+      items.stored(
+          put.encodedKey(), item -> call.answer(Marking.isFull(item) ? temporary : usual, null));
+    } else {
+      call.answer(usual, null);
+    }
   }
 }

@@ -57,6 +57,9 @@ public final class AntiEntropy {
   /// Earlier than whatever a handoff node will stamp, durably.
   private HybridTime floor;
 
+  private long floorStatedNanos = Long.MIN_VALUE;
+  private long epochStartedNanos;
+
   private final CatchUp catching;
 
   /// How another replica or handoff node of a partition stands, as this replica knows.
@@ -155,6 +158,26 @@ public final class AntiEntropy {
     return common;
   }
 
+  /// Returns the dots whose tombstones can be collected. Every replica has all writes that were
+  /// executed without knowledge of them.
+  public Frontier collectable() {
+    return horizon.passed();
+  }
+
+  /// Returns whether this handoff node has stated a floor since the given time. Until it does, the
+  /// replicas retain the markers of all later writes.
+  public boolean hasStatedFloorSince(long nanos) {
+    return floorStatedNanos >= nanos;
+  }
+
+  /// Returns whether a peer has reported no frontier for the given duration of this epoch.
+  public boolean isSilentFor(NodeId node, long nanos) {
+    PeerState peer = peers.get(node);
+    return peer != null
+        && state.nowNanos() - epochStartedNanos >= nanos
+        && peer.isSilentFor(nanos, state.now());
+  }
+
   /// Restores the stored sync state. Call it before the replica starts.
   public void restore(SyncState stored) {
     unlisted = stored.unlisted();
@@ -162,6 +185,7 @@ public final class AntiEntropy {
   }
 
   public void start(Frontier applied) {
+    epochStartedNanos = state.nowNanos();
     seen = applied;
     state.frontierLimit().update(seen);
     if (peers.isEmpty()) {
@@ -244,6 +268,7 @@ public final class AntiEntropy {
 
   /// What was stated is durable.
   public void stated(HybridTime time) {
+    floorStatedNanos = state.nowNanos();
     clock.knows();
     floor = time.compareTo(floor) > 0 ? time : floor;
     state.ensure(LeaderlessTimer.EXCHANGE, config.nextExchange(state.nowNanos()));

@@ -65,6 +65,7 @@ public sealed interface LeaderlessEvent {
   /// @param ageNanos since its first attempt was sent
   /// @param isOfSite whether no attempt went to a replica of another site
   /// @param copies the lowest quorum with which an earlier attempt may have been acknowledged
+  /// @param isRepeatable false for a delete that could remove writes made after its acknowledgment
   record LookUpRetry(
       long call,
       Bytes encodedKey,
@@ -74,8 +75,10 @@ public sealed interface LeaderlessEvent {
       boolean isOfSite,
       int quorum,
       int copies,
+      boolean isRepeatable,
       long deadlineNanos)
       implements LeaderlessEvent {
+
     public LookUpRetry(
         long call,
         Bytes encodedKey,
@@ -85,7 +88,7 @@ public sealed interface LeaderlessEvent {
         boolean isOfSite,
         int quorum,
         long deadlineNanos) {
-      this(call, encodedKey, value, name, ageNanos, isOfSite, quorum, quorum, deadlineNanos);
+      this(call, encodedKey, value, name, ageNanos, isOfSite, quorum, quorum, true, deadlineNanos);
     }
   }
 

@@ -73,7 +73,9 @@ public sealed interface LeaderlessMessage {
       /// It never came here.
       NEVER_CAME,
       /// This replica does not remember so far back.
-      NOT_REMEMBERED
+      NOT_REMEMBERED,
+      /// It never came here, but another node has just looked it up. From cluster version 1.
+      CONTESTED
     }
   }
 

@@ -8,6 +8,7 @@ import dev.gamut.model.CounterTotal;
 import dev.gamut.model.Item;
 import dev.gamut.model.Marker;
 import dev.gamut.model.Markers;
+import dev.gamut.model.NameDots;
 import dev.gamut.model.WriteName;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,24 +19,28 @@ import java.util.Set;
 /// @param isRetry whether another attempt of the write may have been executed
 /// @param past the dots that the write replaces because its session has seen them
 /// @param common the dots that every replica has
-/// @param inherited markers for what the write's read found on other replicas
+/// @param inherited markers for what the write's read found on other replicas, and for the write
+///   itself if the lookup of a retry can miss it
 public record Marking(boolean isRetry, Frontier past, Frontier common, List<Marker> inherited) {
   public static final Marking PLAIN = new Marking(false, Frontier.EMPTY, Frontier.EMPTY, List.of());
 
-  /// Markers accumulate while a replica is unreachable. With this many, an item gains markers only
-  /// for puts that are known to have been retried.
-  private static final int PRECAUTIONS_MAX = 16;
+  /// Markers accumulate while a node is unreachable. At this size, an item gains markers only for
+  /// puts that may be retries.
+  private static final int PRECAUTION_BYTES_MAX = 8 << 10;
 
-  /// With this many markers, an item gains none for further puts.
-  private static final int ATTEMPTS_MAX = 1_024;
+  private static final int MARKER_BYTES_MAX = 32 << 10;
 
   public Marking {
     inherited = List.copyOf(inherited);
   }
 
-  /// Returns whether an item accepts no markers for further puts.
-  static boolean isFull(Item item) {
-    return item.siblings().size() >= ATTEMPTS_MAX;
+  /// Returns whether an item rejects puts that may be retries, because it cannot mark them.
+  public static boolean isFull(Item item) {
+    return Markers.sizeBytes(item) >= MARKER_BYTES_MAX;
+  }
+
+  private static boolean takesPrecautions(Item item) {
+    return Markers.sizeBytes(item) < PRECAUTION_BYTES_MAX;
   }
 
   /// Returns the markers of a write that supersedes dots of an item.
@@ -44,8 +49,11 @@ public record Marking(boolean isRetry, Frontier past, Frontier common, List<Mark
   /// write before it receives them, or after it has collected them.
   public List<Marker> replacing(Item item, Frontier superseded, boolean isCounter) {
     Set<Marker> markers = new LinkedHashSet<>();
-    List<Marker> existing = Markers.of(item);
-    for (Marker marker : existing) {
+    Marker combined = Markers.combined(item);
+    if (combined != null) {
+      markers.add(combined);
+    }
+    for (Marker marker : Markers.of(item)) {
       if (marker instanceof Marker.Reset
           || (marker instanceof Marker.Attempt attempt
               && superseded.covers(attempt.version().dot())
@@ -57,7 +65,7 @@ public record Marking(boolean isRetry, Frontier past, Frontier common, List<Mark
       if (!superseded.covers(value.dot())) {
         continue;
       }
-      boolean mayHaveCopy = !common.covers(value.dot()) && existing.size() < PRECAUTIONS_MAX;
+      boolean mayHaveCopy = !common.covers(value.dot()) && takesPrecautions(item);
       if (isCounter) {
         markers.add(CounterTotal.reset(value));
       } else if (!value.name().isNone() && (mayHaveCopy || !copies(value, item).isEmpty())) {
@@ -69,7 +77,7 @@ public record Marking(boolean isRetry, Frontier past, Frontier common, List<Mark
 
   /// Adds the session's past and the markers to a put, delete or reset.
   ///
-  /// @param names the [dev.gamut.model.NameDots] of the write's context
+  /// @param names the [NameDots] of the write's context
   Write mark(Write write, Frontier names, Item held, boolean isCounter) {
     Item.Sibling sibling = write.sibling();
     boolean isPut = !sibling.value().isTombstone() && !sibling.name().isNone();
@@ -83,11 +91,13 @@ public record Marking(boolean isRetry, Frontier past, Frontier common, List<Mark
       markers.add(
           isPut && isRetry ? new Marker.SessionPast(past, sibling.name()) : joinedPast(held));
     }
-    if (!names.isEmpty() && !seen.coversAll(write.context()) && !isFull(held)) {
-      markers.add(new Marker.SessionPast(names, sibling.name()));
+    if (!names.isEmpty() && !seen.coversAll(write.context()) && takesPrecautions(held)) {
+      markers.add(new Marker.Replaced(names.minus(NameDots.of(sibling.name()))));
     }
-    if (isPut && isRetry && !isFull(held)) {
+    if (isPut && isRetry) {
       markers.add(Marker.Attempt.of(sibling));
+    } else if (isPut && !takesPrecautions(held)) {
+      markers.remove(Marker.Attempt.of(sibling));
     }
     return new Write(write.encodedKey(), sibling, context, List.copyOf(markers));
   }

@@ -108,12 +108,14 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
   }
 
   /// The write that a minted record is, now that it is known what its coordinator holds; null when
-  /// the key has too many siblings to take it.
+  /// the key has too many siblings or markers to take it.
   public @Nullable Write coordinate(LogRecord.CoordinatedWrite mint, Item held) {
     if (Marker.isMarker(mint.sibling())) {
-      Item.Sibling nothing = new Item.Sibling(mint.sibling().version(), Value.TOMBSTONE);
-      return new Write(
-          mint.encodedKey(), Marking.isFull(held) ? nothing : mint.sibling(), Frontier.EMPTY);
+      boolean isRejected =
+          Marking.isFull(held)
+              && Markers.of(new Item(List.of(mint.sibling()), Frontier.EMPTY)).getFirst()
+                  instanceof Marker.Attempt;
+      return isRejected ? null : new Write(mint.encodedKey(), mint.sibling(), Frontier.EMPTY);
     }
     // A marker proves that all nodes read format 3, even if this node has not learned so yet.
     Marking marking =
@@ -123,16 +125,10 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
     if (counts() && !mint.sibling().value().isTombstone()) {
       return add(mint, held, marking != null);
     }
-    for (Marker marker : Markers.of(held)) {
-      if (marker instanceof Marker.Attempt earlier
-          && earlier.matches(mint.sibling())
-          && earlier.isSupersededIn(held)) {
-        // The put has been applied and replaced. This attempt must not replace its successor.
-        return new Write(
-            mint.encodedKey(),
-            mint.sibling(),
-            Frontier.of(earlier.version().dot()),
-            List.of(earlier));
+    if (marking != null && !mint.sibling().value().isTombstone()) {
+      Write replaced = alreadyReplaced(mint, held);
+      if (replaced != null || (marking.isRetry() && Marking.isFull(held))) {
+        return replaced;
       }
     }
     Context context = mint.context();
@@ -160,6 +156,28 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
         after.live().size() > 1
             && after.sizeBytes() > Math.max(Item.SIBLING_BYTES_MAX, held.sizeBytes());
     return tooMany || tooLarge ? null : write;
+  }
+
+  /// Returns a write without effect if another attempt of a put has been replaced, and otherwise
+  /// null. This attempt must not replace the successor.
+  private static @Nullable Write alreadyReplaced(LogRecord.CoordinatedWrite mint, Item held) {
+    Item.Sibling put = mint.sibling();
+    for (Marker marker : Markers.of(held)) {
+      if (marker instanceof Marker.Attempt earlier
+          && earlier.matches(put)
+          && earlier.isSupersededIn(held)) {
+        return new Write(
+            mint.encodedKey(), put, Frontier.of(earlier.version().dot()), List.of(earlier));
+      }
+      if (marker instanceof Marker.Replaced puts && puts.contains(put.name())) {
+        return new Write(
+            mint.encodedKey(),
+            put,
+            Frontier.EMPTY,
+            List.of(new Marker.Replaced(NameDots.of(put.name()))));
+      }
+    }
+    return null;
   }
 
   /// A delete takes away what its caller had seen, and no more. A put takes the place of what its

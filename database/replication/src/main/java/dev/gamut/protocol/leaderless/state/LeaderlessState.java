@@ -51,6 +51,11 @@ public final class LeaderlessState {
     return start.rules().keepsSiblings() && permits.markers().getAsBoolean();
   }
 
+  /// Returns whether all nodes read the formats of cluster version 1.
+  public boolean isUpgraded() {
+    return permits.markers().getAsBoolean();
+  }
+
   /// Returns the version for a write that no client requested; null if none is permitted now.
   public @Nullable Version nextOwnVersion(HybridTime after) {
     boolean isPermitted = !start.replicaSet().isLeaving() && permits.ownWrites().getAsBoolean();

@@ -18,6 +18,7 @@ import dev.gamut.model.CounterTotal;
 import dev.gamut.model.Item;
 import dev.gamut.model.Marker;
 import dev.gamut.model.Markers;
+import dev.gamut.model.NameDots;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import java.math.BigDecimal;
@@ -202,6 +203,14 @@ final class MarkerMergeTest {
         "010d016b" + delete + "0001" + frontier + "00" + list,
         new LogRecord.CoordinatedWrite(
             KEY, sibling, null, new Marking(true, dots, Frontier.EMPTY, markers)));
+  }
+
+  @Test
+  void aMarkerOfReplacedPutsHasItsGoldenBytes() throws MalformedException {
+    Marker puts = new Marker.Replaced(NameDots.of(new WriteName(4, 5)));
+    Item.Sibling stored = puts.carriedBy(Version.NONE);
+    assertGolden("0501848080808080808001010400", stored.value().bytes());
+    assertEquals(puts, Marker.decode(stored));
   }
 
   private static void assertGolden(String hex, Bytes bytes) {

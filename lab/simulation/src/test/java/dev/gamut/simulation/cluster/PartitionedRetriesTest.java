@@ -1,0 +1,158 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.ThreeSites.write;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.AttemptAge;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SessionMarks;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.SessionToken;
+import dev.gamut.model.TableOptions;
+import dev.gamut.model.Value;
+import dev.gamut.simulation.world.NetworkPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The attempts of one write reach different sides of a network partition.
+final class PartitionedRetriesTest {
+  private static final Condition ALWAYS = new Condition.Always();
+  private static final WriteTerms TERMS = WriteTerms.within(TIMEOUT_NANOS / 2);
+  private static final AttemptAge FIRST = AttemptAge.first(0);
+
+  private final ThreeSites cluster = new ThreeSites();
+  private final List<NodeId> nodes = new ArrayList<>();
+  private final List<ProgramClient> clients = new ArrayList<>();
+
+  /// Creates a table with W = 1. If it is sloppy, only the first node is a replica.
+  private void create(String kind, String policy) {
+    Map<String, String> options =
+        new TreeMap<>(Map.of("conflict", policy, "partitions", "1", "replicas", "1"));
+    options.putAll(
+        kind.equals("sloppy")
+            ? Map.of("strategy", "leaderless", "sloppy", "true")
+            : Map.of("strategy", kind));
+    cluster.create(TableOptions.create("t", options));
+    nodes.addAll(cluster.table("t").partitions().getFirst().participants());
+    for (NodeId node : nodes) {
+      clients.add(cluster.clientOf(node));
+      write(clients.getLast(), put("old", "v", TERMS));
+    }
+    cluster.world.runFor(12 * SECOND);
+  }
+
+  private NetworkPartition isolateFirstNode() {
+    NetworkPartition cut = cluster.cutFromPeers(nodes.getFirst());
+    cluster.world.runFor(11 * SECOND);
+    return cut;
+  }
+
+  private static Call put(String key, String value, WriteTerms terms) {
+    return new Call.Put("t", Key.of(key), Value.text(value), ALWAYS, terms);
+  }
+
+  private static Call delete(String key) {
+    return new Call.Delete("t", Key.of(key), ALWAYS, TERMS);
+  }
+
+  private static Call numbered(Call write, long number, AttemptAge age) {
+    return new Call.Named(write, new OperationId(9, number, 1, HybridTime.ofMillis(1L << 44)), age);
+  }
+
+  private AttemptAge since(long sentNanos) {
+    return AttemptAge.repeated(cluster.world.nowNanos() - sentNanos);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "multi-leader, siblings, false",
+    "multi-leader, last-writer-wins, false",
+    "sloppy, add-wins, false",
+    "sloppy, siblings, true",
+    "sloppy, last-writer-wins, true"
+  })
+  void aResentDeleteLeavesALaterWrite(String kind, String policy, boolean hasAge) {
+    create(kind, policy);
+    NetworkPartition cut = isolateFirstNode();
+    long sentNanos = cluster.world.nowNanos();
+    write(clients.get(0), numbered(delete("k"), 1, FIRST));
+    cluster.world.runFor(SECOND);
+    write(clients.get(1), put("k", "later", TERMS));
+
+    Reply retry =
+        clients
+            .get(1)
+            .await(numbered(delete("k"), 1, hasAge ? since(sentNanos) : AttemptAge.UNKNOWN));
+
+    cluster.heal(cut);
+    assertEquals("later", cluster.read("t", "k"), retry::toString);
+  }
+
+  @Test
+  void anIsolatedSiteAcceptsWritesWithoutAnAgeThatAreSafeToRepeat() {
+    create("multi-leader", "siblings");
+    NetworkPartition cut = isolateFirstNode();
+
+    write(clients.get(0), numbered(delete("old"), 1, AttemptAge.UNKNOWN));
+    write(clients.get(0), numbered(put("k", "v", TERMS), 2, AttemptAge.UNKNOWN));
+
+    cluster.heal(cut);
+    assertNull(cluster.read("t", "old"));
+    write(clients.get(0), numbered(delete("k"), 3, AttemptAge.UNKNOWN));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, 0", "0, 70"})
+  void handoffNodesDoNotRepeatAPutThatMayLackItsMarker(int connectedSeconds, int cutSeconds) {
+    create("sloppy", "siblings");
+    if (cutSeconds > 0) {
+      isolateFirstNode();
+      cluster.world.runFor(cutSeconds * SECOND);
+    }
+    long sentNanos = cluster.world.nowNanos();
+    write(clients.get(0), numbered(put("k", "v", TERMS), 1, FIRST));
+    write(clients.get(0), delete("k"));
+    cluster.world.runFor(connectedSeconds * SECOND);
+    isolateFirstNode();
+
+    Reply retry = clients.get(1).await(numbered(put("k", "v", TERMS), 1, since(sentNanos)));
+
+    assertFalse(NodeClient.isApplied(retry), retry::toString);
+    write(clients.get(1), numbered(put("k", "new", TERMS), 2, FIRST));
+  }
+
+  @Test
+  void aSessionsDeleteReplacesTheRetryOfAPutThatItHasSeen() {
+    create("sloppy", "siblings");
+    NetworkPartition cut = isolateFirstNode();
+    WriteTerms session = TERMS.in(new SessionMarks(SessionToken.EMPTY));
+    long sentNanos = cluster.world.nowNanos();
+    write(clients.get(0), numbered(put("k", "v", session), 1, FIRST));
+    write(clients.get(1), new Call.Delete("t", Key.of("k"), ALWAYS, session));
+    write(clients.get(1), numbered(put("k", "v", TERMS), 1, since(sentNanos)));
+    // Later writes displace the first attempt from the replica's memory.
+    cluster.world.runFor(40 * SECOND);
+    for (int i = 0; i < 260; i++) {
+      write(clients.get(0), put("other" + i, "v", TERMS));
+    }
+
+    cluster.heal(cut);
+
+    assertNull(cluster.read("t", "k"));
+  }
+}
