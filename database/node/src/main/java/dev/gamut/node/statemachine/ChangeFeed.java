@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// If one log orders the writes, all replicas have the same feed, snapshots include it, and a
 /// consumer can resume at any replica. Otherwise each replica has its own feed, and records with
 /// each change what it had seen before, from which a consumer of another replica finds its
-/// position.
+/// position. A replica that is built from others starts its feed afterward. The recent items that it
+/// received until then are its *backfill*, which lacks deletes and serves only readers from the start.
 ///
 /// The state, format 1: `format u8 = 1 · kept millis LEB128 · from LEB128 · stretches LEB128 ·
 /// (last index LEB128 · bytes LEB128 · first millis LEB128 · last millis LEB128)…`. Format 2
@@ -78,6 +79,9 @@ public final class ChangeFeed {
   private long sinceMillis;
 
   private boolean isKeysOnly;
+
+  /// The maximum age of the items in the backfill; 0 to record none. Not part of the state.
+  private long backfillMillis;
 
   /// The time of the entry that started tracking for backups; otherwise 0.
   private long trackedMillis;
@@ -179,6 +183,20 @@ public final class ChangeFeed {
     return Math.max(from(), begin());
   }
 
+  /// Records a backfill of items up to the given age until the feed starts; 0 discards it.
+  public void backfill(long millis) {
+    backfillMillis = millis;
+  }
+
+  public boolean isBackfilling() {
+    return backfillMillis > 0 && !isTracked();
+  }
+
+  /// Returns whether a backfill precedes [#from].
+  public boolean hasBackfill() {
+    return valuesFrom <= from && !stretches.isEmpty() && stretches.getFirst().last() <= from;
+  }
+
   /// The index of the last change that is here; 0 for none.
   public long last() {
     return stretches.isEmpty() ? 0 : stretches.getLast().last();
@@ -198,7 +216,9 @@ public final class ChangeFeed {
   /// the current time does.
   public boolean needsTrimming(long nowMillis) {
     Stretch oldest = stretches.peekFirst();
-    return oldest != null && nowMillis - oldest.lastMillis() - TRIM_DELAY_MILLIS > keptMillis;
+    return isTracked()
+        && oldest != null
+        && nowMillis - oldest.lastMillis() - TRIM_DELAY_MILLIS > keptMillis;
   }
 
   /// Whether other replicas may keep older changes, because this one began later.
@@ -242,7 +262,7 @@ public final class ChangeFeed {
 
   /// The entry that is being applied changes an item.
   public void changed(Bytes encodedKey, @Nullable Item before, @Nullable Item after) {
-    if (isKept() && (before != null || after != null)) {
+    if ((isKept() || isBackfilling()) && (before != null || after != null)) {
       pending.add(new ItemChange(encodedKey, before, after));
     } else if (isKeysOnly && !isLastPending(encodedKey)) {
       // Only some replicas know the old value, so the record must not depend on it.
@@ -263,22 +283,31 @@ public final class ChangeFeed {
   ///
   /// @param seen by it before
   public void applied(LogEntry entry, @Nullable Frontier seen, Store.Batch batch) {
-    if (!isTracked()) {
-      return;
-    }
     long millis = entry.time().millis();
+    long retainedMillis = isBackfilling() ? backfillMillis : keptMillis;
+    if (isBackfilling()) {
+      pending.removeIf(change -> isLoadOlderThan(change, millis - backfillMillis));
+    }
     if (!pending.isEmpty()) {
-      note(entry.index(), write(entry, seen == null ? null : seen.ends(), batch), millis);
+      Frontier ends = isBackfilling() ? Frontier.EMPTY : seen == null ? null : seen.ends();
+      note(entry.index(), write(entry, ends, batch), millis);
       pending.clear();
     }
-    if (isYoung() && millis - sinceMillis > keptMillis) {
+    if (isTracked() && isYoung() && millis - sinceMillis > keptMillis) {
       sinceMillis = 0;
       changed = true;
     }
     while (!stretches.isEmpty()
-        && (bytes > sizeLimit() || millis - stretches.getFirst().lastMillis() > keptMillis)) {
-      drop(batch);
+        && (bytes > sizeLimit() || millis - stretches.getFirst().lastMillis() > retainedMillis)) {
+      do {
+        drop(batch);
+      } while (hasBackfill());
     }
+  }
+
+  private static boolean isLoadOlderThan(ItemChange change, long millis) {
+    Item after = change.after();
+    return change.before() == null && after != null && after.time().millis() < millis;
   }
 
   private long sizeLimit() {
@@ -308,8 +337,10 @@ public final class ChangeFeed {
     Stretch open = stretches.peekLast();
     boolean isFull =
         open == null
+            || open.last() <= from
             || open.bytes() + size > sizeLimit() / STRETCHES
-            || millis - open.firstMillis() > keptMillis / STRETCHES;
+            || millis - open.firstMillis()
+                > (isTracked() ? keptMillis : backfillMillis) / STRETCHES;
     if (!isFull) {
       stretches.removeLast();
     }
@@ -327,7 +358,7 @@ public final class ChangeFeed {
     batch.deleteRange(
         StoreKeys.changes(descriptor), StoreKeys.change(descriptor, oldest.last() + 1, 0));
     if (!Defect.FORGET_TRIMMED_CHANGES.isPlanted()) {
-      from = oldest.last();
+      from = Math.max(from, oldest.last());
     }
     changed = true;
   }

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.world.NetworkPartition;
 import java.time.Duration;
@@ -84,6 +86,29 @@ final class FeedFailoverTest {
     Reply.Changes page = assertInstanceOf(Reply.Changes.class, mirror.poll(second, saved));
     mirror.apply(page.changes().getFirst());
     assertEquals(Map.of("k", List.of("new")), mirror.items);
+  }
+
+  @Test
+  void theStartHasEveryKeyAfterAllReplicasWereRebuilt() {
+    create(LATEST);
+    put(first, "deleted", "v");
+    ChangePosition early = mirror.catchUp(first, ChangePosition.START);
+    put(first, "k", "v");
+    ThreeSites.write(
+        first, new Call.Delete("t", Key.of("deleted"), new Condition.Always(), 10 * SECOND));
+    for (NodeId node : sites.nodes()) {
+      sites.world.runFor(10 * SECOND);
+      sites.rebuild("t", node);
+    }
+    sites.world.runFor(10 * SECOND);
+    sites.restart(FIRST);
+    sites.world.runFor(5 * SECOND);
+
+    assertInstanceOf(Reply.ChangesGone.class, mirror.poll(sites.client, early));
+    mirror.items.clear();
+    ChangePosition end = mirror.catchUp(sites.client, ChangePosition.START);
+    assertEquals(Map.of("k", List.of("v")), mirror.items);
+    var _ = mirror.catchUp(second, end);
   }
 
   @Test

@@ -46,6 +46,11 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
     this.log = markers.log();
     this.reader = new ChangeFeedReader(host, feed, this);
     this.retention = new ChangeRetention(host, descriptor.table(), feed, this);
+    // After a restart, the log of a completed build may still have to be applied.
+    boolean mayBeBuilt = isBuilding() || !descriptor.peers().former().isEmpty();
+    if (mayBeBuilt && machine.rules().replica() && markers.areSupported()) {
+      feed.backfill(TableCopy.notCopied(machine.table()).changesMillis());
+    }
   }
 
   /// The log is applied that the last process left, and nobody has written yet.
@@ -56,11 +61,13 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
 
   void alter(TableSpec table) {
     isReplaced = TableCopy.isReplaced(table);
+    if (table.changesMillis() == 0) {
+      feed.backfill(0);
+    }
     retention.want(table.changesMillis());
   }
 
-  /// The catalog's next epoch has begun. A replica that is built from others keeps nothing before
-  /// it has all: what it takes over are no changes.
+  /// The catalog's next epoch has begun. It may complete the build that the feed waits for.
   void reconfigure(PartitionDescriptor next) {
     descriptor = next;
     retention.check();

@@ -103,6 +103,8 @@ public final class ChangeFeedReader {
       Bytes next =
           asked.equals(FeedEnd.REQUEST) ? end.encode(seen) : FeedFloor.NONE.encode(end, seen);
       answer.accept(nothingBehind(next, false));
+    } else if (asked.after().equals(ReadChanges.FROM_FIRST) && feed.hasBackfill()) {
+      answerWithStart(answer, true);
     } else {
       readBehind(asked, deadlineNanos, answer);
     }
@@ -191,7 +193,7 @@ public final class ChangeFeedReader {
     if (feed.start() > progress.index()) {
       answer.accept(NOT_YET);
     } else {
-      long from = feed.start();
+      long from = feed.hasBackfill() ? 0 : feed.start();
       seenAfter(
           from,
           seen ->
@@ -216,9 +218,13 @@ public final class ChangeFeedReader {
                         : PositionSearch.seen(page.entries().getFirst())));
   }
 
+  private boolean isTrimmed(long index) {
+    return index < feed.from() && !feed.hasBackfill();
+  }
+
   private void read(Waiting reader) {
     long after = reader.after();
-    if (after < feed.from() && !Defect.FORGET_TRIMMED_CHANGES.isPlanted()) {
+    if (isTrimmed(after) && !Defect.FORGET_TRIMMED_CHANGES.isPlanted()) {
       gone(reader);
       return;
     }
@@ -237,7 +243,7 @@ public final class ChangeFeedReader {
                 Math.min(asked.sizeMax(), Limits.PAGE_SIZE_MAX)),
             page -> {
               // What is deleted while the store is read may be missing.
-              if (after < feed.from()) {
+              if (isTrimmed(after)) {
                 read(reader);
               } else {
                 answer(reader, page, reached, applied);
@@ -256,7 +262,7 @@ public final class ChangeFeedReader {
       seenAfter(
           last,
           later -> {
-            if (last < feed.from()) {
+            if (isTrimmed(last)) {
               gone(reader);
             } else {
               reader.answer().accept(result(reader, entries, null, later));
@@ -280,7 +286,9 @@ public final class ChangeFeedReader {
       Frontier before = PositionSearch.seen(entry);
       PartitionPosition behind =
           behind(entry, ChangeRecord.hasMore(entry.value()) ? before : after);
-      records.addFirst(new Result.EncodedChange(floor.encode(behind, after), sendable(entry)));
+      // Announcements and backfills record no frontier.
+      Frontier highest = after.isEmpty() ? progress.seen() : after;
+      records.addFirst(new Result.EncodedChange(floor.encode(behind, highest), sendable(entry)));
       after = StoreKeys.changeNumber(entry.key()) == 0 ? before : after;
     }
     Bytes next =

@@ -107,7 +107,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     this.given = new ProposedDots(store, descriptor, descriptor.originOf(self));
     this.ledger = ledger;
     this.feed = feed;
-    this.changes = new ShownChanges(feed, rules);
+    this.changes = new ShownChanges(feed, rules, table);
     this.records = new LogRecordCache(descriptor.id());
     this.copying = new CopyRecords(store, descriptor, held, tree, changes);
     feed.beginBehind(copying.marks()::openedAt);

@@ -6,6 +6,8 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.Markers;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.LogEntry;
@@ -24,14 +26,16 @@ import org.jspecify.annotations.Nullable;
 public final class ShownChanges {
   private final ChangeFeed feed;
   private final MergeRules rules;
+  private final TableSpec table;
 
-  public ShownChanges(ChangeFeed feed, MergeRules rules) {
+  public ShownChanges(ChangeFeed feed, MergeRules rules, TableSpec table) {
+    this.table = table;
     this.feed = feed;
     this.rules = rules;
   }
 
   void changed(LogRecord record, Bytes encodedKey, Item before, Item after) {
-    if (!feed.isTracked() || before.siblings().equals(after.siblings())) {
+    if (!(feed.isTracked() || isBackfill(after)) || before.siblings().equals(after.siblings())) {
       return;
     }
     boolean isCleaning = record instanceof LogRecord.Collect || record instanceof LogRecord.Expire;
@@ -44,6 +48,14 @@ public final class ShownChanges {
     if (isWrite || isRedelivery || !shownBefore.siblings().equals(shownAfter.siblings())) {
       feed.changed(encodedKey, orNull(shownBefore), orNull(orDelete(shownAfter, after)));
     }
+  }
+
+  /// The values that a migration or restore loaded are not changes.
+  private boolean isBackfill(Item item) {
+    return feed.isBackfilling()
+        && (item.siblings().isEmpty()
+            || !item.siblings().stream()
+                .allMatch(each -> TableCopy.mayHaveInherited(table, each.dot().origin())));
   }
 
   /// Returns a stored item as a change reports it; null if nothing is stored.
