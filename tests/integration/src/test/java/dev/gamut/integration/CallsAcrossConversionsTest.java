@@ -4,7 +4,6 @@ import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -16,7 +15,6 @@ import dev.gamut.client.Codec;
 import dev.gamut.client.Documents;
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.Gamut;
-import dev.gamut.client.GamutException;
 import dev.gamut.client.KeyRange;
 import dev.gamut.client.Row;
 import dev.gamut.client.Scan;
@@ -289,7 +287,7 @@ final class CallsAcrossConversionsTest {
   }
 
   @Test
-  void aPageTokenContinuesExactlyOrIsRejected() {
+  void aPageTokenContinuesExactly() {
     Table table = open(TableSpec.consensus("t").byRange());
     table.createIndex("by-city", "city");
     keys(10).forEach(key -> assertTrue(table.putJson(key, "{\"city\": \"Bonn\"}").isApplied()));
@@ -311,7 +309,7 @@ final class CallsAcrossConversionsTest {
     String ofSet = members.page(3).next().orElseThrow();
     convert(TableSpec.consensus("t"));
     assertEquals(keys(6).subList(3, 6), members.page(10, ofSet).items());
-    assertThrows(GamutException.BadRequestException.class, () -> all.page(3, ofScan));
-    assertTrue(query(ofQuery) instanceof Reply.Failed);
+    assertEquals(13, all.page(20, ofScan).items().size());
+    assertEquals(5, ((Reply.Queried) query(ofQuery)).rows().size());
   }
 }

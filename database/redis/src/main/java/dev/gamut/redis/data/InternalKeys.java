@@ -74,7 +74,7 @@ public final class InternalKeys {
     return page.resume() != null
             && !page.rows().isEmpty()
             && isInternal(page.rows().getLast().key())
-        ? ScanPlan.tokenAt(table.id(), range, end(table.spec().partitionBy()))
+        ? ScanPlan.advance(page.resume(), table, range, end(table.spec().partitionBy()))
         : page.resume();
   }
 }

@@ -1,7 +1,6 @@
 package dev.gamut.client.core.call;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
@@ -19,6 +18,7 @@ import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.index.IndexState;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
+import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.IndexSpec;
@@ -70,6 +70,7 @@ final class GlobalQuery extends TimedTask {
   /// The table of the index when the query began. Another one may have its name by the end.
   private final TableView rowsView;
 
+  private final GlobalCursor cursor;
   private final Table rows;
 
   private final ScanRange range;
@@ -83,13 +84,19 @@ final class GlobalQuery extends TimedTask {
   private Map<PartitionId, Long> needed = Map.of();
 
   private GlobalQuery(
-      Calls calls, Asked asked, TableView table, Index of, Call.Query query, ScanRange range) {
+      Calls calls,
+      Asked asked,
+      TableView table,
+      GlobalCursor of,
+      Call.Query query,
+      ScanRange range) {
     this.dispatcher = calls.dispatcher();
     this.client = calls.client();
     this.beginAgain = calls.beginAgain();
     this.asked = asked;
     this.table = table;
-    this.index = of.spec();
+    this.cursor = of;
+    this.index = of.index();
     this.rowsView = of.rows();
     this.rows = of.rows().table();
     this.query = query;
@@ -105,8 +112,6 @@ final class GlobalQuery extends TimedTask {
       OperationDispatcher dispatcher,
       BiConsumer<Call, Consumer<Reply>> client,
       Consumer<Asked> beginAgain) {}
-
-  private record Index(IndexSpec spec, TableView rows) {}
 
   static void start(Calls calls, Asked asked, TableView table, IndexSpec index, Call.Query query) {
     ScanRange range = IndexRows.range(query.range());
@@ -125,8 +130,14 @@ final class GlobalQuery extends TimedTask {
     TableView rows = view == null || ofIndex == null ? null : view.table(ofIndex.name());
     if (rows == null) {
       calls.beginAgain().accept(asked);
-    } else {
-      new GlobalQuery(calls, asked, table, new Index(index, rows), query, range).start();
+      return;
+    }
+    try {
+      GlobalCursor cursor =
+          GlobalCursor.of(table.table(), index, rows, range, query.page().resume());
+      new GlobalQuery(calls, asked, table, cursor, query, range).start();
+    } catch (MalformedException e) {
+      asked.answer(ErrorMessages.resumeRefused(e));
     }
   }
 
@@ -245,7 +256,7 @@ final class GlobalQuery extends TimedTask {
             if (position == null) {
               waitFor("is being built");
             } else if (hasAll(position, needed)) {
-              scan(query.page().resume());
+              scan(cursor.resume());
             } else {
               waitFor(
                   "has not yet indexed all "
@@ -431,16 +442,13 @@ final class GlobalQuery extends TimedTask {
   }
 
   private void answer(@Nullable Bytes next) {
-    asked.answer(new Reply.Queried(found, next, reads(), knownMillis));
+    Bytes token = next != null && PageToken.isSupported(dispatcher) ? cursor.token(next) : next;
+    asked.answer(new Reply.Queried(found, token, reads(), knownMillis));
   }
 
   /// Where the next page begins when this one ends with a row.
   private Bytes behind(Key row) {
-    if (ScanPlan.of(rowsView, range) instanceof ScanPlan.Made.Plan(ScanPlan plan)) {
-      Bytes next = Bytes.concat(rowsView.place(row), Bytes.wrap(new byte[1]));
-      return plan.token(new ScanPlan.Position(next, new EmptyRanges()));
-    }
-    throw Invariant.unreachable("a row of no table: " + rows.name());
+    return ScanPlan.tokenAt(rows.id(), range, rowsView.place(row).successor());
   }
 
   /// Whether a row is of what its document is now. One that has several entries in the range is
@@ -448,7 +456,7 @@ final class GlobalQuery extends TimedTask {
   private boolean isFirstOf(Key row, Key key, Item item) {
     for (Bytes entry : index.entriesOf(item)) {
       if (query.range().contains(entry)) {
-        return IndexRows.row(entry, table.place(key)).equals(row);
+        return IndexRows.row(entry, table.place(key)).equals(row) && !cursor.hasPassed(entry, key);
       }
     }
     return false;

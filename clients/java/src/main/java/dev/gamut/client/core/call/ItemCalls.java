@@ -370,7 +370,7 @@ final class ItemCalls {
     }
     QueryPlan plan = new QueryPlan(table, index, range);
     try {
-      Bytes start = plan.resume(query.page().resume());
+      QueryPlan.Position start = plan.resume(query.page().resume());
       read(
           asked,
           table,

@@ -10,6 +10,7 @@ import dev.gamut.model.IndexSpec;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.TableIdentity;
 import dev.gamut.model.Token;
 import org.jspecify.annotations.Nullable;
 
@@ -19,18 +20,25 @@ import org.jspecify.annotations.Nullable;
 /// item`, so that a token of another query, or of an index that was made anew, is refused.
 ///
 /// A conversion keeps the index, but items with equal entries follow the table's key order, so a
-/// position is valid only under the order that issued it. Format 2 means hash order, and format 3
-/// range order. Releases up to 0.4.0 know only format 1, which does not state the order; it is
-/// still issued for hash tables that were never converted.
+/// position must state its order; see [PageToken]. Format 2 means hash order, and format 3 range
+/// order. Releases up to 0.4.0 know only format 1, which does not state the order; it is still
+/// issued for hash tables that were never converted.
 record QueryPlan(TableView table, IndexSpec index, IndexRange range) {
   private static final int UNSTATED_ORDER = 1;
   private static final int HASH_ORDER = 2;
   private static final int RANGE_ORDER = 3;
 
-  Bytes token(Bytes last) {
+  /// Where a page starts.
+  ///
+  /// @param start empty for the beginning
+  /// @param other see [PageToken]
+  record Position(Bytes start, Bytes other) {}
+
+  Bytes token(Bytes last, Bytes other) {
     int format = isHash() && !isConverted() ? UNSTATED_ORDER : statedOrder();
     ByteWriter out = new ByteWriter(24 + last.length()).u8(format).varint(index.id());
-    return out.i64(hash()).raw(last).take();
+    Bytes token = out.i64(hash()).raw(last).take();
+    return other.isEmpty() ? token : PageToken.wrap(token, table.table(), index.name(), other);
   }
 
   private boolean isHash() {
@@ -45,12 +53,21 @@ record QueryPlan(TableView table, IndexSpec index, IndexRange range) {
     return isHash() ? HASH_ORDER : RANGE_ORDER;
   }
 
-  private boolean hasOrderOf(int format) {
+  private boolean hasOrderOf(int format) throws MalformedException {
     if (format != UNSTATED_ORDER) {
       return format == statedOrder();
     }
     TableId previous = TableCopy.replaced(table.table().spec());
-    return previous == null || (isHash() && TableCopy.hasOrderOf(table.table(), previous));
+    if (previous == null) {
+      return true;
+    }
+    TableIdentity identity = TableIdentity.recorded(table.table().spec());
+    if (identity == null
+        ? !isHash() || !TableCopy.hasOrderOf(table.table(), previous)
+        : identity.order() != PartitionBy.HASH) {
+      throw new MalformedException("it is from release 0.4.0, and the table has been migrated");
+    }
+    return isHash();
   }
 
   private long hash() {
@@ -59,12 +76,14 @@ record QueryPlan(TableView table, IndexSpec index, IndexRange range) {
     return Token.of((to == null ? out : out.bytes(to)).take());
   }
 
-  /// Where a token says to go on; empty for the beginning.
-  Bytes resume(@Nullable Bytes token) throws MalformedException {
+  /// Where a token says to go on.
+  Position resume(@Nullable Bytes token) throws MalformedException {
     if (token == null) {
-      return Bytes.EMPTY;
+      return new Position(Bytes.EMPTY, Bytes.EMPTY);
     }
-    ByteReader in = new ByteReader(token);
+    PageToken wrapped = PageToken.read(token, table.table(), index.name());
+    Bytes other = wrapped == null ? Bytes.EMPTY : wrapped.other();
+    ByteReader in = new ByteReader(wrapped == null ? token : wrapped.inner());
     int format = in.u8();
     if (format < UNSTATED_ORDER
         || format > RANGE_ORDER
@@ -72,9 +91,9 @@ record QueryPlan(TableView table, IndexSpec index, IndexRange range) {
         || in.i64() != hash()) {
       throw new MalformedException("it belongs to another query, or the index was re-created");
     }
-    if (!hasOrderOf(format)) {
-      throw new MalformedException("the table was converted to a different key order");
-    }
-    return in.rest().successor();
+    Bytes next = in.rest().successor();
+    return hasOrderOf(format)
+        ? new Position(next, other)
+        : new Position(PageToken.reorderedStart(next, 0, index.fields().size(), other), next);
   }
 }

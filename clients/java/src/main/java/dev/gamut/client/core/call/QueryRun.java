@@ -45,6 +45,9 @@ final class QueryRun {
   private boolean isDone;
   private @Nullable Bytes last;
 
+  /// See [PageToken].
+  private Bytes other = Bytes.EMPTY;
+
   /// What one partition has.
   private static final class Part {
     final PartitionDescriptor partition;
@@ -80,11 +83,12 @@ final class QueryRun {
     this.sizeLeft = sizeMax;
   }
 
-  /// @param start where the page begins in every partition; empty for the beginning
-  void start(Bytes start, List<PartitionId> without) {
+  /// @param start where the page begins in every partition
+  void start(QueryPlan.Position start, List<PartitionId> without) {
+    other = start.other();
     for (PartitionDescriptor partition : plan.table().table().partitions()) {
       if (!without.contains(partition.id())) {
-        parts.add(new Part(partition, start));
+        parts.add(new Part(partition, start.start()));
       }
     }
     ResponseCollector<Part> tracked = new ResponseCollector<>(parts.size(), all -> proceed());
@@ -191,6 +195,12 @@ final class QueryRun {
   private void take(Result.Match match) {
     try {
       Key key = Key.atPlace(plan.table().table().spec().partitionBy(), match.encodedKey());
+      if (!other.isEmpty()
+          && Bytes.concat(match.entry(), PageToken.inOtherOrder(plan.table().table(), key))
+                  .compareTo(other)
+              < 0) {
+        return;
+      }
       rows.add(new Reply.Row(key, match.item()));
       last = match.position();
       sizeLeft -= match.position().length() + match.item().sizeBytes();
@@ -211,7 +221,7 @@ final class QueryRun {
               part.partition.id(), part.address, part.examined, part.matched, part.nanos));
     }
     Bytes from = last;
-    end(new Reply.Queried(rows, isOpen && from != null ? plan.token(from) : null, reads));
+    end(new Reply.Queried(rows, isOpen && from != null ? plan.token(from, other) : null, reads));
   }
 
   private void end(Reply reply) {

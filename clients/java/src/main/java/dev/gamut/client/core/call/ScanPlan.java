@@ -14,8 +14,10 @@ import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.TableIdentity;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Token;
 import dev.gamut.wire.RequestRules;
@@ -85,7 +87,17 @@ public record ScanPlan(
   }
 
   /// Where a scan goes on.
-  record Position(Bytes next, EmptyRanges searched) {}
+  ///
+  /// @param other see [PageToken]
+  record Position(Bytes next, EmptyRanges searched, Bytes other) {}
+
+  /// Returns a token that outlives migrations. The plain token of a table's first form does.
+  Bytes token(Position position, boolean mayWrap) {
+    boolean isMigrated = TableIdentity.recorded(table.table().spec()) != null;
+    return (isMigrated && mayWrap) || !position.other().isEmpty()
+        ? PageToken.wrap(token(position), table.table(), "", position.other())
+        : token(position);
+  }
 
   Bytes token(Position position) {
     ByteWriter out = new ByteWriter(24 + position.next().length());
@@ -109,33 +121,73 @@ public record ScanPlan(
     return out.i64(Token.of(range.encode())).raw(place).take();
   }
 
+  /// Advances a token to an encoded key of a table, unless a migration has made that inexact.
+  public static Bytes advance(Bytes token, Table table, ScanRange range, Bytes place) {
+    try {
+      PageToken wrapped = PageToken.read(token, table, "");
+      boolean isExact =
+          wrapped == null
+              ? issuer(token).equals(table.id())
+              : wrapped.table().equals(table.id()) && wrapped.other().isEmpty();
+      return isExact ? tokenAt(table.id(), range, place) : token;
+    } catch (MalformedException ofAnotherTable) {
+      return token;
+    }
+  }
+
+  private static TableId issuer(Bytes token) throws MalformedException {
+    return new TableId(new ByteReader(token.slice(1, token.length())).natural());
+  }
+
   /// Where a token says to go on; null for the beginning.
   Position resume(@Nullable Bytes token) throws MalformedException {
     if (token == null) {
-      return new Position(from, new EmptyRanges());
+      return new Position(from, new EmptyRanges(), Bytes.EMPTY);
     }
+    PageToken wrapped = PageToken.read(token, table.table(), "");
+    Position position =
+        wrapped == null
+            ? read(token, range, Bytes.EMPTY)
+            : read(wrapped.inner(), range, wrapped.other());
+    if (wrapped == null ? isReorderedSince(issuer(token)) : wrapped.order() != order()) {
+      position = reordered(position);
+    }
+    if (position.next().compareTo(from) < 0 || !isBefore(position.next())) {
+      throw new MalformedException("it is outside the scanned range");
+    }
+    return position;
+  }
+
+  /// Decodes a plain token, whichever table issued it.
+  static Position read(Bytes token, ScanRange range, Bytes other) throws MalformedException {
     ByteReader in = new ByteReader(token);
     int format = in.u8();
-    int id = in.natural();
-    long hash = in.i64();
-    if ((format != PLAIN && format != SEARCHED) || hash != Token.of(range.encode())) {
+    int unusedTable = in.natural();
+    if ((format != PLAIN && format != SEARCHED) || in.i64() != Token.of(range.encode())) {
       throw new MalformedException("it belongs to another scan");
     }
     EmptyRanges searched = format == PLAIN ? new EmptyRanges() : EmptyRanges.read(in);
-    Bytes next = in.rest();
-    if (!TableCopy.hasOrderOf(table.table(), new TableId(id))) {
-      next = reordered(new TableId(id), next);
-      searched = new EmptyRanges();
-    }
-    if (next.compareTo(from) < 0 || (to != null && next.compareTo(to) >= 0)) {
-      throw new MalformedException("it is outside the scanned range");
-    }
-    return new Position(next, searched);
+    return new Position(in.rest(), searched, other);
   }
 
-  /// Translates a position in the table that this one replaced, whose keys had the other order.
-  /// That is exact only within one partition key, where sort keys keep their order.
-  private Bytes reordered(TableId issuer, Bytes next) throws MalformedException {
+  private PartitionBy order() {
+    return table.table().spec().partitionBy();
+  }
+
+  private boolean isReorderedSince(TableId issuer) throws MalformedException {
+    if (issuer.equals(tableId()) || issuer.equals(TableCopy.replaced(table.table().spec()))) {
+      return !TableCopy.hasOrderOf(table.table(), issuer);
+    }
+    TableIdentity identity = TableIdentity.of(table.table());
+    if (!issuer.equals(identity.table())) {
+      throw new MalformedException("the table was re-created");
+    }
+    return identity.order() != order();
+  }
+
+  /// Translates a position from the other key order. Within one partition key, the orders agree.
+  private Position reordered(Position position) throws MalformedException {
+    Bytes next = position.next();
     Bytes partitionKey =
         switch (range) {
           case ScanRange.Within within -> within.partitionKey();
@@ -144,15 +196,16 @@ public record ScanPlan(
           case ScanRange.Prefix unused -> null;
           case ScanRange.Between unused -> null;
         };
-    if (partitionKey == null || !issuer.equals(TableCopy.replaced(table.table().spec()))) {
-      throw new MalformedException("the table was re-created, or its key order has changed");
+    if (partitionKey == null) {
+      return new Position(
+          position.other().isEmpty() ? from : position.other(), new EmptyRanges(), next);
     }
-    boolean isHash = table.table().spec().partitionBy() == PartitionBy.HASH;
-    Bytes prefix = Key.of(partitionKey).place(isHash ? PartitionBy.RANGE : PartitionBy.HASH);
+    Bytes prefix = PageToken.inOtherOrder(table.table(), Key.of(partitionKey));
     if (!next.startsWith(prefix, 0)) {
       throw new MalformedException("it is outside the scanned range");
     }
-    return table.place(new Key(partitionKey, next.slice(prefix.length(), next.length())));
+    Key key = new Key(partitionKey, next.slice(prefix.length(), next.length()));
+    return new Position(table.place(key), new EmptyRanges(), Bytes.EMPTY);
   }
 
   TableId tableId() {

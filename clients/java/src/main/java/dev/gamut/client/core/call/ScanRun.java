@@ -47,6 +47,9 @@ final class ScanRun {
   private Bytes pageFrom = Bytes.EMPTY;
   private EmptyRanges searched = new EmptyRanges();
 
+  /// See [PageToken].
+  private Bytes other = Bytes.EMPTY;
+
   /// Where the first step that has not begun will begin; null when all have.
   private @Nullable Bytes unplanned;
 
@@ -112,6 +115,7 @@ final class ScanRun {
   void start(ScanPlan.Position position) {
     pageFrom = position.next();
     searched = position.searched();
+    other = position.other();
     unplanned = plan.isEmpty() ? null : pageFrom;
     proceed();
   }
@@ -303,6 +307,10 @@ final class ScanRun {
   private boolean add(Result.EncodedItem placed) {
     try {
       Key key = Key.atPlace(plan.table().table().spec().partitionBy(), placed.encodedKey());
+      if (!other.isEmpty()
+          && PageToken.inOtherOrder(plan.table().table(), key).compareTo(other) < 0) {
+        return true;
+      }
       rows.add(new Reply.Row(key, placed.item()));
     } catch (MalformedException e) {
       end(
@@ -316,7 +324,10 @@ final class ScanRun {
   }
 
   private void finish(@Nullable Bytes next) {
-    end(new Reply.Page(rows, next == null ? null : plan.token(position(next))));
+    end(
+        new Reply.Page(
+            rows,
+            next == null ? null : plan.token(position(next), PageToken.isSupported(dispatcher))));
   }
 
   /// With how far the partitions got that were asked along with the first.
@@ -327,7 +338,7 @@ final class ScanRun {
       }
     }
     searched.forgetBefore(next);
-    return new ScanPlan.Position(next, searched);
+    return new ScanPlan.Position(next, searched, other);
   }
 
   private void end(Reply reply) {

@@ -24,7 +24,8 @@ public final class IndexRows {
   /// The row that says how far the index is built.
   public static final Key PROGRESS = Key.of(Bytes.wrap(new byte[] {0, 1}));
 
-  private static final int REST_SIZE_MAX = 1_500;
+  /// The size at which the fields after the first are truncated.
+  public static final int REST_SIZE_MAX = 1_500;
 
   private IndexRows() {}
 

@@ -1,0 +1,62 @@
+package dev.gamut.client.core.call;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.client.core.ScanBounds;
+import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.index.IndexRows;
+import dev.gamut.client.core.operation.CatalogView.TableView;
+import dev.gamut.model.IndexSpec;
+import dev.gamut.model.Key;
+import dev.gamut.model.PartitionBy;
+import dev.gamut.model.Table;
+import org.jspecify.annotations.Nullable;
+
+/// The position of a query in the rows of a global index, which a migration rebuilds in a new
+/// table.
+///
+/// @param resume the token of the scan of the rows; null for the beginning
+/// @param other see [PageToken]
+record GlobalCursor(
+    Table table, IndexSpec index, TableView rows, @Nullable Bytes resume, Bytes other) {
+  /// Returns the position of a query's page token, which is null for the first page.
+  static GlobalCursor of(
+      Table table, IndexSpec index, TableView rows, ScanRange range, @Nullable Bytes token)
+      throws MalformedException {
+    PageToken wrapped = token == null ? null : PageToken.read(token, table, subject(index));
+    if (wrapped == null) {
+      return new GlobalCursor(table, index, rows, token, Bytes.EMPTY);
+    }
+    if (wrapped.table().equals(table.id())) {
+      return new GlobalCursor(table, index, rows, wrapped.inner(), wrapped.other());
+    }
+    Bytes next = ScanPlan.read(wrapped.inner(), range, Bytes.EMPTY).next();
+    Bytes other = wrapped.other();
+    if (wrapped.order() != table.spec().partitionBy()) {
+      PartitionBy order = rows.table().spec().partitionBy();
+      int offset = next.length() - Key.atPlace(order, next).sortKey().length();
+      Bytes reached = other.isEmpty() ? ScanBounds.of(range, order).from() : other;
+      other = next;
+      Bytes values = next.slice(0, Math.min(next.length(), offset + IndexRows.REST_SIZE_MAX));
+      next = PageToken.reorderedStart(values, offset, index.fields().size() - 1, reached);
+    }
+    return new GlobalCursor(
+        table, index, rows, ScanPlan.tokenAt(rows.table().id(), range, next), other);
+  }
+
+  private static String subject(IndexSpec index) {
+    return index.name() + index.fields();
+  }
+
+  /// Returns whether an earlier page, in the other key order, covered an entry of a document.
+  boolean hasPassed(Bytes entry, Key key) {
+    return !other.isEmpty()
+        && rows.place(IndexRows.row(entry, PageToken.inOtherOrder(table, key))).compareTo(other)
+            < 0;
+  }
+
+  /// Returns the query's page token for a token of the scan of the rows.
+  Bytes token(Bytes next) {
+    return PageToken.wrap(next, table, subject(index), other);
+  }
+}
