@@ -23,7 +23,7 @@ final class CoordinatorFailover {
   private CoordinatorFailover() {}
 
   /// Returns the node for the next attempt. A route prefers the client's site as long as its nodes
-  /// respond, so the replicas take turns once the chosen node has failed to reach a quorum.
+  /// respond, so the replicas take turns once the chosen node has failed to serve the operation.
   static @Nullable RequestChannel choose(
       CatalogView view, Route route, PendingOperation pending, long nowNanos) {
     RequestChannel chosen = route.choose(pending, nowNanos);
@@ -35,7 +35,7 @@ final class CoordinatorFailover {
         || !route.isForAnyReplica(pending)
         || pending.leader != null
         || (route.isInSite(chosen) && !pending.isForNearest())
-        || !lackedQuorum(chosen, latest)) {
+        || !hasFailed(chosen, route, latest)) {
       return chosen;
     }
     List<RequestChannel> replicas =
@@ -50,10 +50,11 @@ final class CoordinatorFailover {
     return chosen;
   }
 
-  private static boolean lackedQuorum(RequestChannel node, OperationAttempt latest) {
+  /// A rejection in an earlier epoch may only mean that the client was behind.
+  private static boolean hasFailed(RequestChannel node, Route route, OperationAttempt latest) {
     for (OperationAttempt each = latest; each != null; each = each.earlier) {
       if (each.peer == node) {
-        return each.lackedQuorum || !each.isEnded();
+        return (each.wasUnableToServe && route.isSameAs(each.route)) || !each.isEnded();
       }
     }
     return false;
@@ -89,17 +90,20 @@ final class CoordinatorFailover {
             ? Result.Refused.forNow(
                 Result.Reason.QUORUM_NOT_REACHED, "an earlier attempt has not reached a quorum")
             : result;
-    attempt.lackedQuorum =
-        meant instanceof Result.Refused refused
-            && switch (refused.reason()) {
-              case QUORUM_NOT_REACHED, RECOVERING -> true;
-              case OVERLOADED, TOO_LATE -> false;
-              default -> attempt.pending.isForNearest();
-            };
+    if (meant instanceof Result.Refused refused) {
+      attempt.wasUnableToServe =
+          switch (refused.reason()) {
+            case OVERLOADED, TOO_LATE -> false;
+            case NOT_LEADER -> attempt.pending.isForNearest();
+            default -> true;
+          };
+      attempt.pending.hasLackedQuorum |=
+          refused.reason() == Result.Reason.QUORUM_NOT_REACHED
+              || refused.reason() == Result.Reason.RECOVERING;
+    }
 
     PendingOperation pending = attempt.pending;
     boolean isBlocked = Result.Refused.LOOKUP_BLOCKED.equals(result);
-    pending.hasLackedQuorum |= attempt.lackedQuorum;
     pending.isLookupBlocked |= isBlocked && pending.operation.isUnconditionalWrite();
     // A node that forwarded the attempt can report an unknown outcome while it is still in transit.
     pending.hasSoleAttempt &= attempt.passOn && !(result instanceof Result.Refused);

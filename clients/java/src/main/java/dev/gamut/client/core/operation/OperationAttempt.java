@@ -48,8 +48,8 @@ final class OperationAttempt extends ChannelRequest {
   /// Whether it was sent as a retry only because of this client's earlier attempts.
   boolean followsOwnAttempt;
 
-  /// Whether the node rejected it for lack of a quorum, or of a usable replica.
-  boolean lackedQuorum;
+  /// Whether the node rejected it for a reason that may not apply to another replica.
+  boolean wasUnableToServe;
 
   /// Whether the request omits a mark that its session has; see [#need].
   private boolean omitsMark;

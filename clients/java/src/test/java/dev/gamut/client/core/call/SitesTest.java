@@ -3,6 +3,7 @@ package dev.gamut.client.core.call;
 import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -33,6 +34,8 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// A client and the sites of a cluster: nodes 1, 2 and 3 are in `eu`, 80 ms away, and nodes 4, 5
 /// and 6 in `us`, where the client is. It was told the address of node 1 only.
@@ -335,5 +338,21 @@ final class SitesTest {
       assertEquals("[4]", served(() -> put("profiles", 1)));
     }
     assertEquals("[1]", served(() -> put("profiles", 50)));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"STALE_EPOCH", "NOT_FOUND", "READ_ONLY", "DRAINING"})
+  void aLeaderlessWriteLeavesASiteWhoseReplicasAllRejectIt(Result.Reason reason) {
+    for (int i = 4; i <= 6; i++) {
+      ToyNode node = cluster.node(i);
+      node.script =
+          received -> {
+            if (!cluster.aboutCatalog(node, received)) {
+              received.answer(ToyCluster.refused(reason));
+            }
+          };
+    }
+    assertEquals("[1, 4, 5, 6]", served(() -> put("posts", 1)));
+    assertInstanceOf(Reply.Written.class, cluster.onlyReply());
   }
 }
