@@ -29,11 +29,12 @@ import picocli.CommandLine.Option;
       "  gamut simulate contract --seeds 100",
       "  gamut simulate contract --seed 7 --table strategy=leaderless,conflict=counter",
       "",
-      "Exit codes: 0 no violation; 1 a violation, or 100 or more seeds with all tables and faults",
-      "did not exercise a guarantee; 2 usage."
+      "Exit codes: 0 no violation; 1 a violation, or 500 or more seeds with all tables and faults",
+      "left a guarantee or situation unchecked; 2 usage."
     })
 final class ContractCommand extends Experiment {
-  private static final int CAMPAIGN_SEEDS = 100;
+  private static final int CAMPAIGN_SEEDS = 500;
+  private static final int PROGRESS_SEEDS = 10;
   private static final List<String> FIXABLE =
       List.of(
           "strategy",
@@ -65,40 +66,23 @@ final class ContractCommand extends Experiment {
   @Override
   public Integer call() {
     checkOptions();
-    List<Report> reports = new ArrayList<>();
+    Report total = Report.sum(List.of());
     List<Map<String, Object>> violations = new ArrayList<>();
-    StringBuilder text = new StringBuilder();
-    for (int i = 0; i < seeds; i++) {
-      ContractRun run = new ContractRun(seed + i, table, !hasNoFaults);
-      reports.add(run.run());
-      for (Violation violation : reports.getLast().violations()) {
-        text.append(run.describe(violation)).append('\n');
-        violations.add(
-            JsonFields.of(
-                "seed",
-                seed + i,
-                "guarantees",
-                violation.guarantees().stream().map(Guarantee::number).toList(),
-                "table",
-                violation.table(),
-                "message",
-                violation.message(),
-                "history",
-                violation.history()));
+    for (int done = 1; done <= seeds; done++) {
+      total = Report.sum(List.of(total, run(seed + done - 1, violations)));
+      if (done % PROGRESS_SEEDS == 0) {
+        output.progressInPlace(
+            Text.format("%,d of %,d seeds; violations: %,d", done, seeds, violations.size()));
       }
     }
-    Report total = Report.sum(reports);
+    output.endProgress();
+    List<String> unexercised = total.unexercisedInCampaign();
     Map<String, Long> checks = new LinkedHashMap<>();
     total.exercised().forEach((guarantee, count) -> checks.put(guarantee.label(), count));
     boolean isIncomplete =
-        seeds >= CAMPAIGN_SEEDS
-            && table.isEmpty()
-            && !hasNoFaults
-            && !total.unexercised().isEmpty();
+        seeds >= CAMPAIGN_SEEDS && table.isEmpty() && !hasNoFaults && !unexercised.isEmpty();
     output.say(
-        text
-            + summary(total)
-            + (isIncomplete ? "\nfailed: never exercised " + total.unexercised() : ""),
+        summary(total) + (isIncomplete ? "\nfailed: never exercised " + unexercised : ""),
         JsonFields.of(
             "seeds",
             seeds,
@@ -111,8 +95,35 @@ final class ContractCommand extends Experiment {
             "counts",
             total.counts(),
             "unexercised",
-            total.unexercised()));
+            unexercised));
     return code(violations.isEmpty() && !isIncomplete);
+  }
+
+  /// Runs one seed, prints its violations, and adds them to the JSON result.
+  private Report run(long current, List<Map<String, Object>> violations) {
+    ContractRun run = new ContractRun(current, table, !hasNoFaults);
+    Report report = run.run();
+    for (Violation violation : report.violations()) {
+      if (output.isJson()) {
+        output.progress("seed " + current + ": " + violation.message());
+      } else {
+        output.endProgress();
+        output.say(run.describe(violation), Map.of());
+      }
+      violations.add(
+          JsonFields.of(
+              "seed",
+              current,
+              "guarantees",
+              violation.guarantees().stream().map(Guarantee::number).toList(),
+              "table",
+              violation.table(),
+              "message",
+              violation.message(),
+              "history",
+              violation.history()));
+    }
+    return report;
   }
 
   private void checkOptions() {

@@ -29,6 +29,7 @@ final class Accesses {
 
   private final Map<Long, List<Access>> byCall = new HashMap<>();
   private final Map<Long, Set<Long>> causalPasts = new HashMap<>();
+  private final List<Result.Item> losses;
   private final Timeline timeline;
   private final Findings findings;
 
@@ -39,6 +40,11 @@ final class Accesses {
     this.era = era;
     this.findings = findings;
     timeline = era.timeline();
+    losses =
+        timeline.table.calls().stream()
+            .filter(call -> call.lists(Request.LOSSES))
+            .flatMap(call -> call.result().items().stream())
+            .toList();
     restored.forEach(write -> add(write.restoredBy(Objects.requireNonNull(era.opening()))));
     Map<String, List<Exchange>> writes = new LinkedHashMap<>();
     for (Exchange call : timeline.table.calls()) {
@@ -53,7 +59,7 @@ final class Accesses {
       }
     }
     writes.values().forEach(this::addWrite);
-    timeline.table.calls().stream().filter(era::contains).forEach(this::addOther);
+    timeline.table.calls().forEach(this::addOther);
     for (List<Access> accesses : byKey.values()) {
       accesses.sort(Comparator.comparingLong(access -> access.start));
       accesses.forEach(this::link);
@@ -105,6 +111,24 @@ final class Accesses {
     }
   }
 
+  /// Returns whether a call's session can have seen a write that no longer exists. Guarantee 8 and
+  /// trade-off 3 then permit the call to fail.
+  boolean mayHaveLostPast(Exchange call) {
+    List<Exchange> past = timeline.sessionBefore(call).toList();
+    return past.stream()
+            .flatMap(earlier -> of(earlier).stream())
+            .anyMatch(write -> write.isListedAsLost)
+        || (!past.isEmpty()
+            && byKey.values().stream()
+                .flatMap(List::stream)
+                .filter(write -> write.mayHaveWritten() && write.start < past.getLast().end())
+                .anyMatch(
+                    write ->
+                        timeline
+                            .durability()
+                            .mayBeDiscarded(write, past.getFirst().start(), call.end())));
+  }
+
   private void add(Access access) {
     of(access.item.key()).add(access);
     byCall.computeIfAbsent(access.call.start(), _ -> new ArrayList<>()).add(access);
@@ -114,7 +138,7 @@ final class Accesses {
     Request.Write write = (Request.Write) attempts.getFirst().request();
     List<Access> parts = new ArrayList<>();
     for (Request.Mutation mutation : write.mutations()) {
-      Access access = new Access(mutation, attempts);
+      Access access = withoutLosses(mutation, attempts);
       if (!era.contains(access)) {
         boolean isRestored =
             access.hasValue() && writeOf(mutation.key(), mutation.value()).isPresent();
@@ -133,6 +157,28 @@ final class Accesses {
       parts.add(access);
       add(access);
     }
+  }
+
+  /// An attempt that is listed as lost counts as rejected (27), so a retry can still be applied.
+  private Access withoutLosses(Request.Mutation mutation, List<Exchange> attempts) {
+    List<Exchange> remaining =
+        attempts.stream().filter(each -> !isListedAsLost(each.item(mutation.key()))).toList();
+    Access all = new Access(mutation, attempts);
+    all.isListedAsLost = remaining.size() < attempts.size();
+    if (!all.isListedAsLost || remaining.isEmpty() || all.isConditional()) {
+      return all;
+    }
+    Access retried = new Access(mutation, remaining);
+    return retried.mayHaveWritten() ? retried : all;
+  }
+
+  private boolean isListedAsLost(Result.Item written) {
+    return losses.stream()
+        .filter(lost -> lost.key().equals(written.key()))
+        .flatMap(lost -> lost.values().stream())
+        .anyMatch(
+            lost ->
+                written.values().stream().anyMatch(own -> own.version().equals(lost.version())));
   }
 
   /// Trade-off 10: during a fault, a conditional write can proceed with fewer than W replicas.
@@ -157,11 +203,11 @@ final class Accesses {
   }
 
   private void addOther(Exchange call) {
-    if (call.mayHaveRun(Request.Verb.DROP)) {
+    if (call.mayHaveRun(Request.Verb.DROP) && era.mayContain(call)) {
       byKey.keySet().forEach(key -> add(new Access(Access.Kind.DROP, call, call.item(key))));
-    } else if (call.reads(Request.Path.LOST_VALUES)) {
-      call.result().items().forEach(this::markLost);
-    } else if (call.request() instanceof Request.Read read) {
+    } else if (call.request() instanceof Request.Read read
+        && read.path() != Request.Path.LOST_VALUES
+        && era.contains(call)) {
       for (String key : read.keys().isEmpty() ? byKey.keySet() : read.keys()) {
         Result.Item item =
             read.path() == Request.Path.FEED ? lastChange(call, key) : call.item(key);
@@ -173,7 +219,7 @@ final class Accesses {
     }
   }
 
-  /// A query finds only documents, and can miss a key that changes meanwhile.
+  /// A query finds only documents, and can miss a key that changes meanwhile (trade-off 7).
   private boolean isCoveredByQuery(Exchange query, String key) {
     return !query.item(key).values().isEmpty()
         || (!key.startsWith(TableHistory.COUNTER_PREFIX)
@@ -185,31 +231,19 @@ final class Accesses {
                             && query.start() < write.end));
   }
 
-  /// Returns the state that a feed has delivered, or null if it may start after the key's writes.
+  /// Returns the state that a feed has delivered, or null for a restored item, which precedes the
+  /// first position of its table (22).
   private Result.@Nullable Item lastChange(Exchange poll, String key) {
     Exchange current = poll;
     while (current.result().isOk()
         && current.result().items().stream().noneMatch(item -> item.key().equals(key))) {
       Exchange previous = current.basis();
       if (previous == null) {
-        return timeline.ranBefore(current.end(), Request.Verb.MIGRATE, Request.Verb.RESTORE)
-                || timeline.mayHaveOnlyNewReplicas(current)
-            ? null
-            : current.item(key);
+        return of(key).stream().anyMatch(Access::isRestored) ? null : current.item(key);
       }
       current = previous;
     }
     return current.item(key);
-  }
-
-  private void markLost(Result.Item lost) {
-    for (Access write : of(lost.key())) {
-      for (Result.Value value : lost.values()) {
-        boolean isSame =
-            write.item.values().stream().anyMatch(own -> own.version().equals(value.version()));
-        write.isListedAsLost |= timeline.initial.isAsync() && write.mutation != null && isSame;
-      }
-    }
   }
 
   private void link(Access access) {
@@ -224,23 +258,25 @@ final class Accesses {
     if (!access.showsValues()) {
       return;
     }
-    for (Result.Value value : access.item.values()) {
-      String text = value.text().strip();
-      if (access.item.key().startsWith(TableHistory.COUNTER_PREFIX) && text.matches("\\d{1,18}")) {
-        traceSum(access, Long.parseLong(text));
-      } else {
-        trace(access, text);
-      }
-    }
+    writtenValues(access.item).forEach(text -> trace(access, text));
   }
 
-  /// Increments are distinct powers of four, so each base-4 digit counts one of them.
-  private void traceSum(Access read, long sum) {
-    for (long amount = 1; amount <= sum; amount *= 4) {
-      for (long count = sum / amount % 4; count > 0; count--) {
-        trace(read, Long.toString(amount));
+  /// Returns the values of the writes that a result shows. Increments are distinct powers of four,
+  /// so each base-4 digit of a sum counts one of them.
+  static List<String> writtenValues(Result.Item item) {
+    List<String> written = new ArrayList<>();
+    for (Result.Value value : item.values()) {
+      String text = value.text().strip();
+      if (item.key().startsWith(TableHistory.COUNTER_PREFIX) && text.matches("\\d{1,18}")) {
+        long sum = Long.parseLong(text);
+        for (long amount = 1; amount <= sum; amount *= 4) {
+          written.addAll(Collections.nCopies((int) (sum / amount % 4), Long.toString(amount)));
+        }
+      } else {
+        written.add(text);
       }
     }
+    return written;
   }
 
   /// Returns the write of a value. Interfaces can differ in the whitespace of a document.

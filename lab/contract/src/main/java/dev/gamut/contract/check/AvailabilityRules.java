@@ -15,10 +15,12 @@ import java.util.List;
 /// drivers enforce the time limit.
 final class AvailabilityRules {
   private final Timeline timeline;
+  private final Accesses accesses;
   private final Findings findings;
   private final RejectionRules rejections;
 
-  AvailabilityRules(Timeline timeline, Findings findings) {
+  AvailabilityRules(Timeline timeline, Accesses accesses, Findings findings) {
+    this.accesses = accesses;
     this.timeline = timeline;
     this.findings = findings;
     rejections = new RejectionRules(timeline, findings);
@@ -42,8 +44,12 @@ final class AvailabilityRules {
               + timeline.settings(call).getFirst().strategy()
               + (hasFailed ? ".failed" : ".served"));
     }
-    if (timeline.exceedsDurability(call)
-        || (hasFailed && (mayBeRetry(call) || isContended(call) || isInterrupted(call, faults)))) {
+    if (timeline.durability().isExceeded(call)
+        || (hasFailed
+            && (mayBeRetry(call)
+                || isContended(call)
+                || isInterrupted(call, faults)
+                || accesses.mayHaveLostPast(call)))) {
       return;
     }
     String failure = "the " + kind(call) + " failed ";
@@ -56,7 +62,7 @@ final class AvailabilityRules {
               .allMatch(fault -> fault.fromNanos() < call.start() - Environment.RECOVERY_NANOS);
       Quorums quorums = new Quorums(timeline, call, faults);
       if (quorums.areConnected()) {
-        findings.count("checks.availability-during-faults");
+        findings.covered(Situation.AVAILABILITY_DURING_FAULTS);
         findings.require(
             !hasFailed,
             Guarantee.AVAILABILITY,
@@ -97,31 +103,35 @@ final class AvailabilityRules {
     };
   }
 
-  /// Guarantee 2 permits an error for a retry. After a fault or a change of the table, a first
-  /// attempt that omits its age can be indistinguishable from one.
+  /// Guarantee 2 permits an error for a retry. A first attempt without an age looks like the retry
+  /// of a write to a former table, if its client ID is older than the table's name (trade-off 6).
   private boolean mayBeRetry(Exchange call) {
-    boolean omitsAge =
-        call.request() instanceof Request.Write write
-            && write.attempt() instanceof Request.Attempt(_, _, long age)
-            && age < 0;
     return timeline.isRetry(call)
-        || (omitsAge
-            && (timeline.environment.faults().stream()
-                    .anyMatch(fault -> fault.fromNanos() < call.end())
-                || timeline.ranBefore(
-                    call.end(), Request.Verb.DROP, Request.Verb.RENAME, Request.Verb.RESTORE)));
+        || (call.request() instanceof Request.Write write
+            && write.attempt() instanceof Request.Attempt(String client, _, long age)
+            && age < 0
+            && call.firstFailure().status() == Status.UNKNOWN
+            && timeline.table.calls().stream()
+                .filter(
+                    grant ->
+                        grant.request() instanceof Request.NewClient
+                            && grant.result().token().equals(client))
+                .anyMatch(
+                    grant ->
+                        timeline.ranDuring(
+                            grant.start() - timeline.environment.skewNanos(),
+                            call.end(),
+                            Request.Verb.DROP,
+                            Request.Verb.RENAME,
+                            Request.Verb.RESTORE)));
   }
 
-  /// Trade-off 6: the outcome of a write is unknown if the node that has it fails or is rebuilt.
-  private boolean isInterrupted(Exchange call, List<Fault> faults) {
-    return call.request() instanceof Request.Write write
+  /// Trade-off 6: the outcome of a write is unknown if a node that may have it has just failed.
+  private static boolean isInterrupted(Exchange call, List<Fault> faults) {
+    return call.request() instanceof Request.Write
         && call.firstFailure().status() == Status.UNKNOWN
-        && (faults.stream()
-                .anyMatch(fault -> fault.fromNanos() > call.start() - Environment.RECOVERY_NANOS)
-            || (timeline.ranDuring(
-                    call.start() - Environment.RECOVERY_NANOS, call.end(), Request.Verb.REBUILD)
-                && (isConditional(write)
-                    || timeline.mayBe(call, table -> table.policy().equals("counter")))));
+        && faults.stream()
+            .anyMatch(fault -> fault.fromNanos() > call.start() - Environment.RECOVERY_NANOS);
   }
 
   private boolean isContended(Exchange call) {
@@ -136,7 +146,8 @@ final class AvailabilityRules {
                         && !Collections.disjoint(call.keys(), other.keys()));
   }
 
-  /// Transactions, and the Paxos rounds of a key, can abort each other.
+  /// Guarantee 30 excepts contention: transactions, and the Paxos rounds of a key, abort each
+  /// other.
   private boolean contends(Exchange call) {
     boolean isConvergent = !timeline.mustBe(call, Settings::isOrdered);
     return switch (call.request()) {

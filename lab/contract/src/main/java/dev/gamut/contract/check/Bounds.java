@@ -57,12 +57,25 @@ final class Bounds {
     }
   }
 
+  /// Narrows the bounds to the result of another read after convergence (10).
+  void agreeWith(Access read) {
+    allowed.retainAll(read.returned);
+    read.returned.forEach(value -> required.putIfAbsent(value, Guarantee.CONVERGENCE));
+  }
+
   /// Returns whether only one result is permitted.
   boolean isExact() {
     return allowed.isEmpty()
         || (policy.returnsAll()
             ? required.size() == allowed.size()
             : allowed.size() == 1 && !required.isEmpty());
+  }
+
+  /// Returns whether the values that the access returned lie within the bounds.
+  boolean permitsResult() {
+    return allowed.containsAll(access.returned)
+        && (access.returned.containsAll(required.keySet())
+            || (!policy.returnsAll() && !access.returned.isEmpty()));
   }
 
   /// Returns the value that every policy returns, because it was written after all else had ended.
@@ -83,7 +96,7 @@ final class Bounds {
 
   private List<Guarantee> whyStale(Access value, Set<Access> removable) {
     List<Guarantee> gone = view.gone().get(value);
-    // A feed can deliver an expiration after other reads have observed it.
+    // A feed can deliver an expiration after other reads have observed it (22).
     boolean mayExpireLater =
         access.call.reads(Request.Path.FEED)
             && value.earliestExpiry < access.end

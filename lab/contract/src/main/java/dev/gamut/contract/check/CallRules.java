@@ -79,7 +79,7 @@ final class CallRules {
       Result.Item item = other.item(key);
       if (write.isOk()
           && other.start() != write.call.start()
-          && !timeline.exceedsDurability(other)) {
+          && !timeline.durability().isExceeded(write.attempts.getLast())) {
         boolean differs =
             item.status() == Status.CONDITION_FAILED
                 || (item.status() == Status.OK
@@ -96,8 +96,7 @@ final class CallRules {
   }
 
   private void checkFence(Access write) {
-    if (write.guard() != Request.Guard.FENCE || timeline.exceedsDurability(write.call)) {
-
+    if (write.guard() != Request.Guard.FENCE || timeline.durability().isExceeded(write.call)) {
       return;
     }
     for (Access earlier : accesses.of(write.item.key())) {

@@ -8,6 +8,7 @@ import dev.gamut.contract.history.TableHistory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// Checks the history of a table against the guarantees, using only what clients observed.
 ///
@@ -23,16 +24,19 @@ public final class ContractChecker {
     Findings findings = new Findings(timeline);
     Accesses all = new Accesses(new Era(timeline, null, null), List.of(), findings);
     List<Era> eras = Era.of(timeline);
-    for (Era era : eras) {
-      checkViews(
-          eras.size() == 1 ? all : new Accesses(era, restored(era, all), findings), findings);
-    }
+    List<Accesses> byEra =
+        eras.size() == 1
+            ? List.of(all)
+            : eras.stream().map(era -> new Accesses(era, restored(era, all), findings)).toList();
+    byEra.forEach(accesses -> checkViews(accesses, findings));
+    RestoreRules restores = new RestoreRules(byEra, findings);
     CallRules calls = new CallRules(timeline, all, findings);
     RejectionRules rejections = new RejectionRules(timeline, findings);
-    AvailabilityRules availability = new AvailabilityRules(timeline, findings);
+    AvailabilityRules availability = new AvailabilityRules(timeline, all, findings);
     new LockRules(timeline, findings).check();
     for (Exchange call : table.calls()) {
       calls.check(call);
+      restores.check(call);
       rejections.check(call);
       availability.check(call);
     }
@@ -70,6 +74,15 @@ public final class ContractChecker {
       Bounds bounds = counted.get(key);
       min += bounds == null || bounds.required.isEmpty() ? 0 : 1;
       max += bounds != null && bounds.allowed.isEmpty() ? 0 : 1;
+    }
+    if (min == max) {
+      keys.stream()
+          .map(counted::get)
+          .filter(Objects::nonNull)
+          .filter(bounds -> !bounds.required.isEmpty())
+          .map(bounds -> bounds.policy)
+          .distinct()
+          .forEach(policy -> findings.count("checks." + Text.label(policy) + ".count"));
     }
     long count = Long.parseLong(call.result().token());
     findings.require(

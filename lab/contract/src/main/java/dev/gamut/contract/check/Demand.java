@@ -40,7 +40,7 @@ record Demand(
   }
 
   private static Demand ofRead(Access read, Timeline timeline) {
-    if (read.call.reads(Request.Path.EXPORT) || read.call.reads(Request.Path.SNAPSHOT)) {
+    if (read.call.readsEverySite()) {
       return new Demand(read.start, Guarantee.STRONG_READS, Scope.ALL, false, false, false);
     }
     List<String> levels = timeline.levels(read.call);
@@ -59,16 +59,20 @@ record Demand(
         isStrong(delivered)
             ? read.start
             : levels.stream().mapToLong(level -> horizon(level, read.start)).min().orElseThrow();
+    // Guarantee 3 limits only `linearizable` on a sloppy table. Any other level holds in full.
+    boolean isLimited = delivered.equals("linearizable") || levels.contains("linearizable");
+    List<Settings> settings =
+        timeline.settings(read).stream().filter(each -> isLimited || !each.isSloppy()).toList();
     boolean isFinal =
         (isFinal(delivered) || levels.stream().allMatch(Demand::isFinal))
             && !read.call.reads(Request.Path.FEED);
     return new Demand(
         horizon,
         horizon == read.start ? Guarantee.STRONG_READS : Guarantee.BOUNDED_STALENESS,
-        scope(timeline.settings(read)),
+        scope(settings),
         seesSession,
         levels.equals(List.of("causal")),
-        isFinal && !timeline.mayBe(read.call, Settings::isSloppy));
+        isFinal && settings.stream().noneMatch(Settings::isSloppy));
   }
 
   /// Bounds are in milliseconds.
@@ -110,7 +114,12 @@ record Demand(
             && !isDegraded
             && settings.stream().allMatch(each -> isStrong(each.strategyLevel()));
     // Trade-off 3: the sum of an increment can omit an unreachable past.
-    boolean seesSession = write.kind != Access.Kind.INCREMENT || !hasFault;
+    boolean seesSession =
+        write.kind != Access.Kind.INCREMENT
+            || !hasFault
+            || (write.attempts.size() == 1
+                && Timeline.isServedByEntryNode(write.call)
+                && timeline.reachesPast(write.call, timeline.environment.affecting(write.call)));
     return new Demand(
         isStrong ? write.start : NONE,
         Guarantee.WRITES_HAVE_VIEWS,

@@ -38,6 +38,15 @@ record Era(Timeline timeline, @Nullable Exchange opening, @Nullable Exchange clo
   /// Returns whether a write can have been applied to this era's table.
   boolean mayContain(Access write) {
     return (opening == null || opening.start() < write.end)
-        && (closing == null || write.start < closing.start());
+        && mayPrecedeEnd(write.attempts.getFirst());
+  }
+
+  /// Returns whether a read can have been served by this era's table.
+  boolean mayContain(Exchange read) {
+    return (opening == null || opening.start() < read.end()) && mayPrecedeEnd(read);
+  }
+
+  private boolean mayPrecedeEnd(Exchange call) {
+    return closing == null || !timeline.governsName(closing, call);
   }
 }

@@ -1,5 +1,6 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.base.Text;
 import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.history.Exchange;
@@ -26,6 +27,10 @@ final class Findings {
 
   void exercised(Guarantee guarantee) {
     exercised.merge(guarantee, 1L, Long::sum);
+  }
+
+  void covered(Situation situation) {
+    count("checks." + Text.label(situation));
   }
 
   void count(String name) {

@@ -5,6 +5,7 @@ import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.Settings;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -32,10 +33,11 @@ final class KeyRules {
   /// Checks the key, and returns the bounds of its accesses that belong to counts.
   Map<Access, Bounds> check() {
     Map<Access, Bounds> counted = new HashMap<>();
-    if (views.writes.stream().anyMatch(write -> timeline.exceedsDurability(write.call))) {
-      return counted;
-    }
+    long protectedUntil = views.protectedUntil();
     for (Access access : table.of(key)) {
+      if (access.call.end() > protectedUntil) {
+        continue;
+      }
       if (access.showsValues()) {
         checkValues(access, new Bounds(views, access));
       } else if (access.kind == Access.Kind.READ) {
@@ -47,18 +49,14 @@ final class KeyRules {
         return Map.of();
       }
     }
-    checkAgreement();
-    OrderRules.check(table.of(key), views, findings);
+    if (protectedUntil == Environment.NEVER) {
+      checkAgreement(counted);
+      OrderRules.check(table.of(key), views, findings);
+    }
     return counted;
   }
 
   private void checkValues(Access read, Bounds bounds) {
-    if (bounds.policy == Policy.MIXED
-        && read.call.reads(Request.Path.FEED)
-        && read.returned.size() > 1) {
-      // A migration can remove siblings, which is not a change in the feed.
-      return;
-    }
     read.returned.forEach(value -> checkAllowed(read, value, bounds));
     if (bounds.policy.returnsAll() || read.returned.isEmpty()) {
       checkRequired(read, read.returned, bounds);
@@ -114,13 +112,13 @@ final class KeyRules {
     countCoverage(write, bounds);
   }
 
-  /// On convergent tables, a plain write can have the version of any attempt.
+  /// On convergent tables, a plain write can have the version of any attempt (2).
   private boolean hasOneVersion(Access write) {
     return views.policyUntil(write.end) == Policy.ORDERED
         || views.writes.stream().allMatch(each -> each.start > write.end || each.isConditional());
   }
 
-  private void checkAgreement() {
+  private void checkAgreement(Map<Access, Bounds> counted) {
     long lastWrite =
         views.writes.stream()
             .mapToLong(write -> write.attempts.getLast().end())
@@ -129,20 +127,29 @@ final class KeyRules {
     for (Exchange command : timeline.commands) {
       if (command.mayHaveRun(Request.Verb.MIGRATE)
           && views.policyUntil(Environment.NEVER) == Policy.MIXED) {
-        // It can remove siblings.
+        // Retaining only the latest sibling is a write that the command requested (10).
         lastWrite =
             Math.max(lastWrite, command.result().isOk() ? command.end() : Environment.NEVER);
       }
     }
     long converged = timeline.environment.afterQuiet(lastWrite, Environment.CONVERGENCE_NANOS);
+    // A feed ends with the final state (21), but its expirations can arrive later (22).
+    boolean mayExpire =
+        views.writes.stream().anyMatch(write -> write.earliestExpiry < Environment.NEVER / 2);
     List<Access> reads =
         table.of(key).stream()
             .filter(
                 read ->
                     read.showsValues()
                         && read.start > converged
-                        && !read.call.reads(Request.Path.FEED))
+                        && !(mayExpire && read.call.reads(Request.Path.FEED)))
             .toList();
+    for (Access count : table.of(key)) {
+      Bounds bounds = counted.get(count);
+      if (bounds != null && count.start > converged && !reads.isEmpty()) {
+        bounds.agreeWith(reads.getFirst());
+      }
+    }
     for (Access read : reads) {
       if (!read.returned.equals(reads.getFirst().returned)) {
         violated(
@@ -164,6 +171,19 @@ final class KeyRules {
     used.forEach(findings::exercised);
     if (!used.isEmpty() && access.call.request() instanceof Request.Read read) {
       findings.count("checks." + Text.label(bounds.policy) + "." + Text.label(read.path()));
+      countSituations(access.call, used);
+    }
+  }
+
+  private void countSituations(Exchange read, Set<Guarantee> used) {
+    if (timeline.mustBe(read, Settings::isRangePartitioned)) {
+      findings.covered(Situation.RANGE_PARTITIONS);
+    }
+    if (used.contains(Guarantee.SESSIONS) && timeline.hasOverflowed(read)) {
+      findings.covered(Situation.SESSION_OVERFLOW);
+    }
+    if (timeline.mustBe(read, each -> each.isAsync() != timeline.initial.isAsync())) {
+      findings.covered(Situation.ASYNC_MIGRATION);
     }
   }
 
@@ -197,7 +217,9 @@ final class KeyRules {
     addIf(
         all,
         hadCrash,
-        timeline.initial.isAsync() ? Guarantee.ASYNCHRONOUS_LOSS : Guarantee.DURABILITY);
+        timeline.mayBe(value.call, Settings::isAsync)
+            ? Guarantee.ASYNCHRONOUS_LOSS
+            : Guarantee.DURABILITY);
     return all;
   }
 

@@ -45,7 +45,7 @@ final class LockRules {
       if (call.request() instanceof Request.Release && call.basis() != null) {
         checkExclusion(call.basis(), call.start(), call);
       } else if (call.requests(Request.Verb.ABANDON_LOCK)) {
-        // A holder can rely on seven eighths of its lease.
+        // A lease is valid for its holder, in the sense of 28, for seven eighths of its duration.
         checkExclusion(
             call, call.start() + Long.parseLong(call.option("leaseMillis")) * 875_000, call);
       } else if (call.requests(Request.Verb.LIST_WAITERS)) {

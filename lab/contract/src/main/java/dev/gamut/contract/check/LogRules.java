@@ -2,7 +2,6 @@ package dev.gamut.contract.check;
 
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
@@ -29,7 +28,7 @@ final class LogRules {
   }
 
   void check(Exchange call) {
-    if (timeline.exceedsDurability(call)) {
+    if (timeline.durability().isExceeded(call)) {
       return;
     }
     if (call.reads(Request.Path.FEED) && call.result().isOk()) {
@@ -41,11 +40,11 @@ final class LogRules {
       accesses.byKey.keySet().stream()
           .filter(key -> !key.startsWith(TableHistory.COUNTER_PREFIX))
           .forEach(key -> checkFeed(call, key));
-    } else if (call.reads(Request.Path.LOST_VALUES) && call.result().isOk()) {
+    } else if (call.lists(Request.CONFLICTS) && call.result().isOk()) {
       accesses.byKey.keySet().forEach(key -> checkConflictLog(call, key));
     } else if (call.request() instanceof Request.Write write
         && write.mutations().getFirst().action() == Request.Action.RESTORE) {
-      checkRestore(call, call.keys().getFirst());
+      accesses.of(call).forEach(this::checkRestore);
     }
   }
 
@@ -79,11 +78,7 @@ final class LogRules {
         && write.isOk()
         && write.mayHaveWritten()
         && !timeline.ranDuring(
-            write.start,
-            first(poll).end(),
-            Request.Verb.DROP,
-            Request.Verb.RESTORE,
-            Request.Verb.MIGRATE);
+            write.start, first(poll).end(), Request.Verb.DROP, Request.Verb.RESTORE);
   }
 
   /// Checks that a delete between two consecutive values is delivered.
@@ -159,7 +154,7 @@ final class LogRules {
     List<Access> all = accesses.of(key).stream().filter(each -> each.start < log.start()).toList();
     Optional<Access> last =
         all.reversed().stream().filter(each -> each.call.reads(Request.Path.EXPORT)).findFirst();
-    if (last.isEmpty() || last.get().returned.size() != 1 || timeline.environment.lostDisks() > 0) {
+    if (last.isEmpty() || last.get().returned.size() != 1) {
       return;
     }
     Access winner = last.get().returned.iterator().next();
@@ -169,10 +164,10 @@ final class LogRules {
           && put.isOk()
           && put.end < last.get().start
           && log.end() < Math.min(put.earliestExpiry, put.start + CONFLICT_LOG_NANOS)
+          && log.end() < timeline.durability().protectedUntil(put.call)
           && hasLostTo(put, winner, all)
           && !timeline.ranDuring(put.start, log.end(), Request.Verb.DROP, Request.Verb.RESTORE)
-          && timeline.settings(put.start, log.end()).stream()
-              .allMatch(each -> each.policy().equals("last-writer-wins"))) {
+          && timeline.settings(put.start, log.end()).stream().allMatch(Settings::hasConflictLog)) {
         findings.require(
             listed(log, key).contains(put),
             Guarantee.LAST_WRITER_WINS,
@@ -213,31 +208,48 @@ final class LogRules {
                     && !(other == winner && isPartitioned));
   }
 
-  private void checkRestore(Exchange restore, String key) {
-    Exchange log = restore.basis();
-    if (log == null
-        || !timeline.settings(restore).stream()
-            .allMatch(each -> Demand.isStrong(each.strategyLevel()))) {
+  /// The view of a restore is that of a read at the strategy's default level (12).
+  private void checkRestore(Access restore) {
+    Exchange call = restore.call;
+    Exchange log = call.basis();
+    String key = restore.item.key();
+    if (log == null || !timeline.mustBe(call, each -> Demand.isStrong(each.strategyLevel()))) {
       return;
     }
-    for (Access put : accesses.of(key)) {
-      boolean isVisible =
-          !timeline.mayBe(restore, Settings::isMultiLeader)
-              || put.call.node().equals(restore.node());
-      if (put.hasValue()
-          && put.isOk()
-          && isVisible
-          && log.end() < put.start
-          && put.end < restore.start()) {
-        findings.require(
-            restore.item(key).status() != Status.OK,
-            Guarantee.CONDITIONS,
-            "a restore overwrote a later write",
-            key,
-            restore,
-            put.call,
-            log);
-      }
+    List<Access> later =
+        accesses.of(key).stream()
+            .filter(
+                write ->
+                    write.isOk()
+                        && write.mayHaveWritten()
+                        && log.end() < write.start
+                        && write.end < call.start())
+            .filter(
+                write ->
+                    !timeline.mayBe(call, Settings::isMultiLeader)
+                        || write.call.node().equals(call.node()))
+            .toList();
+    if (later.isEmpty()) {
+      return;
+    }
+    boolean isDeleted = !later.getLast().hasValue();
+    // Restoring a delete or an expired value to an absent key writes nothing.
+    if (isDeleted
+        && accesses
+            .writeOf(key, restore.value())
+            .filter(lost -> lost != restore && lost.earliestExpiry > call.end())
+            .isEmpty()) {
+      return;
+    }
+    findings.covered(
+        isDeleted ? Situation.LOST_VALUE_AFTER_DELETE : Situation.LOST_VALUE_AFTER_PUT);
+    if (restore.isOk()) {
+      findings.violated(
+          List.of(Guarantee.CONDITIONS),
+          "a restore overwrote a later " + (isDeleted ? "delete" : "put"),
+          key,
+          call,
+          accesses.related(restore));
     }
   }
 }

@@ -38,8 +38,7 @@ final class OrderRules {
                 each ->
                     each.mayHaveWritten()
                         || (each.showsValues()
-                            && views.demand(each).isFinal()
-                            && (policy == Policy.ORDERED
+                            && ((policy == Policy.ORDERED && views.demand(each).isFinal())
                                 || each.receiptLevel().equals("linearizable"))))
             .toList();
     if (!LinearizabilityChecker.check(history(operations), Model.ITEM, Limits.ofSteps(STEPS_MAX))

@@ -49,6 +49,7 @@ final class Quorums {
         || links.faults().stream().anyMatch(fault -> fault.kind() == Fault.Kind.OTHER)) {
       return false;
     }
+    // Guarantee 30 does without the catalog only on convergent and local tables.
     boolean needsCatalog =
         timeline.mayBe(call, each -> each.isOrdered() && !each.isLocal()) || mayBeLocked();
     if (needsCatalog && !reachesCatalog(call.node())) {
@@ -152,28 +153,27 @@ final class Quorums {
   }
 
   private int needed(Settings table) {
-    boolean lacksPast = !table.isOrdered() && !reachesPast();
+    boolean lacksPast = !table.isOrdered() && !timeline.reachesPast(call, links.faults());
     if (call.request() instanceof Request.Write write) {
       boolean needsPast =
           write.mutations().getFirst().action() == Request.Action.DELETE
               && (table.policy().equals("counter") || timeline.hasOverflowed(call));
-      return lacksPast && needsPast
-          ? ANY_NODE
-          : Math.max(
-              write.quorum() > 0 && !table.isOrdered() ? write.quorum() : table.writeQuorum(),
-              AvailabilityRules.isConditional(write) ? table.majority() : 1);
+      return lacksPast && needsPast ? ANY_NODE : needed(write, table);
     }
     if (!(call.request() instanceof Request.Read read)) {
       return table.writeQuorum();
     }
-    boolean needsAllSites =
-        (read.path() == Request.Path.EXPORT || read.path() == Request.Path.SNAPSHOT)
-            && (table.isSloppy() || table.isMultiLeader());
+    boolean needsAllSites = call.readsEverySite() && (table.isSloppy() || table.isMultiLeader());
+    // Trade-off 3, guarantees 11 and 20, and reads whose replicas clients cannot determine.
     if ((lacksPast && !read.level().equals("eventual"))
         || needsAllSites
         || read.path() == Request.Path.LOST_VALUES
         || read.argument().equals(TableHistory.GLOBAL_INDEX)) {
       return ANY_NODE;
+    }
+    if (call.readsEverySite() && !table.policy().equals("counter")) {
+      // Whatever W is, a majority can have acknowledged a conditional write (trade-off 10).
+      return Math.max(needed("regular", table), table.replicas() - table.majority() + 1);
     }
     boolean usesReadQuorum = read.level().isEmpty() && !read.keys().isEmpty();
     return Timeline.levels(read, table).stream()
@@ -181,8 +181,31 @@ final class Quorums {
         .reduce(usesReadQuorum ? Math.max(read.quorum(), table.readQuorum()) : 1, Math::max);
   }
 
+  private int needed(Request.Write write, Settings table) {
+    int copies = write.quorum() > 0 && !table.isOrdered() ? write.quorum() : table.writeQuorum();
+    if (AvailabilityRules.isConditional(write)) {
+      return Math.max(copies, table.majority());
+    }
+    if (table.isOrdered() || !mustFindEarlierAttempts(write, table)) {
+      return copies;
+    }
+    return table.isSloppy() || table.isMultiLeader()
+        ? ANY_NODE
+        : Math.max(copies, table.replicas() - copies + 1);
+  }
+
+  /// A delete without an age can be a retry, which must not remove the values that were written
+  /// since its acknowledgment (2). Only the replicas that acknowledged it know.
+  private static boolean mustFindEarlierAttempts(Request.Write write, Settings table) {
+    Request.Mutation first = write.mutations().getFirst();
+    return write.attempt() instanceof Request.Attempt(_, _, long age)
+        && age < 0
+        && first.action() == Request.Action.DELETE
+        && (first.guard() == Request.Guard.NONE || table.policy().equals("last-writer-wins"));
+  }
+
   private int needed(String level, Settings table) {
-    // Reads rely on a higher W only once all replicas have synchronized.
+    // Guarantee 4 also covers the writes from before W was raised.
     int copies =
         recentSettings().stream()
             .filter(each -> !table.isOrdered() && each.replicas() == table.replicas())
@@ -198,20 +221,5 @@ final class Quorums {
               overlapping, table.isOrdered() ? 1 : Math.max(table.majority(), table.writeQuorum()));
       default -> overlapping;
     };
-  }
-
-  /// Trade-off 3 does not apply if the session has used only reachable nodes, and only since the
-  /// faults began.
-  private boolean reachesPast() {
-    return call.session() == 0
-        || timeline.table.calls().stream()
-            .filter(
-                earlier -> earlier.session() == call.session() && earlier.start() < call.start())
-            .allMatch(
-                earlier ->
-                    Timeline.isServedByEntryNode(earlier)
-                        && links.connects(earlier.node(), call.node())
-                        && links.faults().stream()
-                            .allMatch(fault -> fault.fromNanos() < earlier.start()));
   }
 }

@@ -4,8 +4,9 @@ import dev.gamut.base.Text;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
-import dev.gamut.contract.history.Settings;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -67,18 +68,17 @@ final class RejectionRules {
     return switch (status) {
       case OK, UNAVAILABLE, UNKNOWN, UNSUPPORTED, OVERLOADED -> true;
       case NO_TABLE -> !timeline.exists(call) || mayBeForbidden(call);
-      // Privileges do not follow a table that gets another name during the call.
+      // After a rename, later pages use a name on which the user has no privilege (23, 24).
       case FORBIDDEN ->
           mayBeForbidden(call)
               || (isOfUser(call)
                   && call.keys().isEmpty()
-                  && timeline.ranDuring(
-                      call.start(), call.end(), Request.Verb.RENAME, Request.Verb.RESTORE));
-      case REJECTED ->
-          !isValid(call)
-              || (timeline.hasOverflowed(call) && !timeline.mustBe(call, Settings::isOrdered));
+                  && timeline.ranDuring(call.start(), call.end(), Request.Verb.RENAME));
+      case REJECTED -> !isValid(call);
       case CONFLICT ->
-          call.request() instanceof Request.Write write && write.form() == Request.Form.TRANSACTION;
+          call.request() instanceof Request.Write write
+              && write.form() == Request.Form.TRANSACTION
+              && mayCollide(call);
       case CONDITION_FAILED ->
           mutations(call)
               .anyMatch(
@@ -91,12 +91,26 @@ final class RejectionRules {
                       other ->
                           other.start() < call.end() && fencingToken(other) > fencingToken(call))
               && fencingToken(call) > 0;
+      // Guarantee 21 permits this outcome, but only a lost or replaced history explains it.
       case GONE ->
-          timeline.exceedsDurability(call)
-              || timeline.mayHaveOnlyNewReplicas(call)
+          timeline.durability().isExceeded(call)
+              || timeline.durability().mayHaveOnlyNewReplicas(call)
               || timeline.ranBefore(
                   call.end(), Request.Verb.DROP, Request.Verb.RESTORE, Request.Verb.RENAME);
     };
+  }
+
+  /// Guarantee 30 excepts contention. Another write can hold a key until nodes have recovered.
+  private boolean mayCollide(Exchange call) {
+    return timeline.table.calls().stream()
+        .anyMatch(
+            other ->
+                other.request() instanceof Request.Write
+                    && other.start() != call.start()
+                    && other.start() < call.end()
+                    && call.start()
+                        < timeline.environment.afterQuiet(other.end(), Environment.RECOVERY_NANOS)
+                    && !Collections.disjoint(call.keys(), other.keys()));
   }
 
   /// Returns whether a request is supported, and its table and index exist throughout the call.
@@ -107,13 +121,13 @@ final class RejectionRules {
     if (call.basis() != null
         && timeline.ranDuring(
             call.basis().start(), call.end(), Request.Verb.DROP, Request.Verb.RESTORE)) {
-      // The context or position is that of another table.
+      // The context or position is that of another table (24).
       return false;
     }
     if (!(call.request() instanceof Request.Read read) || !read.keys().isEmpty()) {
       return true;
     }
-    // A page token does not apply to the table that replaces its own.
+    // A restore writes every key (24), and thus contends with a read of several pages (30).
     return !timeline.ranDuring(call.start(), call.end(), Request.Verb.RESTORE)
         && (read.path() != Request.Path.QUERY
             || timeline.holds(

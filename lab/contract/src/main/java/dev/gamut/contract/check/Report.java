@@ -42,8 +42,7 @@ public record Report(
         .filter(each -> !exercised.containsKey(each))
         .forEach(each -> missing.add(each.label()));
     for (Policy policy : EnumSet.complementOf(EnumSet.of(Policy.MIXED))) {
-      for (Request.Path path :
-          EnumSet.complementOf(EnumSet.of(Request.Path.COUNT, Request.Path.LOST_VALUES))) {
+      for (Request.Path path : EnumSet.complementOf(EnumSet.of(Request.Path.LOST_VALUES))) {
         String name = Text.label(policy) + "." + Text.label(path);
         if (!counts.containsKey("checks." + name)
             && !(policy == Policy.COUNTER && path == Request.Path.QUERY)) {
@@ -51,6 +50,16 @@ public record Report(
         }
       }
     }
+    return missing;
+  }
+
+  /// Returns [#unexercised], and the rarer situations that no check covered.
+  public List<String> unexercisedInCampaign() {
+    List<String> missing = unexercised();
+    Arrays.stream(Situation.values())
+        .map(Text::label)
+        .filter(name -> !counts.containsKey("checks." + name))
+        .forEach(missing::add);
     return missing;
   }
 

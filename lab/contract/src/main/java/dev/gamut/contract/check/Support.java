@@ -4,7 +4,7 @@ import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.history.Settings;
 
 /// Whether a table supports a request, according to the manual's feature matrix and its table of
-/// consistency levels.
+/// consistency levels. Guarantee 3 requires the rejection of the others.
 enum Support {
   SUPPORTED,
   UNSPECIFIED,
@@ -51,7 +51,9 @@ enum Support {
       case EXPORT, SNAPSHOT -> SUPPORTED;
       case FEED -> when(table.options().containsKey("changes"));
       case LOST_VALUES ->
-          table.isAsync() || table.policy().endsWith("-wins") ? SUPPORTED : UNSPECIFIED;
+          (read.argument().equals(Request.LOSSES) ? table.isAsync() : table.hasConflictLog())
+              ? SUPPORTED
+              : UNSPECIFIED;
       case GET, BATCH, SCAN, COUNT, QUERY ->
           Timeline.levels(read, table).stream()
               .map(level -> when(offers(table, read.path(), level)))

@@ -21,7 +21,6 @@ final class Timeline {
   final Environment environment;
   final List<Exchange> commands;
 
-  /// The initial settings. No command changes whether the table is asynchronous.
   final Settings initial;
 
   private final List<Exchange> alterations;
@@ -112,7 +111,7 @@ final class Timeline {
             && !mayHaveReconnected(command, call));
   }
 
-  /// Returns whether a node that a command listed as unreachable may reach a quorum again.
+  /// Returns whether a node that is still exempt from a command (24) may reach a quorum again.
   boolean mayHaveReconnected(Exchange command, Exchange call) {
     return !command.result().items().isEmpty()
         && environment.affecting(command).stream()
@@ -175,7 +174,7 @@ final class Timeline {
                     && each.end() < call.start());
   }
 
-  /// Returns when a command governs every node, including those that it could not reach.
+  /// Returns when a command governs every node, even an isolated one (23, trade-off 8).
   long inForce(Exchange command) {
     if (!command.result().isOk()) {
       return Environment.NEVER;
@@ -210,40 +209,6 @@ final class Timeline {
                         && !call.option("writeQuorum").isEmpty());
   }
 
-  /// Returns whether a rebuild or a lost disk may have discarded a replica's data before a time.
-  boolean mayHaveDiscarded(long time) {
-    return ranBefore(time, Request.Verb.REBUILD)
-        || environment.faults(Fault.Kind.DISK_LOSS).stream()
-            .anyMatch(loss -> loss.fromNanos() < time);
-  }
-
-  /// Returns whether every first replica of a convergent partition may have been replaced. The
-  /// oldest change that it retains is then one that a new replica received.
-  boolean mayHaveOnlyNewReplicas(Exchange call) {
-    long replaced =
-        commands.stream()
-                .filter(
-                    each ->
-                        each.start() < call.end()
-                            && each.mayHaveRun(Request.Verb.MOVE, Request.Verb.REBUILD))
-                .count()
-            + Stream.of(Fault.Kind.DISK_LOSS, Fault.Kind.MAINTENANCE)
-                .flatMap(kind -> environment.faults(kind).stream())
-                .filter(fault -> fault.fromNanos() < call.end())
-                .mapToInt(fault -> fault.nodes().size())
-                .sum();
-    // During a fault, a read quorum must not wait for the other replicas (30).
-    boolean hasFault = !environment.affecting(call).isEmpty();
-    return mayBe(
-        call,
-        each ->
-            !each.isOrdered()
-                && replaced
-                    >= (!hasFault
-                        ? each.replicas()
-                        : Demand.isStrong(each.strategyLevel()) ? each.readQuorum() : 1));
-  }
-
   /// Returns whether a write may have requested less than the table's quorum.
   boolean isBelowQuorum(Exchange call) {
     return call.request() instanceof Request.Write write
@@ -251,48 +216,29 @@ final class Timeline {
         && mayBe(call, each -> !each.isOrdered() && write.quorum() < each.writeQuorum());
   }
 
-  /// Returns whether the run lost as many disks as a write required copies (trade-off 5).
-  boolean exceedsDurability(Exchange call) {
-    long lost = environment.lostDisks();
-    if (lost == 0) {
-      return mayLoseOnlyCopy(call);
-    }
-    int copies =
-        settings(call.start(), Environment.NEVER).stream()
-            .mapToInt(Settings::writeQuorum)
-            .min()
-            .orElseThrow();
-    if (call.request() instanceof Request.Write write && write.quorum() > 0) {
-      copies = Math.min(copies, write.quorum());
-    }
-    // A rebuild that was safe by itself can discard a copy just before a disk is lost.
-    lost += commands.stream().filter(each -> each.mayHaveRun(Request.Verb.REBUILD)).count();
-    return lost >= (initial.isAsync() ? 1 : copies);
+  /// Returns whether a call's session has used only reachable nodes, and only since the faults
+  /// began. Trade-off 3 does not apply to it then.
+  boolean reachesPast(Exchange call, List<Fault> faults) {
+    Links links = new Links(faults);
+    return sessionBefore(call)
+        .allMatch(
+            earlier ->
+                faults.stream()
+                    .allMatch(
+                        fault ->
+                            fault.kind() != Fault.Kind.OTHER
+                                && fault.fromNanos() < earlier.start()
+                                && isServedByEntryNode(earlier)
+                                && links.connects(earlier.node(), call.node())));
   }
 
-  /// A rebuild protects the writes that have the table's quorum. It discards the single copy that a
-  /// request chose instead, if the node could not replicate it first (trade-off 5).
-  private boolean mayLoseOnlyCopy(Exchange call) {
-    if (!(call.request() instanceof Request.Write write)
-        || write.quorum() != 1
-        || !isBelowQuorum(call)) {
-      return false;
-    }
-    long from =
-        environment.affecting(call).stream()
-            .mapToLong(Fault::fromNanos)
-            .reduce(call.start(), Math::min);
-    long until = environment.afterQuiet(call.end(), Environment.RECOVERY_NANOS);
-    return commands.stream()
-        .filter(each -> each.mayHaveRun(Request.Verb.REBUILD))
-        .filter(each -> each.start() < until && from - Environment.RECOVERY_NANOS < each.end())
-        .anyMatch(
-            rebuild ->
-                call.keys().stream()
-                    .map(key -> call.item(key).receipt())
-                    .anyMatch(
-                        receipt ->
-                            receipt != null && receipt.node().equals(rebuild.option("node"))));
+  /// Returns the earlier calls of a call's session.
+  Stream<Exchange> sessionBefore(Exchange call) {
+    return call.session() == 0
+        ? Stream.empty()
+        : table.calls().stream()
+            .filter(
+                earlier -> earlier.session() == call.session() && earlier.start() < call.start());
   }
 
   /// Returns the levels at which a read may be served.
@@ -333,5 +279,9 @@ final class Timeline {
       case FEED -> settings.strategyLevel();
       case EXPORT, SNAPSHOT, LOST_VALUES -> "regular";
     };
+  }
+
+  Durability durability() {
+    return new Durability(this, environment);
   }
 }

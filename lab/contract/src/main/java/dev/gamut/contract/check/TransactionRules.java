@@ -7,6 +7,7 @@ import dev.gamut.checker.transaction.Isolation;
 import dev.gamut.checker.transaction.TransactionChecker;
 import dev.gamut.checker.transaction.TransactionModel;
 import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ final class TransactionRules {
             : parts.equals(first.transaction) && parts.stream().anyMatch(Access::mayHaveWritten);
     return isAtomic
         && timeline.settings(first).stream().allMatch(Settings::hasTransactions)
-        && !timeline.exceedsDurability(first.call);
+        && timeline.durability().protectedUntil(first.call) == Environment.NEVER;
   }
 
   /// Omits counters and absent items, which do not identify one write.

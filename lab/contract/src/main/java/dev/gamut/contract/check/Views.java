@@ -3,6 +3,7 @@ package dev.gamut.contract.check;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.history.Environment;
+import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -24,7 +25,7 @@ final class Views {
   final List<Access> writes;
   private final String key;
   private final long firstWrite;
-  private final boolean hasUnknownWrite;
+
   private final Map<Access, List<Policy>> policies = new HashMap<>();
   private final List<Access> accesses;
   private final Accesses table;
@@ -41,13 +42,21 @@ final class Views {
     this.key = key;
     accesses = table.of(key);
     writes = accesses.stream().filter(Access::mayHaveWritten).toList();
-    hasUnknownWrite = !writes.stream().allMatch(Access::isOk);
+
     firstWrite =
         writes.stream()
             .filter(write -> write.mutation != null)
             .mapToLong(write -> write.start)
             .min()
             .orElse(Environment.NEVER);
+  }
+
+  /// Returns the time until which guarantee 26 protects every write of the key.
+  long protectedUntil() {
+    return writes.stream()
+        .mapToLong(write -> timeline.durability().protectedUntil(write.call))
+        .min()
+        .orElse(Environment.NEVER);
   }
 
   /// Returns the policy of the key from its first write until a time.
@@ -88,11 +97,12 @@ final class Views {
 
   private void addObservations(Access access, View view) {
     Demand demand = demand(access);
+    boolean seesSession = demand.seesSession() && !mayProceedWithoutPast(access);
     for (Access earlier : accesses) {
-      if (earlier.end >= access.start || !earlier.isOk() || mayHaveSeenLostWrite(earlier, access)) {
+      if (earlier.end >= access.start || !earlier.isOk()) {
         continue;
       }
-      if (demand.seesSession() && inSameSession(earlier, access)) {
+      if (seesSession && inSameSession(earlier, access)) {
         inherit(earlier, view, Guarantee.SESSIONS);
       } else if (demand.isCausal()
           && table.causalPast(access.call).contains(earlier.call.start())) {
@@ -106,13 +116,12 @@ final class Views {
     }
   }
 
-  /// Trade-off 5: a weak read can observe the only copy of a write that was never acknowledged.
-  private boolean mayHaveSeenLostWrite(Access read, Access later) {
-    return read.kind == Access.Kind.READ
-        && hasUnknownWrite
-        && !demand(read).isFinal()
-        && !timeline.mustBe(read.call, Settings::isOrdered)
-        && timeline.mayHaveDiscarded(later.end);
+  /// Trade-off 3: these writes to a convergent table succeed without a past that no longer exists.
+  private boolean mayProceedWithoutPast(Access write) {
+    return (write.kind == Access.Kind.INCREMENT
+            || (write.isConditional() && !Demand.isStrong(write.receiptLevel())))
+        && !timeline.mustBe(write.call, Settings::isOrdered)
+        && table.mayHaveLostPast(write.call);
   }
 
   private static boolean inSameSession(Access one, Access other) {
@@ -155,10 +164,12 @@ final class Views {
       } else if (write.end < demand.horizon()
           && (!write.isBelowQuorum
               || (write.isConditional()
-                  && (access.isConditional() || access.receiptLevel().equals("linearizable"))))
+                  && (access.isConditional()
+                      || access.receiptLevel().equals("linearizable")
+                      || (access.call.readsEverySite() && !timeline.isBelowQuorum(write.call)))))
           && isInScope(write, access)) {
         view.must.merge(write, demand.reason(), Views::preferSession);
-      } else if (hasConverged(write, access.start)) {
+      } else if (hasConverged(write, access.start) && !mayReachNoReplica(access)) {
         view.must.putIfAbsent(write, Guarantee.CONVERGENCE);
       } else if (write.transaction.size() > 1 && write.firstSeen < demand.horizon()) {
         view.must.putIfAbsent(write, Guarantee.TRANSACTIONS);
@@ -173,6 +184,30 @@ final class Views {
     return environment.afterQuiet(write.end, Environment.CONVERGENCE_NANOS) < time;
   }
 
+  /// The handoff nodes of a sloppy table form a quorum (30, trade-off 10), but store no converged
+  /// writes. Returns whether a fault may have separated the serving node from all replicas.
+  private boolean mayReachNoReplica(Access access) {
+    return timeline.mayBe(access.call, Settings::isSloppy)
+        && access.attempts.stream().anyMatch(this::mayReachNoReplica);
+  }
+
+  private boolean mayReachNoReplica(Exchange call) {
+    Result.Receipt receipt = call.item(key).receipt();
+    String node = receipt == null ? call.node() : receipt.node();
+    Links links = new Links(environment.affecting(call));
+    return !links.faults().isEmpty()
+        && timeline.commands.stream()
+            .filter(command -> command.requests(Request.Verb.DESCRIBE))
+            .flatMap(command -> command.result().items().stream())
+            .map(
+                replicas ->
+                    replicas.values().stream()
+                        .filter(replica -> replica.version().isEmpty())
+                        .map(Result.Value::text)
+                        .toList())
+            .anyMatch(replicas -> !replicas.contains(node) && !links.reaches(node, replicas, 1));
+  }
+
   private boolean isInScope(Access write, Access access) {
     return switch (demand(access).scope()) {
       case ALL -> true;
@@ -185,7 +220,7 @@ final class Views {
     };
   }
 
-  /// A write that was attempted in several sites has the view of any one of them.
+  /// A write that was attempted in several sites has the view of any one of them (2).
   private boolean stayedInSite(Access write) {
     return write.attempts.stream()
         .allMatch(call -> environment.siteOf(call.node()).equals(site(write)));
@@ -220,6 +255,7 @@ final class Views {
     if (absent == null) {
       View view = of(read);
       absent = new LinkedHashSet<>(view.gone.keySet());
+      // A hidden value can reappear (15), as can an expired one on a node with a slower clock (18).
       boolean mayBeHidden = policies(read).contains(Policy.ADD_WINS) && !read.returned.isEmpty();
       boolean mayBeSkewed =
           !timeline.mustBe(read.call, Settings::isOrdered)
@@ -237,7 +273,7 @@ final class Views {
     return absent;
   }
 
-  /// Under last-writer-wins, a write can have the time of any of its attempts.
+  /// Under last-writer-wins, a write can have the time of any of its attempts (2).
   private boolean mayWinAgain(Access write, long time) {
     return write.lastAttempt > time && policies(write).contains(Policy.LAST_WRITER_WINS);
   }
@@ -290,7 +326,7 @@ final class Views {
       return false;
     }
     if (policy == Policy.ADD_WINS && write.kind == Access.Kind.PUT) {
-      // A put that merely loses to an earlier one reappears when that one is removed.
+      // A put that merely loses to an earlier one reappears when that one is removed (15).
       return value.start < write.lastAttempt;
     }
     Access basis = write.basis;

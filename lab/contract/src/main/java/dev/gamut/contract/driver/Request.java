@@ -16,6 +16,12 @@ public sealed interface Request {
   /// The user of [Target#userDrivers].
   String USER = "user";
 
+  /// The argument of [Path#LOST_VALUES] for the writes that failovers lost.
+  String LOSSES = "losses";
+
+  /// The argument of [Path#LOST_VALUES] for the conflict log.
+  String CONFLICTS = "conflicts";
+
   /// A way to read. Paths other than `GET` and `BATCH` cover the table and follow all pages.
   enum Path {
     GET,
@@ -33,8 +39,8 @@ public sealed interface Request {
     /// reports that it has caught up. Returns one item per change, in order, and the next position
     /// as [Result#token].
     FEED,
-    /// Returns one item per value in the conflict log or the list of losses. Fails as unavailable
-    /// if the list is incomplete.
+    /// Returns one item per value in the list that `argument` names, including those from before a
+    /// migration. Fails as unavailable if the list is incomplete.
     LOST_VALUES
   }
 

@@ -9,6 +9,7 @@ import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
 import dev.gamut.contract.history.TableHistory;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Creates a table, runs commands on it during the load, and drops it.
 final class Administrator {
+  /// Checking an asynchronous table takes its list of losses at the end of the run (guarantee 27).
+  private static final List<Verb> DISCARDING_LOSSES = List.of(Verb.DROP, Verb.RESTORE);
+
   private final ScratchTable table;
   private final Draws draws;
   private final List<Verb> verbs;
@@ -48,8 +52,7 @@ final class Administrator {
       verbs.remove(Verb.GRANT);
     }
     if (settings.isAsync()) {
-      // The checker needs the table's list of losses at the end of the run.
-      verbs.removeAll(List.of(Verb.DROP, Verb.RESTORE, Verb.MIGRATE));
+      verbs.removeAll(DISCARDING_LOSSES);
     }
     return verbs;
   }
@@ -153,7 +156,15 @@ final class Administrator {
             ? TableDraw.migration(
                 table.settings.policy().equals("counter"), table.target.sites(), draws)
             : new TreeMap<>();
-    options.put("partitions", "2".equals(table.current.options().get("partitions")) ? "1" : "2");
+    if (!Collections.disjoint(table.verbs, DISCARDING_LOSSES)) {
+      options.replace("acknowledge", "async", "semi-sync");
+    }
+    if (draws.chance(table.current.isRangePartitioned() ? 0.6 : 0.15)) {
+      options.putAll(TableDraw.ranges(2, table.settings.policy().equals("counter"), draws));
+    } else {
+      options.put("partitionBy", "hash");
+      options.put("partitions", "2".equals(table.current.options().get("partitions")) ? "1" : "2");
+    }
     return options;
   }
 

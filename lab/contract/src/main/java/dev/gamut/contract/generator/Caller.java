@@ -379,8 +379,7 @@ final class Caller {
   }
 
   private Request.@Nullable Attempt attempt() {
-    // The retry of a lost asynchronous write is a second write of the same value.
-    if (table.current.isAsync() || !draws.chance(0.25)) {
+    if (!draws.chance(0.25)) {
       return null;
     }
     String kind = driver.getClass().getName();

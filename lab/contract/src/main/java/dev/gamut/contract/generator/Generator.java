@@ -6,13 +6,10 @@ import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.driver.Target;
 import dev.gamut.contract.history.Environment;
-import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
 import dev.gamut.contract.history.TableHistory;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -161,6 +158,11 @@ public final class Generator {
       Draws own = draws.split();
       tasks.add(
           () -> {
+            // Only before the probes' writes does a count have a single permitted result.
+            table.callAny(
+                new Request.Read(
+                    table.names.getLast(), Request.Path.COUNT, List.of(), "", "", 0, null),
+                own);
             probe(table, own);
             table.names.forEach(name -> readAll(table, name, own));
           });
@@ -208,45 +210,6 @@ public final class Generator {
     for (String index : table.indexes) {
       table.callAny(new Request.Read(name, Request.Path.QUERY, List.of(), index, "", 0, null), own);
     }
-    Request losses = new Request.Read(name, Request.Path.LOST_VALUES, List.of(), "", "", 0, null);
-    Exchange log = table.call(own.pick(target.drivers()), losses, 0, null);
-    for (Driver driver : target.drivers()) {
-      if (log.result().status() == Status.UNAVAILABLE
-          || log.result().status() == Status.UNSUPPORTED) {
-        log = table.call(driver, losses, 0, null);
-      }
-    }
-    if (!log.result().items().isEmpty()) {
-      restoreOverNewerValue(table, name, log, own);
-    }
-  }
-
-  /// No read follows, because a restored value is not unique.
-  private void restoreOverNewerValue(ScratchTable table, String name, Exchange log, Draws own) {
-    Result.Item lost = own.pick(log.result().items());
-    Request.Mutation put =
-        new Request.Mutation(
-            lost.key(),
-            Request.Action.PUT,
-            "{}",
-            Request.Guard.NONE,
-            "",
-            Duration.ofHours(1).toMillis());
-    table.callAny(new Request.Write(name, Request.Form.SINGLE, List.of(put), 0, null, null), own);
-    for (Result.Value value : lost.values()) {
-      Request.Mutation restore =
-          new Request.Mutation(
-              lost.key(),
-              Request.Action.RESTORE,
-              value.text(),
-              Request.Guard.NONE,
-              value.version(),
-              0);
-      table.call(
-          own.pick(target.drivers()),
-          new Request.Write(name, Request.Form.SINGLE, List.of(restore), 0, null, null),
-          0,
-          log);
-    }
+    new LostValues(table, name, own).run();
   }
 }

@@ -71,11 +71,9 @@ final class ScratchTable {
   }
 
   Slot newKey(Draws draws) {
+    // A sum has no single TTL, and no convergent policy stores both sums and documents.
     boolean canCount =
-        settings.isOrdered()
-            && !settings.isAsync()
-            && settings.ttlMillis() == 0
-            && !verbs.contains(Request.Verb.MIGRATE);
+        settings.isOrdered() && settings.ttlMillis() == 0 && !verbs.contains(Request.Verb.MIGRATE);
     boolean isCounter = settings.policy().equals("counter") || (canCount && draws.chance(0.2));
     return new Slot(
         (isCounter ? TableHistory.COUNTER_PREFIX : "k") + nextNumber(),

@@ -2,6 +2,7 @@ package dev.gamut.contract.generator;
 
 import dev.gamut.base.Invariant;
 import dev.gamut.contract.history.Settings;
+import dev.gamut.contract.history.TableHistory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -48,6 +49,9 @@ final class TableDraw {
     }
     Map<String, String> options = new TreeMap<>(drawn.options());
     options.keySet().removeAll(List.of("conditionalOnly", "sloppy", "readQuorum", "writeQuorum"));
+    if (fixed.containsKey("partitions")) {
+      options.keySet().removeAll(List.of("partitionBy", "splitAt"));
+    }
     if (fixed.containsKey("conditionalOnly")) {
       options.remove("conflict");
     }
@@ -65,8 +69,7 @@ final class TableDraw {
                 .toList());
     Settings target = draw(kind, sites, draws);
     Map<String, String> options = new TreeMap<>(target.options());
-    options.keySet().removeAll(List.of("changes", "ttl"));
-    options.replace("acknowledge", "async", "semi-sync");
+    options.keySet().removeAll(List.of("changes", "ttl", "partitions", "partitionBy", "splitAt"));
     // An option that is omitted would keep its value.
     if (target.strategy().equals("leaderless")) {
       options.putIfAbsent("sloppy", "false");
@@ -91,7 +94,11 @@ final class TableDraw {
     int replicas = kind.isLocal() ? 1 : Math.min(nodes, draws.chance(0.1) ? 5 : 3);
     boolean isCounter = kind.policy().equals("counter");
     options.put("replicas", "" + replicas);
-    options.put("partitions", "" + draws.between(1, kind.isOrdered() ? 3 : 2));
+    int partitions = 1 + draws.below(kind.isOrdered() ? 3 : 2);
+    options.putAll(
+        partitions > 1 && draws.chance(0.35)
+            ? ranges(partitions, isCounter, draws)
+            : Map.of("partitions", "" + partitions));
     if (kind.strategy().equals("single-leader")) {
       options.put("acknowledge", draws.pick(List.of("async", "async", "semi-sync", "sync")));
     }
@@ -115,6 +122,16 @@ final class TableDraw {
       options.putAll(quorums(replicas, draws));
     }
     return new Settings(options);
+  }
+
+  /// Draws the split points of two or three partitions. Keys are a letter and a number.
+  static Map<String, String> ranges(int partitions, boolean hasCounters, Draws draws) {
+    String letter = hasCounters ? TableHistory.COUNTER_PREFIX : "k";
+    return Map.of(
+        "partitionBy",
+        "range",
+        "splitAt",
+        letter + draws.between(15, 39) + (partitions > 2 ? "," + letter + "5" : ""));
   }
 
   static Map<String, String> quorums(int replicas, Draws draws) {

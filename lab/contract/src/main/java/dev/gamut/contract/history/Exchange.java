@@ -73,6 +73,18 @@ public record Exchange(
     return request instanceof Request.Read read && read.path() == path;
   }
 
+  /// Returns whether this read must see the writes of every site (guarantees 11 and 20).
+  public boolean readsEverySite() {
+    return reads(Request.Path.EXPORT) || reads(Request.Path.SNAPSHOT);
+  }
+
+  /// Returns whether this reads [Request#LOSSES] or [Request#CONFLICTS].
+  public boolean lists(String list) {
+    return request instanceof Request.Read read
+        && read.path() == Request.Path.LOST_VALUES
+        && read.argument().equals(list);
+  }
+
   /// Returns the keys that the request names.
   public List<String> keys() {
     return switch (request) {

@@ -26,6 +26,9 @@ public record Settings(Map<String, String> options) {
                   "readQuorum",
                   "writeQuorum"));
     }
+    if (changes.containsKey("partitionBy")) {
+      all.keySet().removeAll(List.of("partitions", "splitAt"));
+    }
     all.putAll(changes);
     all.values().removeIf("false"::equals);
     return new Settings(all);
@@ -57,6 +60,14 @@ public record Settings(Map<String, String> options) {
 
   public boolean isAsync() {
     return "async".equals(options.get("acknowledge"));
+  }
+
+  public boolean isRangePartitioned() {
+    return "range".equals(options.get("partitionBy"));
+  }
+
+  public boolean hasConflictLog() {
+    return policy().endsWith("-wins");
   }
 
   public boolean hasTransactions() {

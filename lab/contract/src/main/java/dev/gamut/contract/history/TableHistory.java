@@ -1,5 +1,6 @@
 package dev.gamut.contract.history;
 
+import dev.gamut.contract.driver.Request;
 import java.util.List;
 
 /// All calls on one table, under any of its names, in the order in which they started.
@@ -9,4 +10,14 @@ public record TableHistory(String name, Settings settings, List<Exchange> calls)
 
   /// The name of the global index, if the table has one.
   public static final String GLOBAL_INDEX = "global";
+
+  /// Returns whether the table may have been asynchronous at any time.
+  public boolean mayHaveBeenAsync() {
+    return settings.isAsync()
+        || calls.stream()
+            .anyMatch(
+                call ->
+                    call.mayHaveRun(Request.Verb.MIGRATE)
+                        && call.option("acknowledge").equals("async"));
+  }
 }

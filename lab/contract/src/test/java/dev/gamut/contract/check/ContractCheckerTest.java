@@ -154,8 +154,8 @@ final class ContractCheckerTest {
     script.put("a");
     script.put("b");
     script.readAll(Path.EXPORT, "", script.item("a"));
-    script.readAll(Path.LOST_VALUES, "", script.item("b"));
-    script.assertViolatedBy(Guarantee.LAST_WRITER_WINS, () -> script.readAll(Path.LOST_VALUES, ""));
+    script.list(Request.CONFLICTS, script.item("b"));
+    script.assertViolatedBy(Guarantee.LAST_WRITER_WINS, () -> script.list(Request.CONFLICTS));
   }
 
   @Test
@@ -381,5 +381,57 @@ final class ContractCheckerTest {
     List<String> missing = ordered.check().unexercised();
     assertTrue(missing.containsAll(List.of("locks", "ordered.scan")), missing::toString);
     assertFalse(missing.contains("ordered.get"));
+  }
+
+  @Test
+  void aRestoreDoesNotUndoALaterDelete() {
+    siblings.put("a");
+    Exchange log = siblings.list(Request.CONFLICTS, siblings.item("a"));
+    siblings.delete();
+    siblings.assertViolatedBy(
+        Guarantee.CONDITIONS, () -> siblings.write(Action.RESTORE, "a", Guard.NONE, "", log));
+  }
+
+  @Test
+  void aReadDuringARestoreSeesOneOfTheTwoTables() {
+    ordered.put("a");
+    Exchange backup = ordered.readAll(Path.SNAPSHOT, "id", ordered.item("a"));
+    ordered.put("b");
+    ordered.duration = 100;
+    ordered.add(new Request.Command("t", Verb.RESTORE, Map.of()), Result.of(Status.OK, ""), backup);
+    ordered.time -= 50;
+    ordered.duration = 1;
+    ordered.get("", "b");
+    ordered.put("c");
+    ordered.get("", "c");
+    ordered.get("", "a");
+    ordered.assertViolatedBy(Guarantee.NAMES, () -> ordered.get(""));
+  }
+
+  @Test
+  void aRegularReadOfASloppyTableIsNotStale() {
+    Script script = new Script("strategy=leaderless", "sloppy=true");
+    script.put("a");
+    script.get("");
+    script.assertViolatedBy(Guarantee.STRONG_READS, () -> script.get("regular"));
+  }
+
+  @Test
+  void aCampaignNeedsTheRarerSituations() {
+    Script script = new Script("partitionBy=range");
+    script.put("a");
+    assertTrue(script.check().unexercisedInCampaign().contains("range-partitions"));
+    script.get("", "a");
+    assertFalse(script.check().unexercisedInCampaign().contains("range-partitions"));
+  }
+
+  @Test
+  void aCountAgreesWithOtherReadsAfterConvergence() {
+    Script script = new Script("strategy=leaderless", "conflict=last-writer-wins");
+    script.put("a");
+    script.delete();
+    script.time += 31_000;
+    script.get("");
+    script.assertViolatedBy(Guarantee.EVERY_READ_PATH, () -> script.readAll(Path.COUNT, "1"));
   }
 }

@@ -32,6 +32,8 @@ final class Script {
   long session;
   long time;
   long duration = 1;
+  int quorum;
+  String version = "";
   Status status = Status.OK;
   Result.@Nullable Receipt receipt;
   Request.@Nullable Attempt attempt;
@@ -68,8 +70,8 @@ final class Script {
   void write(Action action, String value, Guard guard, String token, @Nullable Exchange basis) {
     Request.Mutation mutation = new Request.Mutation(key, action, value, guard, token, 0);
     add(
-        new Request.Write("t", Request.Form.SINGLE, List.of(mutation), 0, null, attempt),
-        Result.of(status, ""),
+        new Request.Write("t", Request.Form.SINGLE, List.of(mutation), quorum, null, attempt),
+        version.isEmpty() ? Result.of(status, "") : Result.ok(List.of(item("")), ""),
         basis);
   }
 
@@ -97,7 +99,7 @@ final class Script {
     return new Result.Item(
         key,
         status,
-        Arrays.stream(values).map(text -> new Result.Value(text, "")).toList(),
+        Arrays.stream(values).map(text -> new Result.Value(text, version)).toList(),
         "",
         receipt);
   }
@@ -112,8 +114,21 @@ final class Script {
   Exchange readAll(Path path, String token, Result.Item... items) {
     return add(
         new Request.Read("t", path, List.of(), "", "", 0, null),
-        Result.ok(List.of(items), token),
+        new Result(status, "", List.of(items), null, token),
         null);
+  }
+
+  Exchange list(String list, Result.Item... items) {
+    return add(
+        new Request.Read("t", Path.LOST_VALUES, List.of(), list, "", 0, null),
+        Result.ok(List.of(items), ""),
+        null);
+  }
+
+  /// Empties the disk of n2.
+  void loseDisk() {
+    faults.add(
+        new Fault(Fault.Kind.DISK_LOSS, time * MILLI, ++time * MILLI, List.of("n2"), List.of()));
   }
 
   /// Cuts the links from n1 to other nodes for an hour.

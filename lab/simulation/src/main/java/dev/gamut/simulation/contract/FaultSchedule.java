@@ -49,7 +49,9 @@ final class FaultSchedule {
       case NEMESIS -> later(0, this::startNemesis);
       case OUTDATED_DISK -> later(seconds(1, 4), this::outdateDisk);
       case DISKS_IN_TURN -> later(seconds(5, 15), () -> emptyDisks(random.below(places.size())));
-      case SHORT, LONG, VERY_LONG, DAYS, DISK_LOSS -> later(seconds(1, 8), this::nextEpisode);
+      // A late start lets the first writes converge before the fault.
+      case LONG -> later(random.chance(0.25) ? seconds(38, 45) : seconds(1, 8), this::nextEpisode);
+      case SHORT, VERY_LONG, DAYS, DISK_LOSS -> later(seconds(1, 8), this::nextEpisode);
     }
     if (mode == FaultMode.DISK_LOSS) {
       later(

@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// The read paths of the Java client.
 record JavaReads(Gamut gamut, Duration deadline) {
   private static final int PAGE_ROWS = 16;
-  private static final int LOST_VALUES_MAX = 10_000;
 
   Result read(Request.Read read, @Nullable SessionMarks session) {
     ReadTerms plain =
@@ -64,7 +63,7 @@ record JavaReads(Gamut gamut, Duration deadline) {
       case EXPORT -> export(table);
       case SNAPSHOT -> snapshot(table);
       case FEED -> feed(table, read.argument());
-      case LOST_VALUES -> lostValues(table);
+      case LOST_VALUES -> new JavaLostValues(gamut, deadline).list(table, read.argument());
     };
   }
 
@@ -140,17 +139,5 @@ record JavaReads(Gamut gamut, Duration deadline) {
       }
     }
     return Result.of(Status.UNAVAILABLE, "the feed did not catch up");
-  }
-
-  private Result lostValues(String table) {
-    Reply.Conflicts lost = gamut.conflicts(table, LOST_VALUES_MAX);
-    if (!lost.silent().isEmpty()) {
-      return Result.of(Status.UNAVAILABLE, lost.silent().toString());
-    }
-    return Result.ok(
-        lost.conflicts().stream()
-            .map(each -> Replies.row(each.key(), List.of(each.lost())))
-            .toList(),
-        "");
   }
 }

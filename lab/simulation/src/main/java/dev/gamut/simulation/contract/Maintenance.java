@@ -52,6 +52,7 @@ final class Maintenance {
   }
 
   /// Returns whether a request must wait for the upgrade, because 0.5.0 violates its guarantees.
+  /// Guarantee 25 cannot preserve what the former release did not provide.
   boolean defers(Request request) {
     boolean needsUpgrade =
         switch (request) {

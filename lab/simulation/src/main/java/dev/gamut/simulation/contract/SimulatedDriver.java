@@ -103,9 +103,14 @@ final class SimulatedDriver implements Driver {
     return kind == Kind.JAVA
         || switch (request) {
           case Request.Read read -> kind == Kind.USER || !read.keys().isEmpty();
-          case Request.Write _, Request.NewClient _ -> true;
+          case Request.Write write -> !isRestore(write);
+          case Request.NewClient _ -> true;
           default -> false;
         };
+  }
+
+  private static boolean isRestore(Request.Write write) {
+    return write.mutations().getFirst().action() == Request.Action.RESTORE;
   }
 
   private Result send(Request request) {
@@ -123,6 +128,13 @@ final class SimulatedDriver implements Driver {
       if (request instanceof Request.Command command && command.verb() == Request.Verb.RESTORE) {
         String id = Objects.requireNonNull(command.options().get("backup"));
         return Objects.requireNonNull(backups.get(id)).restore(client().commands(), id);
+      }
+      if (request instanceof Request.Write write && isRestore(write)) {
+        return new JavaLostValues(client().commands().gamut(), options.deadline())
+            .restore(
+                write.table(),
+                write.mutations().getFirst(),
+                process.machine().world().wallMillis());
       }
     } catch (GamutException e) {
       return Replies.failure(e);

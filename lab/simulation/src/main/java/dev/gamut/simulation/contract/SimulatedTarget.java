@@ -114,6 +114,11 @@ final class SimulatedTarget implements Target {
   private ClientConfig config(int node) {
     List<String> seeds = new ArrayList<>(cluster.addresses());
     Collections.rotate(seeds, -node);
+    String joining = new NodeId(topology.nodes() + 1) + ":1";
+    if (maintenance.kind == Maintenance.Kind.SCALING && !seeds.contains(joining)) {
+      // It can become the only node that a new client reaches.
+      seeds.add(joining);
+    }
     return ClientConfig.of(seeds).withSite(topology.site(node));
   }
 

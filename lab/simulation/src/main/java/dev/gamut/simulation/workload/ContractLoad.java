@@ -260,12 +260,9 @@ final class ContractLoad implements Target {
     }
     List<String> damaged =
         sites().keySet().stream().limit(shape.damagedDisks(world.seed())).toList();
-    return List.of(
-        new Fault(
-            damaged.isEmpty() ? Fault.Kind.OTHER : Fault.Kind.DISK_LOSS,
-            0,
-            nanoTime(),
-            damaged,
-            List.of()));
+    Fault any = Fault.other(0, nanoTime());
+    return damaged.isEmpty()
+        ? List.of(any)
+        : List.of(any, new Fault(Fault.Kind.DISK_LOSS, 0, nanoTime(), damaged, List.of()));
   }
 }

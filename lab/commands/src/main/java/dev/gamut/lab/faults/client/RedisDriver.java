@@ -42,7 +42,9 @@ public final class RedisDriver implements Driver {
   @Override
   public Result call(Request request) {
     return switch (request) {
-      case Request.Read read when read.keys().isEmpty() -> Result.UNSUPPORTED;
+      case Request.Read read
+          when read.keys().isEmpty() && read.path() != Request.Path.LOST_VALUES ->
+          Result.UNSUPPORTED;
       case Request.Read read when isPlainGet(read) -> get(read.keys().getFirst());
       case Request.Write write when isPlainPut(write) -> set(write.mutations().getFirst());
       case Request.Command command when !new Settings(command.options()).isOrdered() ->

@@ -56,7 +56,7 @@ final class CliDriver implements Driver {
       return switch (request) {
         case Read read when read.path() == Request.Path.SNAPSHOT -> snapshots().read(read);
         case Read read when read.path() == Request.Path.FEED -> watch(read);
-        case Read read when read.path() == Request.Path.LOST_VALUES -> lostValues(read.table());
+        case Read read when read.path() == Request.Path.LOST_VALUES -> lostValues(read);
         case Read read -> result(read, run(read(read)));
         case Write write when write.form() == Form.TRANSACTION -> result(write, transact(write));
         case Write write -> result(write, run(write(write)));
@@ -92,12 +92,9 @@ final class CliDriver implements Driver {
         : rest;
   }
 
-  private Result lostValues(String table) {
-    CliRun run = run(List.of("losses", table, "--limit=1000"));
-    if (run.status() == Status.REJECTED) {
-      run = run(List.of("conflicts", table, "--limit=1000"));
-    }
-    List<JsonNode> lines = run.requireSuccess();
+  private Result lostValues(Read read) {
+    List<JsonNode> lines =
+        run(List.of(read.argument(), read.table(), "--limit=1000")).requireSuccess();
     return lines.stream().allMatch(line -> line.has("key"))
         ? Result.ok(lines.stream().map(Items::lost).toList(), "")
         : Result.of(Status.UNAVAILABLE, "the list is incomplete");

@@ -93,7 +93,7 @@ final class HttpDriver implements Driver {
             ? feed(http, table, from)
             : stream(http, table, from);
       }
-      case LOST_VALUES -> lostValues(http, table);
+      case LOST_VALUES -> lostValues(http, table + "/" + read.argument());
       default -> Result.UNSUPPORTED;
     };
   }
@@ -185,8 +185,8 @@ final class HttpDriver implements Driver {
     }
   }
 
-  private static Result lostValues(HttpExchange http, String table) {
-    JsonNode list = http.json("GET", ledger(http, table) + "?limit=1000", "");
+  private static Result lostValues(HttpExchange http, String path) {
+    JsonNode list = http.json("GET", path + "?limit=1000", "");
     if (list.path("hasMore").asBoolean(false)
         || Stream.of("missing", "dropped", "mayBeLost")
             .anyMatch(gap -> !list.path(gap).isEmpty())) {

@@ -174,9 +174,9 @@ final class DriversTest {
   @ValueSource(strings = {"http", "cli"})
   void eachStrategyHasItsListOfLostValues(String name) {
     create(name, Map.of("strategy", "single-leader", "acknowledge", "async"));
-    assertEquals(List.of(), values(read(Request.Path.LOST_VALUES, "")));
+    assertEquals(List.of(), values(read(Request.Path.LOST_VALUES, Request.LOSSES)));
     create(name, Map.of("strategy", "leaderless", "conflict", "last-writer-wins"));
-    assertEquals(List.of(), values(read(Request.Path.LOST_VALUES, "")));
+    assertEquals(List.of(), values(read(Request.Path.LOST_VALUES, Request.CONFLICTS)));
   }
 
   private void create(String name, Map<String, String> options) {

@@ -1,0 +1,12 @@
+package dev.gamut.contract.check;
+
+/// What a campaign must check at least once, besides every guarantee, policy and read path.
+enum Situation {
+  AVAILABILITY_DURING_FAULTS,
+  RANGE_PARTITIONS,
+  READ_DURING_RESTORE,
+  SESSION_OVERFLOW,
+  ASYNC_MIGRATION,
+  LOST_VALUE_AFTER_PUT,
+  LOST_VALUE_AFTER_DELETE
+}

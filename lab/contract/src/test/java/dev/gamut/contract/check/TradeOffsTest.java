@@ -1,0 +1,170 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Request.Path;
+import dev.gamut.contract.driver.Request.Verb;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// The limits of what the checker tolerates.
+final class TradeOffsTest {
+  private final Script siblings = new Script("strategy=leaderless");
+  private final Script async = new Script("strategy=single-leader", "acknowledge=async");
+
+  @Test
+  void aMigrationDoesNotShortenAFeed() {
+    siblings.put("a");
+    siblings.command(Verb.MIGRATE, Map.of("partitions", "2"));
+    siblings.assertViolatedBy(Guarantee.CAUGHT_UP, () -> siblings.readAll(Path.FEED, ""));
+  }
+
+  @Test
+  void aRebuildDoesNotMakeAnOutcomeUnknown() {
+    siblings.command(Verb.REBUILD, Map.of("node", "n1"));
+    siblings.status = Status.UNKNOWN;
+    siblings.assertViolatedBy(
+        Guarantee.AVAILABILITY,
+        () -> siblings.write(Request.Action.PUT, "a", Request.Guard.ABSENT, "", null));
+  }
+
+  @Test
+  void aRebuildDoesNotDiscardTheOnlyCopy() {
+    siblings.quorum = 1;
+    siblings.version = "1";
+    siblings.receipt = new Result.Receipt("regular", "n1", 1);
+    siblings.put("a");
+    siblings.command(Verb.REBUILD, Map.of("node", "n1"));
+    siblings.time += 31_000;
+    siblings.assertViolatedBy(Guarantee.MAINTENANCE, () -> siblings.get(""));
+  }
+
+  @Test
+  void aLostDiskExcusesOnlyLaterReads() {
+    Script script = new Script("strategy=local", "replicas=1");
+    script.put("a");
+    script.time = 100;
+    script.loseDisk();
+    script.get("");
+    script.time = 50;
+    script.assertViolatedBy(Guarantee.STRONG_READS, () -> script.get(""));
+  }
+
+  @Test
+  void aSessionWhoseObservationWasLostMayOnlyFail() {
+    siblings.loseDisk();
+    siblings.status = Status.UNKNOWN;
+    siblings.put("a");
+    siblings.session = 1;
+    siblings.get("session", "a");
+    siblings.loseDisk();
+    siblings.time += 60_000;
+    siblings.status = Status.UNAVAILABLE;
+    siblings.get("session");
+    siblings.assertViolatedBy(Guarantee.SESSIONS, () -> siblings.get("session"));
+  }
+
+  @Test
+  void onlyTheSessionOfALostWriteMayFail() {
+    async.session = 1;
+    async.version = "1";
+    async.put("a");
+    async.list(Request.LOSSES, async.item("a"));
+    async.status = Status.UNAVAILABLE;
+    async.get("session");
+    async.session = 2;
+    async.status = Status.UNAVAILABLE;
+    async.assertViolatedBy(Guarantee.AVAILABILITY, () -> async.get("session"));
+  }
+
+  @Test
+  void theRetryOfALostWriteIsItsOnlyApplication() {
+    async.version = "1";
+    async.attempt = new Request.Attempt("x", 1, 0);
+    async.put("a");
+    async.list(Request.LOSSES, async.item("a"));
+    async.get("");
+    async.version = "2";
+    async.attempt = new Request.Attempt("x", 1, 6);
+    async.put("a");
+    async.get("", "a");
+    async.assertViolatedBy(Guarantee.STRONG_READS, () -> async.get(""));
+  }
+
+  @Test
+  void onlyAClientIdFromBeforeADropMakesAFirstAttemptUnknown() {
+    siblings.add(new Request.NewClient(), Result.ok(List.of(), "old"), null);
+    siblings.command(Verb.DROP, Map.of());
+    siblings.command(Verb.CREATE, Map.of());
+    siblings.time += 2_000;
+    siblings.add(new Request.NewClient(), Result.ok(List.of(), "new"), null);
+    putWithoutAge("old");
+    siblings.assertViolatedBy(Guarantee.AVAILABILITY, () -> putWithoutAge("new"));
+  }
+
+  private void putWithoutAge(String client) {
+    siblings.attempt = new Request.Attempt(client, 1, -1);
+    siblings.status = Status.UNKNOWN;
+    siblings.put(client);
+  }
+
+  @Test
+  void anIsolatedReplicaMayRejectOnlyADeleteWithoutAnAge() {
+    Script script = new Script("strategy=leaderless", "writeQuorum=1");
+    script.describe("n1", "n2", "n3");
+    script.cutFrom("n2", "n3");
+    script.attempt = new Request.Attempt("x", 1, -1);
+    script.status = Status.UNAVAILABLE;
+    script.delete();
+    script.attempt = new Request.Attempt("x", 2, 0);
+    script.status = Status.UNAVAILABLE;
+    script.assertViolatedBy(Guarantee.AVAILABILITY, script::delete);
+  }
+
+  @Test
+  void aHandoffNodeMissesAConvergedWriteOnlyWithoutAnyReplica() {
+    Script script = new Script("strategy=leaderless", "sloppy=true", "replicas=2");
+    script.describe("n2", "n3");
+    script.put("a");
+    script.time = 40_000;
+    script.cutFrom("n2");
+    script.time = 60_000;
+    script.cutFrom("n3");
+    script.get("");
+    script.time = 55_000;
+    script.assertViolatedBy(Guarantee.CONVERGENCE, () -> script.get(""));
+  }
+
+  @Test
+  void aTokenOverflowDoesNotMakeARequestInvalid() {
+    siblings.session = 1;
+    siblings.command(Verb.OVERFLOW_SESSION, Map.of());
+    siblings.status = Status.REJECTED;
+    siblings.assertViolatedBy(Guarantee.AVAILABILITY, siblings::delete);
+  }
+
+  @Test
+  void aSnapshotNeedsAMajorityEvenIfWritesNeedAllReplicas() {
+    Script script = new Script("strategy=leaderless", "readQuorum=1", "writeQuorum=3");
+    script.describe("n1", "n2", "n3");
+    script.cutFrom("n2", "n3");
+    script.status = Status.UNAVAILABLE;
+    script.readAll(Path.SNAPSHOT, "");
+    script.node = "n2";
+    script.status = Status.UNAVAILABLE;
+    script.assertViolatedBy(Guarantee.AVAILABILITY, () -> script.readAll(Path.SNAPSHOT, ""));
+  }
+
+  @Test
+  void aFeedReportsTheSiblingsThatAMigrationRemoves() {
+    siblings.put("a");
+    siblings.put("b");
+    siblings.command(Verb.MIGRATE, Map.of("strategy", "consensus"));
+    siblings.time += 31_000;
+    siblings.get("", "b");
+    siblings.assertViolatedBy(
+        Guarantee.CAUGHT_UP, () -> siblings.readAll(Path.FEED, "", siblings.item("a", "b")));
+  }
+}
