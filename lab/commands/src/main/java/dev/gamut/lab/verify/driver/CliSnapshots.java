@@ -35,29 +35,18 @@ final class CliSnapshots {
     }
     String location = directory.resolve(read.table() + "." + number).toString();
     CliRun backup = CliRun.of(List.of("backup", "create", location, read.table()), connection);
-    var _ = lines(backup);
+    var _ = backup.requireSuccess();
     names.put(location, read.table());
     List<JsonNode> rows =
-        lines(CliRun.of(List.of("backup", "cat", location, read.table()), List.of()));
-    boolean isRetained = !read.argument().isEmpty() && backup.status() == Status.OK;
+        CliRun.of(List.of("backup", "cat", location, read.table()), List.of()).requireSuccess();
+    boolean isRetained = !read.argument().isEmpty();
     return Result.ok(rows.stream().map(Items::row).toList(), isRetained ? location : "");
-  }
-
-  /// A command exits with 4 while the former leader of an `async` table is down. Its rows are
-  /// checked nevertheless: by guarantee 27, they may lack only writes that are later listed as
-  /// lost.
-  private static List<JsonNode> lines(CliRun run) {
-    List<String> missing = run.err().lines().filter(line -> line.contains("missing: ")).toList();
-    boolean lacksOnlyLosses =
-        !missing.isEmpty()
-            && run.reported("error").isEmpty()
-            && missing.stream().allMatch(line -> line.contains("that it acknowledged as leader"));
-    return lacksOnlyLosses ? run.lines() : run.requireSuccess();
   }
 
   private Result query(String table) {
     Map<String, List<Result.Value>> siblings = new TreeMap<>();
-    for (JsonNode row : lines(CliRun.of(List.of("sql", "from \"" + table + "\""), connection))) {
+    for (JsonNode row :
+        CliRun.of(List.of("sql", "from \"" + table + "\""), connection).requireSuccess()) {
       String key = Items.text(row, "_key");
       String text =
           row.hasNonNull("value")
