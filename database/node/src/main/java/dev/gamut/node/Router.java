@@ -64,6 +64,7 @@ final class Router {
   private final Consumer<Consumer<NodeMetrics>> metrics;
   private final ReplicaLimit replicaLimit;
   private final NameChangeProbe probe;
+  private final RebuildGate rebuilds;
 
   /// @param metrics answers with how the node is
   Router(
@@ -79,6 +80,7 @@ final class Router {
     this.probe =
         new NameChangeProbe(
             shards.first(), catalog, registry.liveness(), call -> hand(call, shards.first()));
+    this.rebuilds = new RebuildGate(node, registry.liveness());
     this.replicaLimit = new ReplicaLimit(node.settings().replicasMax(), catalog);
   }
 
@@ -113,7 +115,7 @@ final class Router {
     Request request = call.request();
     Backpressure backpressure = shard.load().backpressure();
     backpressure.countRequest();
-    if (probe.start(call)) {
+    if (probe.start(call) || rebuilds.start(call)) {
       return;
     }
     Replica replica =
@@ -200,7 +202,7 @@ final class Router {
       return;
     }
     if (call instanceof ForwardedCall passed
-        && (mayHaveLeftGroup(replica, shard) || isIncomplete(replica.descriptor()))) {
+        && (mayHaveLeftGroup(replica, shard) || isIncomplete(replica))) {
       forwarder.pass(passed, null);
       return;
     }
@@ -221,9 +223,13 @@ final class Router {
   }
 
   /// Returns whether this node's leaderless replica is moving or being rebuilt, and cannot serve.
-  private boolean isIncomplete(PartitionDescriptor partition) {
+  private boolean isIncomplete(Replica replica) {
+    PartitionDescriptor partition = replica.descriptor();
     NodeId self = forwarder.self();
-    return partition.isLeaderless() && (partition.isRebuilding(self) || partition.isGuest(self));
+    return partition.isLeaderless()
+        && (partition.isRebuilding(self)
+            || partition.isGuest(self)
+            || !replica.coordinatesWrites());
   }
 
   /// The catalog does not advance the moves of a dropped table. A replica that such a move removes

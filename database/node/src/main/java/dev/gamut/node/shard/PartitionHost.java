@@ -288,11 +288,6 @@ public final class PartitionHost implements ReplicaHost {
   }
 
   @Override
-  public boolean isDotLogFull() {
-    return shard.pressure().dotLogs().isFull();
-  }
-
-  @Override
   public boolean hasDiskSpace() {
     return shard.appender().room() == DiskSpace.OPEN
         && shard.appender().isKeepingUp()

@@ -1,8 +1,6 @@
 package dev.gamut.node.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.NodeId;
@@ -23,7 +21,7 @@ final class DotLogBudgetTest {
   private void measure(long... sizes) {
     List<Replica> replicas = new ArrayList<>();
     for (long size : sizes) {
-      replicas.add(new Sized(size, false));
+      replicas.add(new Sized(size));
     }
     room.measure(replicas);
   }
@@ -32,13 +30,12 @@ final class DotLogBudgetTest {
   void oneMayHaveAllThatOthersLeave() {
     measure(70, 20, 0);
     assertEquals(80, room.bytesMax(70));
-    assertFalse(room.isFull());
   }
 
   @Test
   void beyondTheBoundThoseWithMoreThanAnEqualShareGive() {
     measure(90, 20, 10);
-    assertFalse(room.isFull(), "homes forget");
+
     assertEquals(70, room.bytesMax(90), "all that was too much");
     assertEquals(33, room.bytesMax(20), "less than a share stays");
     measure(60, 60, 60);
@@ -52,22 +49,10 @@ final class DotLogBudgetTest {
     assertEquals(100, room.bytesMax(0));
   }
 
-  @Test
-  void whatFallbacksKeepIsNotShared() {
-    room.measure(List.of(new Sized(60, true), new Sized(60, false), new Sized(10, false)));
-    assertFalse(room.isFull());
-    assertEquals(30, room.bytesMax(60));
-    assertEquals(20, room.bytesMax(10), "an equal share of what fallbacks leave");
-    room.measure(List.of(new Sized(75, true), new Sized(25, false)));
-    assertTrue(room.isFull(), "the rest is for homes");
-    room.measure(List.of(new Sized(74, true), new Sized(90, false)));
-    assertFalse(room.isFull(), "homes will forget");
-  }
-
-  private record Sized(long bytes, boolean kept) implements Replica {
+  private record Sized(long bytes) implements Replica {
     @Override
-    public DotLogUse dotLogUse() {
-      return new DotLogUse(bytes, kept);
+    public long dotLogBytes() {
+      return bytes;
     }
 
     @Override

@@ -57,7 +57,7 @@ public final class LoneReplicaHost implements ReplicaHost {
   public ClusterVersion clusterVersion = ClusterVersion.LATEST;
   public boolean isDiskConfirmed = true;
   public boolean room = true;
-  public boolean dotLogFull;
+
   public boolean isIsolated;
   public long entriesKeptMax = Long.MAX_VALUE;
   public final List<Sent> sent = new ArrayList<>();
@@ -266,11 +266,6 @@ public final class LoneReplicaHost implements ReplicaHost {
   @Override
   public boolean isUnreachable(NodeId peer) {
     return isIsolated;
-  }
-
-  @Override
-  public boolean isDotLogFull() {
-    return dotLogFull;
   }
 
   @Override

@@ -64,12 +64,20 @@ final class WriteQuorumChangeTest {
             new Call.Put("t", Key.of(key), Value.text("v"), new Condition.Always(), 2 * SECOND)));
   }
 
-  private boolean rebuild(NodeId node) {
+  private Reply rebuild(NodeId node, boolean isForced) {
     PartitionDescriptor partition = partition();
     return cluster.call(
-            new Call.RebuildReplica(
-                partition.id(), node, partition.originOf(node), false, TIMEOUT_NANOS))
-        instanceof Reply.Changed;
+        new Call.RebuildReplica(
+            partition.id(), node, partition.originOf(node), isForced, TIMEOUT_NANOS));
+  }
+
+  private boolean rebuild(NodeId node) {
+    return rebuild(node, false) instanceof Reply.Changed;
+  }
+
+  private void assertRebuildAwaitsSynchronization(NodeId node) {
+    String reply = rebuild(node, false).toString();
+    assertTrue(reply.contains("have not synchronized"), reply);
   }
 
   private void restart(NodeId node) {
@@ -110,13 +118,15 @@ final class WriteQuorumChangeTest {
           cluster.call(new Call.Get("t", Key.of("k"), REGULAR.with(level, SECOND))));
     }
     assertInstanceOf(Reply.Failed.class, scan());
-    assertFalse(rebuild(holder));
+    assertRebuildAwaitsSynchronization(holder);
     assertTrue(put("other"));
 
     restart(holder);
     awaitSynchronized();
     cluster.stop(holder);
     assertEquals("v", cluster.read("t", "k"));
+    restart(holder);
+    world.runFor(5 * SECOND);
     assertTrue(rebuild(holder));
   }
 
@@ -150,10 +160,10 @@ final class WriteQuorumChangeTest {
     NodeId replica = create(2, 2, true).getFirst();
     NodeId handoff = partition().hintHolders().getFirst();
     putOnlyOn(List.of(replica, handoff), "k");
-    assertTrue(rebuild(replica));
+    assertInstanceOf(Reply.Changed.class, rebuild(replica, true));
     restart(replica);
     assertTrue(cluster.holdsWithin(() -> !partition().isRebuilding(replica), 30));
-    assertFalse(rebuild(handoff));
+    assertRebuildAwaitsSynchronization(handoff);
 
     restart(handoff);
     awaitSynchronized();

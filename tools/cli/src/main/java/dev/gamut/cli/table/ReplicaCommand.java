@@ -327,9 +327,9 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
             + " toward quorums. The rebuild runs in the cluster, and the command waits for it and"
             + " reports progress.",
         "",
-        "Data that only this node had is lost. Acknowledged writes are safe as long as the"
-            + " replicas of a partition that are discarded at one time are fewer than the write"
-            + " quorum and are not a majority. Otherwise the command requires --force."
+        "The node first hands over the writes that only it has. The command requires --force if"
+            + " the node is unreachable, or if the replicas of a partition that are discarded at"
+            + " one time would form a write quorum or a majority."
       },
       footer = {
         "",

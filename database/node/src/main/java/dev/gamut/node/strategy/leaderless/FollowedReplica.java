@@ -82,11 +82,24 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
     reader.applied();
   }
 
-  void read(NodeCall call, Operation.ReadChanges asked) {
+  /// Responds to a read of the changes; returns false for any other call.
+  boolean serve(NodeCall call, LeaderlessScans scans) {
+    switch (call.request().operation()) {
+      case Operation.ReadChanges asked when machine.rules().replica() -> read(call, asked);
+      case Operation.ReadChanges _ -> scans.sendHome(call);
+      case ReadChangedKeys asked when machine.rules().replica() -> read(call, asked);
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void read(NodeCall call, Operation.ReadChanges asked) {
     reader.read(asked, call.deadlineNanos(), result -> correct(call, result));
   }
 
-  void read(NodeCall call, ReadChangedKeys asked) {
+  private void read(NodeCall call, ReadChangedKeys asked) {
     new ChangedKeys(feed, position(), host.store()::scan)
         .ofReplica(host.store(), asked, result -> answer(call, result));
   }

@@ -37,6 +37,7 @@ final class Incarnation {
   private long loggedEpoch;
   private PartitionDescriptor partition;
   private long dotOrigin;
+  private boolean isReleased;
 
   /// Whether the log has every dot of [#dotOrigin], provided that the disk is current.
   private boolean isComplete;
@@ -54,6 +55,7 @@ final class Incarnation {
     this.partition = partition;
     this.machine = machine;
     this.isFirst = recovered == null;
+    this.isReleased = previous.isReleased();
     this.dotOrigin = previous.dotOrigin();
     this.isComplete = isFirst || previous.isStopped();
     this.loggedEpoch = isFirst ? 0 : previous.epoch();
@@ -73,6 +75,16 @@ final class Incarnation {
     }
     partition = next;
     log(false);
+  }
+
+  /// Logs that the [RebuildHandover] is complete.
+  void release() {
+    isReleased = true;
+    log(false);
+  }
+
+  boolean isReleased() {
+    return isReleased;
   }
 
   /// Logs that this process assigns no more dots.
@@ -122,7 +134,8 @@ final class Incarnation {
                 initial.isHandoffNode(),
                 dotOrigin,
                 isStopped,
-                cutover.isOpenIn(partition.epoch()))
+                cutover.isOpenIn(partition.epoch()),
+                isReleased)
             .encode());
   }
 }

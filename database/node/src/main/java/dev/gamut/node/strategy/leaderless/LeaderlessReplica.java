@@ -35,7 +35,6 @@ import dev.gamut.protocol.leaderless.state.WritePermits;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
-import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,12 +51,14 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   public static final int PAXOS = 1;
   public static final int MOVING = 2;
   static final int SYNC = 3;
+  public static final int HANDOVER = 4;
 
   private final ReplicaHost host;
   private PartitionDescriptor descriptor;
   private final LeaderlessStateMachine machine;
   private final Leaderless core;
   private final Incarnation incarnation;
+  private final RebuildHandover handover;
   private final LeaderlessLog log;
   private final LeaderlessCalls calls;
   private final ItemTransferReader transferReader;
@@ -116,6 +117,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     var moves = new ReplicaMoveTask.Shared(machine, core, log, paxos, MOVING, page, this::seenMore);
     this.preparation = new CallPreparation(host, machine, core, paxos, this::dispatch);
     this.moveTask = new ReplicaMoveTask(host, descriptor, moves);
+    this.handover = new RebuildHandover(host, moves, incarnation);
     this.changes = new FollowedReplica(host, descriptor, machine, markers);
     this.catchUpMonitor = new CatchUpMonitor(host, core.antiEntropy().catching());
     this.pages = new TransferPages(host, descriptor.id(), core.antiEntropy().catching());
@@ -288,7 +290,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     SessionRequests sessions = new SessionRequests(host, descriptor(), machine, core);
     if (LeaderlessRoles.turnAway(next, host.self(), call)
         || (calls.isOpen() && gate.stops(call))
-        || collector.turnAway(call)
+        || handover.turnAway(call, calls.terms())
         || sessions.turnAway(call)) {
       return;
     }
@@ -300,18 +302,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       paxos.begin(call);
       return;
     }
-    if (calls.isOpen() && call.request().operation() instanceof Operation.ReadChanges asked) {
-      if (machine.rules().replica()) {
-        changes.read(call, asked);
-      } else {
-        calls.scans().sendHome(call);
-      }
-      return;
-    }
-    if (calls.isOpen()
-        && machine.rules().replica()
-        && call.request().operation() instanceof ReadChangedKeys asked) {
-      changes.read(call, asked);
+    if (calls.isOpen() && changes.serve(call, calls.scans())) {
       return;
     }
     LeaderlessEvent event = calls.admit(sessions.observingDeletes(call));
@@ -336,6 +327,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
           paxos.receive(from, message);
         }
       }
+      case HANDOVER -> handover.requested(descriptor);
       case MOVING -> moveTask.receive(from, message);
       default -> throw new MalformedException("a message of neither protocol");
     }
@@ -353,7 +345,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   private void accept(NodeId from, long epoch, LeaderlessMessage message) {
     boolean isCurrent = epoch == epoch() && calls.isOpen() && !gate.isBeingFilled();
-    boolean hasSpace = !message.isLogged() || (host.hasDiskSpace() && !collector.isFull());
+    boolean hasSpace = !message.isLogged() || host.hasDiskSpace();
     if (isCurrent
         && hasSpace
         && !calls.sync.isOutdatedRead(from, message)
@@ -440,6 +432,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     copying.runMaintenance();
     paxos.runMaintenance();
     moveTask.runMaintenance();
+    handover.proposeIfReleased(descriptor);
     log.runMaintenance(machine.dotLog().firstIndex());
     changes.runMaintenance();
     catchUpMonitor.runMaintenance(changes.isBuilding());
@@ -447,8 +440,13 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   }
 
   @Override
-  public DotLogUse dotLogUse() {
-    return new DotLogUse(machine.dotLog().sizeBytes(), !machine.rules().replica());
+  public long dotLogBytes() {
+    return machine.dotLog().sizeBytes();
+  }
+
+  @Override
+  public boolean coordinatesWrites() {
+    return !handover.isPaused();
   }
 
   @Override

@@ -16,7 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Sweeps a replica's items for untracked tombstones, which are those that the dot log does not
-/// have: they predate the process, were evicted from the dot log, or arrived in a full sync.
+/// have: they predate the process, were evicted from the dot log, or arrived in a full sync. On a
+/// handoff node, it finds the delivered hints in the same way.
 ///
 /// A sweep reads the whole partition, so it starts only once an untracked dot is collectable. It
 /// reads one page at a time, and the next one when the tombstones have been removed. On a busy loop
@@ -37,6 +38,7 @@ final class TombstoneCleanup {
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
   private final Collector collector;
+  private final boolean isHandoffNode;
 
   /// By origin, a range that contains the untracked tombstones left for the next sweep.
   private final Map<Long, Range> untracked = new TreeMap<>();
@@ -64,7 +66,12 @@ final class TombstoneCleanup {
     }
   }
 
-  TombstoneCleanup(ReplicaHost host, PartitionDescriptor descriptor, Collector collector) {
+  TombstoneCleanup(
+      ReplicaHost host,
+      PartitionDescriptor descriptor,
+      boolean isHandoffNode,
+      Collector collector) {
+    this.isHandoffNode = isHandoffNode;
     this.host = host;
     this.descriptor = descriptor;
     this.collector = collector;
@@ -125,13 +132,13 @@ final class TombstoneCleanup {
     List<Bytes> encodedKeys = new ArrayList<>();
     for (Store.Entry entry : page.entries()) {
       Item item = ItemWriter.decode(entry.value());
-      Item rest = item.withoutTombstones(collectable);
+      Item rest = isHandoffNode ? item.without(collectable) : item.withoutTombstones(collectable);
       if (!rest.equals(item)) {
         encodedKeys.add(StoreKeys.encodedKeyOf(entry.key()));
       }
       for (Item.Sibling sibling : rest.siblings()) {
         // A collectable marker that remains is in use until the next reset of its counter.
-        if (sibling.value().isTombstone()
+        if ((isHandoffNode || sibling.value().isTombstone())
             && sought.covers(sibling.dot())
             && !collectable.covers(sibling.dot())) {
           addUntracked(sibling.dot());

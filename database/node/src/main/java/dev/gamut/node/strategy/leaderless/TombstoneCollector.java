@@ -10,13 +10,10 @@ import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.Expiry;
 import dev.gamut.node.strategy.replica.ItemMaintenance;
-import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.TransferredItem;
-import dev.gamut.wire.Operation;
-import dev.gamut.wire.Result;
 import dev.gamut.wire.Result.EncodedItem;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +66,7 @@ final class TombstoneCollector {
         new TombstoneCleanup(
             host,
             descriptor,
+            !machine.rules().replica(),
             (encodedKeys, passed, done) -> {
               collect(encodedKeys, passed);
               applied.onceApplied(done);
@@ -164,23 +162,6 @@ final class TombstoneCollector {
     }
   }
 
-  /// A handoff node's dot log is all that it has to know what it must hand over, so it forgets
-  /// nothing of it: at the bound it takes no more.
-  boolean isFull() {
-    return !machine.rules().replica() && host.isDotLogFull();
-  }
-
-  /// Whether a caller's write was turned away because of that.
-  boolean turnAway(NodeCall call) {
-    if (!isFull() || !(call.request().operation() instanceof Operation.Write)) {
-      return false;
-    }
-    call.refuse(
-        Result.Reason.READ_ONLY,
-        host.self() + " has no space left for hints for the unreachable replicas");
-    return true;
-  }
-
   /// Keeps a replica's dot log in its bound.
   ///
   /// @param expires whether values go whose time is up
@@ -206,13 +187,11 @@ final class TombstoneCollector {
     if (expires) {
       trimChanges();
     }
-    if (machine.rules().replica()) {
-      long bytesMax = host.dotLogBytesMax(machine.dotLog().sizeBytes());
-      machine
-          .dotLog()
-          .bound(bytesMax, host.logPressure(), applied.writtenIndex(), cleanup::addUntracked);
-      cleanup.runMaintenance();
-    }
+    long bytesMax = host.dotLogBytesMax(machine.dotLog().sizeBytes());
+    machine
+        .dotLog()
+        .bound(bytesMax, host.logPressure(), applied.writtenIndex(), cleanup::addUntracked);
+    cleanup.runMaintenance();
   }
 
   /// Advances the log's time, so that the change feed of an idle replica drops expired changes.

@@ -64,15 +64,8 @@ public interface Replica {
   void runMaintenance();
 
   /// What its [DotLog] takes, of a leaderless replica.
-  default DotLogUse dotLogUse() {
-    return DotLogUse.NONE;
-  }
-
-  /// Memory for keys that others lack.
-  ///
-  /// @param kept whether nothing of it may be forgotten
-  record DotLogUse(long bytes, boolean kept) {
-    static final DotLogUse NONE = new DotLogUse(0, false);
+  default long dotLogBytes() {
+    return 0;
   }
 
   /// Whether it takes over from the others what it lacks before it can take part again.

@@ -123,9 +123,6 @@ public interface ReplicaHost {
   /// @param bytes that it has
   long dotLogBytesMax(long bytes);
 
-  /// Whether the dot logs of the node's handoff nodes have reached their bound.
-  boolean isDotLogFull();
-
   /// Whether the journal takes what others can send again; if not, the rest of its room is for what
   /// frees some. It is also false while too many entries wait for the store.
   boolean hasDiskSpace();

@@ -88,8 +88,8 @@ final class IncarnationTest {
 
   @Test
   void theMarkerHasItsDocumentedLayout() {
-    ReplicaMarker marker = new ReplicaMarker(2, 3, true, Origins.derive(2, 5), true, true);
-    Bytes golden = Bytes.wrap(HexFormat.of().parseHex("0203018580888080400101"));
+    ReplicaMarker marker = new ReplicaMarker(2, 3, true, Origins.derive(2, 5), true, true, false);
+    Bytes golden = Bytes.wrap(HexFormat.of().parseHex("020301858088808040010100"));
     assertEquals(golden, marker.encode());
     assertEquals(marker, ReplicaMarker.decode(golden));
     assertEquals(new ReplicaMarker(2, 3), ReplicaMarker.decode(golden.slice(0, 2)));

@@ -44,7 +44,8 @@ final class TombstoneCleanupTest {
   private final Store store = disk.store();
   private final LoneReplicaHost host = new LoneReplicaHost(new NodeId(1), disk.loop, store);
   private final List<String> collected = new ArrayList<>();
-  private final TombstoneCleanup cleanup = new TombstoneCleanup(host, PARTITION, this::collect);
+  private final TombstoneCleanup cleanup =
+      new TombstoneCleanup(host, PARTITION, false, this::collect);
 
   /// Receives the callback that reports the removal of a page's tombstones.
   private Consumer<Runnable> removal = Runnable::run;

@@ -149,6 +149,12 @@ public final class AntiEntropy {
     return true;
   }
 
+  /// Returns whether a peer has reported all the given writes in this epoch.
+  public boolean hasSeen(NodeId node, Frontier writes) {
+    PeerState peer = peers.get(node);
+    return peer != null && peer.seen().coversAll(writes);
+  }
+
   public Frontier seen() {
     return seen;
   }

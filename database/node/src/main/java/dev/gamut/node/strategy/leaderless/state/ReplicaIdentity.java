@@ -71,7 +71,7 @@ public final class ReplicaIdentity {
 
   /// The marker beside the log of this replica while it is in an epoch.
   public ReplicaMarker mark(PartitionDescriptor in) {
-    return new ReplicaMarker(origin, in.epoch(), isHandoffNode, origin, false, false);
+    return new ReplicaMarker(origin, in.epoch(), isHandoffNode, origin, false, false, false);
   }
 
   public CutoverLock cutover() {
@@ -123,21 +123,23 @@ public final class ReplicaIdentity {
   /// restarted with an older catalog that still gives the partition a replica there, and with
   /// nothing else to tell that others have counted on its having left.
   ///
-  /// `origin varint · epoch varint · handoff node u8 · dot origin varint · stopped u8 · unlocked
-  /// u8`. Release 0.5.0 writes two or three of these fields, and ignores the others.
+  /// `origin varint · epoch varint · handoff node u8 · dot origin varint · stopped u8 · unlocked u8
+  /// · released u8`. Release 0.5.0 writes two or three of these fields, and ignores the others.
   ///
   /// @param dotOrigin the origin of the latest dots that the replica assigned
   /// @param isStopped whether the process that assigned them shut down normally
   /// @param isUnlocked whether its [CutoverLock] is open in that epoch
+  /// @param isReleased whether the replica has handed over its writes for a rebuild
   public record ReplicaMarker(
       long origin,
       long epoch,
       boolean isHandoffNode,
       long dotOrigin,
       boolean isStopped,
-      boolean isUnlocked) {
+      boolean isUnlocked,
+      boolean isReleased) {
     public ReplicaMarker(long origin, long epoch) {
-      this(origin, epoch, false, origin, false, false);
+      this(origin, epoch, false, origin, false, false, false);
     }
 
     public static ReplicaMarker decode(Bytes mark) {
@@ -150,6 +152,7 @@ public final class ReplicaIdentity {
             in.remaining() > 0 && in.bool(),
             in.remaining() > 0 ? in.varint() : origin,
             in.remaining() > 0 && in.bool(),
+            in.remaining() > 0 && in.bool(),
             in.remaining() > 0 && in.bool());
       } catch (MalformedException e) {
         throw new IllegalStateException("the mark of a replica cannot be read", e);
@@ -158,11 +161,8 @@ public final class ReplicaIdentity {
 
     public Bytes encode() {
       ByteWriter out = new ByteWriter(32).varint(origin).varint(epoch);
-      return out.u8(isHandoffNode ? 1 : 0)
-          .varint(dotOrigin)
-          .u8(isStopped ? 1 : 0)
-          .bool(isUnlocked)
-          .take();
+      out.u8(isHandoffNode ? 1 : 0).varint(dotOrigin);
+      return out.u8(isStopped ? 1 : 0).bool(isUnlocked).bool(isReleased).take();
     }
 
     /// Whether what lies beside a log is of a later epoch than one.

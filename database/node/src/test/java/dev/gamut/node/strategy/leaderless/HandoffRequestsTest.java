@@ -1,6 +1,5 @@
 package dev.gamut.node.strategy.leaderless;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -38,9 +37,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What a handoff node does that can note no more of what replicas lack, and a replica that is in
-/// the same place.
-final class FullFallbackTest {
+/// The requests that a handoff node serves.
+final class HandoffRequestsTest {
   private static final NodeId HOME = new NodeId(1);
   private static final NodeId OTHER = new NodeId(2);
   private static final NodeId FALLBACK = new NodeId(3);
@@ -98,14 +96,9 @@ final class FullFallbackTest {
   }
 
   @Test
-  void itTakesNoWriteAndSaysWhy() throws MalformedException {
+  void itReadsAloneOnlyIfItReachesNoReplica() {
     LoneHome fallback = new LoneHome(FALLBACK, DESCRIPTOR, TABLE);
-    fallback.host.dotLogFull = true;
-    assertTrue(!takes(fallback));
-    ask(fallback, put());
-    Result.Refused refused = assertInstanceOf(Result.Refused.class, answers.getFirst());
-    assertEquals(Result.Reason.READ_ONLY, refused.reason());
-    assertTrue(refused.message().contains("has no space left for hints"));
+
     ask(fallback, new Operation.Get(PLACE));
     assertInstanceOf(Result.Refused.class, answers.getLast(), "a reachable replica must respond");
     fallback.host.isIsolated = true;
@@ -114,21 +107,11 @@ final class FullFallbackTest {
   }
 
   @Test
-  void itTakesWritesAgainWhenThereIsRoom() throws MalformedException {
+  void itAcceptsWrites() throws MalformedException {
     LoneHome fallback = new LoneHome(FALLBACK, DESCRIPTOR, TABLE);
     assertTrue(takes(fallback));
     ask(fallback, put());
     fallback.pass(); // It waits for homes first.
-    assertInstanceOf(Result.Written.class, answers.getFirst());
-  }
-
-  /// A replica forgets instead, and whoever lacks it walks.
-  @Test
-  void aHomeGoesOn() throws MalformedException {
-    LoneHome home = new LoneHome(HOME, DESCRIPTOR, TABLE);
-    home.host.dotLogFull = true;
-    assertTrue(takes(home));
-    ask(home, put());
     assertInstanceOf(Result.Written.class, answers.getFirst());
   }
 }
