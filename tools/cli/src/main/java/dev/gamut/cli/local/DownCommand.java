@@ -15,6 +15,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,7 +31,8 @@ import picocli.CommandLine.Option;
     description = {
       "Stop the local cluster.",
       "",
-      "Shuts down every node gracefully, and kills any node that does not exit within 10 s."
+      "Shuts down every node gracefully, and kills any node that does not exit within 60 s, or"
+          + " 10 s with --wipe."
           + " The data is kept, and `gamut up` starts the cluster again."
     },
     footer = {
@@ -41,9 +43,12 @@ import picocli.CommandLine.Option;
       "  gamut down --wipe --yes  # skip the confirmation",
       "",
       "Exit codes: 0 all nodes are stopped; 1 the directory contains no cluster, or the"
-          + " confirmation was declined; 4 a node stopped with unreplicated async writes."
+          + " confirmation was declined; 4 a node was killed or stopped with unreplicated async"
+          + " writes, and its data was kept."
     })
 public final class DownCommand implements Callable<Integer> {
+  private static final Duration WIPE_TIMEOUT = Duration.ofSeconds(10);
+
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private DataOptions data = new DataOptions();
 
@@ -60,7 +65,7 @@ public final class DownCommand implements Callable<Integer> {
     if (wipe && !sure && Terminal.Stream.INPUT.isTerminal()) {
       requireConfirmed(cluster);
     }
-    UnreplicatedWrites unreplicated = new UnreplicatedWrites(cluster.nodes());
+    Shutdown shutdown;
     try (FolderLock _ = FolderLock.take(cluster.folder())) {
       List<LocalNode> running = new ArrayList<>();
       for (LocalNode node : cluster.nodes()) {
@@ -69,7 +74,8 @@ public final class DownCommand implements Callable<Integer> {
           ended.add(node.name());
         }
       }
-      cluster.end(running, output::progress);
+      shutdown =
+          Shutdown.run(cluster, running, wipe ? WIPE_TIMEOUT : Shutdown.TIMEOUT, output::progress);
       if (wipe) {
         for (LocalNode node : cluster.nodes()) {
           Folders.delete(node.folder());
@@ -86,7 +92,7 @@ public final class DownCommand implements Callable<Integer> {
     String what = ended.isEmpty() ? "No node was running" : "Stopped " + String.join(", ", ended);
     output.sayDone(what + (wipe ? "; the cluster's data was deleted." : "."), fields);
     if (!wipe) {
-      unreplicated.requireNone();
+      shutdown.requireClean();
     }
     return ExitCode.DONE.code();
   }

@@ -61,11 +61,10 @@ record EncryptionChange(LocalCluster cluster, Consumer<String> progress) {
     for (LocalNode node : nodes) {
       // The others have to do without it.
       cluster.awaitServing(cluster.nodes(), progress);
-      UnreplicatedWrites unreplicated = new UnreplicatedWrites(List.of(node));
-      cluster.end(List.of(node), progress);
+      Shutdown shutdown = cluster.end(List.of(node), progress);
       cluster.configure(node, LocalTls.of(node, acceptPlain));
       cluster.startAll(List.of(node), progress);
-      unreplicated.requireNone();
+      shutdown.requireClean();
     }
   }
 

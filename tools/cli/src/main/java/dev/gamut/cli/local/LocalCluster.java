@@ -61,8 +61,6 @@ import org.jspecify.annotations.Nullable;
 ///     DIR/n1/log/output     what its process says past that
 ///     DIR/n1/data           its journal and store
 public final class LocalCluster {
-  /// How long a node may take to end by itself before it is killed.
-  private static final long END_SECONDS = 10;
 
   /// How long a node that starts may make no progress.
   private static final long PATIENCE_SECONDS = 60;
@@ -333,8 +331,9 @@ public final class LocalCluster {
   void restart(List<LocalNode> restarting, Consumer<String> progress)
       throws IOException, InterruptedException {
     for (LocalNode node : restarting) {
-      end(List.of(node), progress);
+      Shutdown shutdown = end(List.of(node), progress);
       startAll(List.of(node), progress);
+      shutdown.requireClean();
     }
   }
 
@@ -346,27 +345,10 @@ public final class LocalCluster {
     new Startup(starting, patienceSeconds, _ -> {}).await();
   }
 
-  /// Ends these, gently first: a paused one is woken to hear it, a deaf one is killed.
-  void end(List<LocalNode> ending, Consumer<String> progress)
+  /// Stops nodes gracefully.
+  Shutdown end(List<LocalNode> ending, Consumer<String> progress)
       throws IOException, InterruptedException {
-    for (LocalNode node : ending) {
-      Optional<ProcessHandle> process = node.process();
-      if (process.isPresent()) {
-        Signal.TERM.send(process.get());
-        Signal.CONT.send(process.get());
-      }
-    }
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_SECONDS);
-    for (LocalNode node : ending) {
-      while (node.process().isPresent() && System.nanoTime() - deadline < 0) {
-        Thread.sleep(20);
-      }
-      if (node.process().isPresent()) {
-        progress.accept(node.name() + " did not exit within " + END_SECONDS + " s and was killed");
-        kill(node);
-      }
-      node.forget();
-    }
+    return Shutdown.run(this, ending, Shutdown.TIMEOUT, progress);
   }
 
   /// Freezes it; returns when it stands still, which is a moment after the signal.

@@ -214,7 +214,7 @@ public final class LocalMembers {
       while (removed.state() == LocalNode.State.RUNNING && System.nanoTime() - deadline < 0) {
         Thread.sleep(20);
       }
-      cluster.end(List.of(removed), progress);
+      Shutdown _ = cluster.end(List.of(removed), progress);
       Folders.delete(removed.folder());
       Folders.delete(cluster.folder().resolve(CertificateFolder.NAME).resolve(removed.name()));
       List<MemberAddress> members = new ArrayList<>(cluster.file().members());

@@ -68,7 +68,6 @@ public abstract class NodesCommand implements Callable<Integer> {
   public final Integer call() throws IOException, InterruptedException {
     LocalCluster cluster = LocalCluster.open(data.directory());
     List<LocalNode> nodes = names.stream().map(cluster::node).distinct().toList();
-    UnreplicatedWrites unreplicated = new UnreplicatedWrites(nodes);
     try (FolderLock _ = FolderLock.take(cluster.folder())) {
       requirePossible(nodes);
       action.act(this, cluster, nodes);
@@ -77,7 +76,6 @@ public abstract class NodesCommand implements Callable<Integer> {
     for (LocalNode node : nodes) {
       output.sayDone(node.name() + " " + done, JsonFields.of("node", node.name(), "done", done));
     }
-    unreplicated.requireNone();
     return ExitCode.DONE.code();
   }
 
@@ -95,11 +93,13 @@ public abstract class NodesCommand implements Callable<Integer> {
         "  gamut stop n2",
         "",
         "Exit codes: 0 stopped; 1 the node is not running or was not found; 4 it stopped with"
-            + " unreplicated async writes."
+            + " unreplicated async writes, or was killed after 60 s."
       })
   public static final class Stop extends NodesCommand {
     public Stop() {
-      super("stopped", (command, cluster, nodes) -> cluster.end(nodes, command.output::progress));
+      super(
+          "stopped",
+          (command, cluster, nodes) -> cluster.end(nodes, command.output::progress).requireClean());
     }
   }
 
@@ -119,8 +119,8 @@ public abstract class NodesCommand implements Callable<Integer> {
         "  gamut restart n1 n2 n3  # the whole cluster, without downtime",
         "",
         "Exit codes: 0 the nodes are serving; 1 a node is not running or was not found; 4 a"
-            + " node did not start, and the remaining nodes were not restarted, or one stopped"
-            + " with unreplicated async writes."
+            + " node did not start, was killed after 60 s or stopped with unreplicated async"
+            + " writes, and the remaining nodes were not restarted."
       })
   public static final class Restart extends NodesCommand {
     public Restart() {

@@ -1,8 +1,10 @@
 package dev.gamut.cli.local;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.cli.CommandException;
 import dev.gamut.cli.Run;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.Table;
@@ -10,6 +12,7 @@ import dev.gamut.client.WriteOptions;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.TableSpec;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,6 +21,18 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(PreparedNodes.class)
 @Tag("slow")
 final class UnreplicatedWritesTest {
+  @Test
+  void aShutdownFailsIfItHadToKillANode(@TempDir Path folder) throws Exception {
+    try (ScratchCluster scratch = ScratchCluster.start(folder, 1, 256)) {
+      LocalCluster cluster = scratch.cluster();
+      Shutdown shutdown = Shutdown.run(cluster, cluster.nodes(), Duration.ZERO, _ -> {});
+
+      assertEquals(LocalNode.State.STOPPED, cluster.node("n1").state());
+      CommandException failure = assertThrows(CommandException.class, shutdown::requireClean);
+      assertEquals(4, failure.exit().code());
+    }
+  }
+
   @Test
   void downFailsIfAnAsyncLeaderCannotReplicateItsWrites(@TempDir Path folder) throws Exception {
     try (ScratchCluster scratch = ScratchCluster.start(folder, 2, 256);
