@@ -63,8 +63,9 @@ final class ChangeFeedCommandsTest {
               }
             });
     table.put("last", "1");
-    String limited = NODE.run("watch", "watched", "--from", "start", "--limit", "1").err();
-    assertTrue(limited.contains("repeated when you resume"), limited);
+    assertEquals(
+        count,
+        NODE.run("watch", "watched", "--from", "start", "--limit", "1").out().lines().count());
     Path errors = folder.resolve("errors");
     Process watch =
         new ProcessBuilder(
