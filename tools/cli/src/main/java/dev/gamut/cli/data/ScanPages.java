@@ -224,34 +224,53 @@ public final class ScanPages {
       return await(submit(page, question), page, question);
     }
 
-    /// Sends the first attempt, which [#await] completes.
+    /// Sends a request, which [#await] completes.
     CompletableFuture<Reply> submit(PageRequest page, Question question) {
-      return client.submit(call(page, question, Math.min(PATIENCE_NANOS, terms.timeoutNanos())));
+      return client.submit(
+          question.of(missing == null ? page : page.without(missing.ids()), terms));
     }
 
-    Reply await(CompletableFuture<Reply> first, PageRequest page, Question question)
+    /// The search for missing partitions neither delays nor repeats a request that is merely slow.
+    Reply await(CompletableFuture<Reply> request, PageRequest page, Question question)
         throws InterruptedException {
-      Reply reply;
+      if (hasResult(
+          request,
+          new CompletableFuture<Boolean>()
+              .completeOnTimeout(true, PATIENCE_NANOS, TimeUnit.NANOSECONDS))) {
+        return get(request);
+      }
+      CompletableFuture<Reply> status =
+          client.submit(new Call.GetStatus(Math.min(STATUS_NANOS, terms.timeoutNanos())));
+      if (!hasResult(request, status) && get(status) instanceof Reply.Statuses(var members)) {
+        Table known =
+            client
+                .ask(new Call.RecallTable(table, terms.timeoutNanos()), Reply.TableIs.class)
+                .table();
+        MissingPartitions found = MissingPartitions.of(known, members);
+        if (!found.isEmpty()) {
+          if (!skipsMissing) {
+            throw found.failure();
+          }
+          missing = found;
+          return get(submit(page, question));
+        }
+      }
+      return get(request);
+    }
+
+    /// Waits for the request or the event, and returns whether the request has a conclusive reply.
+    private static boolean hasResult(CompletableFuture<Reply> request, CompletableFuture<?> event)
+        throws InterruptedException {
+      Object _ = get(CompletableFuture.anyOf(request, event));
+      return request.isDone() && !isUnavailable(get(request));
+    }
+
+    private static <T> T get(CompletableFuture<T> future) throws InterruptedException {
       try {
-        reply = first.get();
+        return future.get();
       } catch (ExecutionException e) {
         throw new IllegalStateException("the client failed", e.getCause());
       }
-      if (!isUnavailable(reply)) {
-        return reply;
-      }
-      long statusNanos = Math.min(STATUS_NANOS, terms.timeoutNanos());
-      MissingPartitions found = MissingPartitions.find(client, table, statusNanos);
-      if (!found.isEmpty() && !skipsMissing) {
-        throw found.failure();
-      }
-      missing = found.isEmpty() ? missing : found;
-      return client.ask(call(page, question, terms.timeoutNanos()));
-    }
-
-    private Call call(PageRequest page, Question question, long timeoutNanos) {
-      ReadTerms within = terms.with(terms.level(), timeoutNanos);
-      return question.of(missing == null ? page : page.without(missing.ids()), within);
     }
 
     private static boolean isUnavailable(Reply reply) {
@@ -270,13 +289,6 @@ public final class ScanPages {
 
     private static final String SILENT = ", which is unreachable";
     private static final String LOST = ", which lost their data";
-
-    static MissingPartitions find(TcpClient client, String name, long timeoutNanos)
-        throws InterruptedException {
-      Table table = Tables.find(client, name, timeoutNanos);
-      List<Reply.MemberStatus> members = client.members(timeoutNanos);
-      return of(table, members);
-    }
 
     static MissingPartitions of(Table table, List<Reply.MemberStatus> members) {
       Map<NodeId, NodeStatus> told = PartitionView.known(members).nodes();
