@@ -46,14 +46,16 @@ final class ContractFaults implements AutoCloseable {
   private final FutureTask<List<Fault>> task = new FutureTask<>(this::injectAll);
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
 
-  ContractFaults(TestCluster cluster, RandomGenerator random, Consumer<String> progress)
+  /// @param topology selects the round trips; consecutive numbers cover all of them
+  ContractFaults(
+      TestCluster cluster, int topology, RandomGenerator random, Consumer<String> progress)
       throws IOException {
     this.cluster = cluster;
     this.random = random;
     this.progress = progress;
     List<String> sites = new ArrayList<>(cluster.local().file().sites());
     Collections.shuffle(sites, random);
-    List<Integer> millis = ROUND_TRIP_MILLIS.get(random.nextInt(ROUND_TRIP_MILLIS.size()));
+    List<Integer> millis = ROUND_TRIP_MILLIS.get(Math.floorMod(topology, ROUND_TRIP_MILLIS.size()));
     links =
         new SiteLinksFile(
             List.of(
@@ -95,7 +97,9 @@ final class ContractFaults implements AutoCloseable {
     List<Kind> kinds = Arrays.asList(Kind.values());
     Collections.shuffle(kinds, random);
     for (int i = 0; !ending.await(random.nextInt(5, 15), TimeUnit.SECONDS); i++) {
-      inject(kinds.get(i % kinds.size()), cluster.restartableNode(random));
+      Kind kind = kinds.get(i % kinds.size());
+      boolean restarts = kind == Kind.KILL || kind == Kind.ISOLATE_AND_RESTART;
+      inject(kind, restarts ? cluster.restartableNode(random) : cluster.anyNode(random));
     }
     return faults;
   }

@@ -29,14 +29,21 @@ final class ContractRounds {
   private final Path directory;
   private final boolean isSecure;
   private final Findings findings;
+  private final ResourceUse resources;
   private final Consumer<String> progress;
   private final Set<Guarantee> unexercised = EnumSet.allOf(Guarantee.class);
   private int rounds;
 
-  ContractRounds(Path directory, boolean isSecure, Findings findings, Consumer<String> progress) {
+  ContractRounds(
+      Path directory,
+      boolean isSecure,
+      Findings findings,
+      ResourceUse resources,
+      Consumer<String> progress) {
     this.directory = directory;
     this.isSecure = isSecure;
     this.findings = findings;
+    this.resources = resources;
     this.progress = progress;
   }
 
@@ -45,12 +52,15 @@ final class ContractRounds {
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + duration.toNanos();
     Path nodes = directory.resolve("cluster");
+    TestCluster.Options options = new TestCluster.Options(duration.isPositive(), false, isSecure);
+    int topology = random.nextInt();
     do {
       boolean isPassed;
       try (TestCluster cluster =
-          new TestCluster(nodes, firstPort, List.of(RedisDriver.TABLE), false, isSecure)) {
+              new TestCluster(nodes, firstPort, List.of(RedisDriver.TABLE), options);
+          ResourceSampler _ = new ResourceSampler(cluster, resources)) {
         do {
-          isPassed = runRound(cluster, random.split());
+          isPassed = runRound(cluster, topology++, random.split());
         } while (isPassed && System.nanoTime() - deadline < 0);
       }
       if (!isPassed) {
@@ -60,6 +70,7 @@ final class ContractRounds {
     if (duration.compareTo(FULL_COVERAGE) >= 0 && !unexercised.isEmpty()) {
       findings.violation("not-exercised", "no request tested the guarantees " + unexercised());
     }
+    resources.verify(findings);
     return rounds;
   }
 
@@ -71,12 +82,12 @@ final class ContractRounds {
     return unexercised.stream().map(Guarantee::number).toList();
   }
 
-  private boolean runRound(TestCluster cluster, SplittableRandom random)
+  private boolean runRound(TestCluster cluster, int topology, SplittableRandom random)
       throws InterruptedException {
     rounds++;
     progress.accept("round " + rounds);
     int before = findings.violationCount();
-    try (ContractFaults faults = new ContractFaults(cluster, random.split(), progress)) {
+    try (ContractFaults faults = new ContractFaults(cluster, topology, random.split(), progress)) {
       record(
           new ContractRound(cluster, faults, Files.createDirectory(files()), progress).run(random));
       cluster.requireNodesRunning();
@@ -94,11 +105,12 @@ final class ContractRounds {
     }
     progress.accept(
         Text.format(
-            "round %d %s; %,d calls so far; guarantees not exercised: %s",
+            "round %d %s; %,d calls so far; guarantees not exercised: %s; a node used up to %s",
             rounds,
             isPassed ? "passed" : "FAILED, see " + files(),
             findings.countOf("calls"),
-            unexercised()));
+            unexercised(),
+            resources.endRound()));
     return isPassed;
   }
 

@@ -112,13 +112,15 @@ final class FaultTest {
     SplittableRandom random = new SplittableRandom(seed);
     if (options.isContract()) {
       rounds =
-          new ContractRounds(directory, options.isSecure(), findings, progress)
+          new ContractRounds(directory, options.isSecure(), findings, resources, progress)
               .run(duration, random, firstPort);
       return;
     }
+    boolean isLong = duration.isPositive();
     Path nodes = directory.resolve("cluster");
     try (TestCluster cluster =
-            new TestCluster(nodes, firstPort, REDIS_DATABASES, duration.isPositive(), false);
+            new TestCluster(
+                nodes, firstPort, REDIS_DATABASES, new TestCluster.Options(isLong, isLong, false));
         Clients clients =
             new Clients(
                 cluster.addresses(),

@@ -27,23 +27,25 @@ public final class TestCluster implements AutoCloseable {
   private final AtomicInteger turn = new AtomicInteger();
   private volatile List<Endpoint> endpoints = List.of();
 
-  /// Starts the nodes, and returns when they serve.
-  ///
-  /// @param isLongRun whether the nodes use the JVM options of production, and the first node is
-  ///   never restarted, so that a leak accumulates
+  /// @param sparesFirstNode whether the first node is never restarted, so that a leak accumulates
+  /// @param isOptimized whether the nodes use the JVM options of production
   /// @param isSecure whether the nodes start with TLS and access control, without [#secure]
-  TestCluster(
-      Path directory,
-      int firstPort,
-      List<String> redisDatabases,
-      boolean isLongRun,
-      boolean isSecure)
+  record Options(boolean sparesFirstNode, boolean isOptimized, boolean isSecure) {}
+
+  /// Starts the nodes, and returns when they serve.
+  TestCluster(Path directory, int firstPort, List<String> redisDatabases, Options options)
       throws IOException, InterruptedException {
     this.firstPort = firstPort;
-    sparesFirstNode = isLongRun;
+    sparesFirstNode = options.sparesFirstNode();
     scratch =
         ScratchCluster.startSites(
-            directory, SITES, firstPort, MEMORY_MEBIBYTES, redisDatabases, !isLongRun, isSecure);
+            directory,
+            SITES,
+            firstPort,
+            MEMORY_MEBIBYTES,
+            redisDatabases,
+            !options.isOptimized(),
+            options.isSecure());
   }
 
   public LocalCluster local() {
