@@ -159,8 +159,7 @@ func (tx *Tx) write(table *Table, key Key, o writeOptions, change json.RawMessag
 
 // read returns the current value of a key, or nil if it has none.
 func (tx *Tx) read(ctx context.Context, s *slot) (*Sibling, error) {
-	plain := &Client{cluster: tx.client.cluster}
-	item, err := plain.Table(s.Table).AtLevel("linearizable").Get(ctx, s.key())
+	item, err := tx.client.Table(s.Table).AtLevel("linearizable").Get(ctx, s.key())
 	if errors.Is(err, ErrNotFound) {
 		return nil, nil
 	} else if err != nil {

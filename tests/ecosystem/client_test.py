@@ -159,6 +159,13 @@ class SharedTest(unittest.TestCase):
         self.assertFalse(audit([0, 0, 100, 0], error(403, "forbidden", "no privilege")))
 
     @each_client()
+    def test_a_session_records_the_reads_of_a_transaction_that_fails(self):
+        item = {"siblings": [{"document": 1, "version": "v"}]}
+        self.respond("/items/", (300, item, ("Gamut-Session", "after")))
+        response = self.driver().call("audit", table="t", keys=[key("a")], session="before")
+        self.assertEqual((response["result"], response["session"]), (False, "after"))
+
+    @each_client()
     def test_a_wait_for_a_lock_leaves_a_frozen_node_with_the_same_claim(self):
         d, gate = self.driver(self.cluster.node(), self.cluster.node()), self.cluster.gate()
 

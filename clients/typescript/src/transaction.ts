@@ -90,7 +90,7 @@ export class Transaction {
   }
 
   private read({ table, key }: Slot): Promise<Item<unknown> | undefined> {
-    return new Table(table, this.cluster).get(key, { level: "linearizable" });
+    return new Table(table, this.cluster, this.session).get(key, { level: "linearizable" });
   }
 
   /** Returns whether a failed condition may be due to an item that changed after its read. */

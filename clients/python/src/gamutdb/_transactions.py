@@ -135,7 +135,7 @@ class TransactionBuffer:
         return item and replace(item, key=key)
 
     def _read(self, slot: _Slot) -> Operation[Item | None]:
-        return TableOperations(self._cluster, slot[0], None).get(slot[1], "linearizable")
+        return TableOperations(self._cluster, slot[0], self._session).get(slot[1], "linearizable")
 
     def _version(self, slot: _Slot) -> str | None:
         item = self._reads[slot]
