@@ -95,6 +95,7 @@ final class ContractRound {
               REDIS_PAUSE_NANOS,
               Map.of("strategy", "consensus", "partitions", "" + random.nextInt(1, 3)),
               Set.of(Request.Verb.MIGRATE));
+      all.warmUp();
       all.runAll(List.of(() -> test(plan, all), () -> test(redisPlan, redis)));
     }
     return Report.sum(reports);

@@ -2,6 +2,7 @@ package dev.gamut.lab.verify;
 
 import dev.gamut.contract.Plan;
 import dev.gamut.contract.driver.Driver;
+import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Verb;
 import dev.gamut.contract.driver.Target;
 import dev.gamut.model.Member;
@@ -66,6 +67,15 @@ public class ClusterTarget implements Target {
   /// finish, so that no table is created or renamed after the run has ended.
   public void cancel() {
     canceled.countDown();
+  }
+
+  /// Sends a request through each driver, so that the time to load this process's own libraries
+  /// does not count against the deadline of a checked request.
+  public void warmUp() {
+    runAll(
+        drivers.stream()
+            .<Runnable>map(driver -> () -> driver.call(new Request.NewClient()))
+            .toList());
   }
 
   @Override

@@ -132,6 +132,7 @@ final class Verification {
 
   private Report check(ClusterTarget target) {
     try {
+      target.warmUp();
       return Contract.run(
           target.plan(options.seed(), tables.prefix(), options.load(), COMMANDS), target);
     } catch (CancellationException _) {
