@@ -34,22 +34,25 @@ import org.jspecify.annotations.Nullable;
 public final class AsyncTable {
   private final Gamut gamut;
   private final String name;
-  private final Duration deadline;
+
+  /// Null for the client's deadline, which depends on the distance between the nodes.
+  private final @Nullable Duration deadline;
+
   private final @Nullable SessionView session;
   private final Intent intent;
 
   /// The only table that its single-item calls and batches may reach; null for any of that name.
   private final @Nullable TableId only;
 
-  AsyncTable(Gamut gamut, String name, Duration deadline) {
-    this(gamut, name, deadline, null, Intent.EXPLICIT, null);
+  AsyncTable(Gamut gamut, String name) {
+    this(gamut, name, null, null, Intent.EXPLICIT, null);
   }
 
   /// @param session that its calls belong to; null for none
   private AsyncTable(
       Gamut gamut,
       String name,
-      Duration deadline,
+      @Nullable Duration deadline,
       @Nullable SessionView session,
       Intent intent,
       @Nullable TableId only) {
@@ -83,12 +86,12 @@ public final class AsyncTable {
   }
 
   private ReadTerms terms(ReadOptions options) {
-    ReadTerms terms = ReadOptions.terms(options, deadline).withIntent(intent);
+    ReadTerms terms = ReadOptions.terms(options, deadline()).withIntent(intent);
     return session == null ? terms : terms.in(session);
   }
 
   private WriteTerms terms(WriteOptions options) {
-    WriteTerms terms = WriteOptions.terms(options, deadline).withIntent(intent);
+    WriteTerms terms = WriteOptions.terms(options, deadline()).withIntent(intent);
     return session == null ? terms : terms.in(session);
   }
 
@@ -98,7 +101,7 @@ public final class AsyncTable {
   }
 
   Duration deadline() {
-    return deadline;
+    return deadline == null ? gamut.deadline() : deadline;
   }
 
   /// Returns a publisher of the table's change feed. Each subscriber receives all changes after the

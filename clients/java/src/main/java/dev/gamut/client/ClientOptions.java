@@ -1,6 +1,7 @@
 package dev.gamut.client;
 
 import dev.gamut.base.Invariant;
+import dev.gamut.channel.RoundTripEstimate;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.model.Priority;
 import dev.gamut.wire.ClientApi;
@@ -24,7 +25,7 @@ public final class ClientOptions {
 
   private final ClientConfig config;
   private final ClientApi api;
-  private final Duration deadline;
+  private final @Nullable Duration deadline;
   private final Watchers watchers;
 
   /// Null for connections that are not encrypted.
@@ -38,7 +39,7 @@ public final class ClientOptions {
   private ClientOptions(
       ClientConfig config,
       ClientApi api,
-      Duration deadline,
+      @Nullable Duration deadline,
       Watchers watchers,
       @Nullable Credentials credentials) {
     this.config = config;
@@ -72,7 +73,7 @@ public final class ClientOptions {
   public static ClientOptions of(ClientConfig config, ClientApi api) {
     Invariant.requireGiven(config, "config");
     Invariant.requireGiven(api, "api");
-    return new ClientOptions(config, api, USUAL_DEADLINE, new Watchers(false, null), null);
+    return new ClientOptions(config, api, null, new Watchers(false, null), null);
   }
 
   /// Returns a copy of these options with the given default deadline: the time limit, including
@@ -198,7 +199,16 @@ public final class ClientOptions {
 
   /// Returns the deadline of calls that specify none.
   public Duration deadline() {
-    return deadline;
+    return deadline(0);
+  }
+
+  /// Returns the configured deadline, or else the default for nodes at the given distance.
+  Duration deadline(long roundTripNanos) {
+    if (deadline != null || roundTripNanos == 0) {
+      return deadline == null ? USUAL_DEADLINE : deadline;
+    }
+    long nanos = USUAL_DEADLINE.toNanos() + RoundTripEstimate.PER_DEFAULT_TIMEOUT * roundTripNanos;
+    return Duration.ofNanos(Math.min(nanos, config.timeoutNanosMax()));
   }
 
   /// Returns the maximum deadline that a call can specify.
@@ -221,6 +231,6 @@ public final class ClientOptions {
 
   @Override
   public String toString() {
-    return config.seeds() + " within " + deadline;
+    return config.seeds() + " within " + deadline();
   }
 }

@@ -66,8 +66,7 @@ public final class Gamut implements AutoCloseable, Locks {
   private final Scheduler scheduler;
   private final ThreadSteps steps;
   private final Mailbox mailbox;
-  private final Duration deadline;
-  private final Duration longestDeadline;
+  private final ClientOptions options;
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final Listeners.ChannelEvents channels = new Listeners.ChannelEvents();
   private final Flags flags;
@@ -89,8 +88,7 @@ public final class Gamut implements AutoCloseable, Locks {
     this.world = world;
     this.scheduler = scheduler;
     reruns = new RerunQueue(scheduler);
-    deadline = options.deadline();
-    longestDeadline = options.longestDeadline();
+    this.options = options;
     loops = options.hasLoopNotices() ? CallLoops.logged() : null;
     observed = options.observedCalls();
     outages = options.api() == ClientApi.JAVA ? new OutageLog(scheduler) : null;
@@ -164,12 +162,12 @@ public final class Gamut implements AutoCloseable, Locks {
 
   /// What a call may take that does not say so.
   Duration deadline() {
-    return deadline;
+    return options.deadline(world.dialer().clusterRoundTripNanos());
   }
 
   /// What any call may take.
   Duration longestDeadline() {
-    return longestDeadline;
+    return options.longestDeadline();
   }
 
   /// Starts a single in-memory node in this JVM, for a test or a tool. Startup takes a fraction of
@@ -224,7 +222,7 @@ public final class Gamut implements AutoCloseable, Locks {
   public void transaction(Consumer<Transaction> body) {
     requireGiven(body, "body");
     inTransaction(
-        deadline,
+        deadline(),
         tx -> {
           body.accept(tx);
           return Boolean.TRUE;
@@ -446,7 +444,8 @@ public final class Gamut implements AutoCloseable, Locks {
 
   /// Returns the status of each node, or the reason why the node did not report it.
   public List<Reply.MemberStatus> status() {
-    return Results.as(Reply.Statuses.class, call(new Call.GetStatus(deadline.toNanos()))).members();
+    return Results.as(Reply.Statuses.class, call(new Call.GetStatus(deadline().toNanos())))
+        .members();
   }
 
   /// Returns the nodes whose circuit breaker is not closed because they respond to this client too
@@ -471,11 +470,11 @@ public final class Gamut implements AutoCloseable, Locks {
   public Reply.Conflicts conflicts(String table, int countMax) {
     return Results.as(
         Reply.Conflicts.class,
-        call(new Call.GetConflicts(table, null, countMax, deadline.toNanos())));
+        call(new Call.GetConflicts(table, null, countMax, deadline().toNanos())));
   }
 
   void change(CatalogChange change) {
-    long nanos = Math.max(CHANGE_DEADLINE.toNanos(), deadline.toNanos());
+    long nanos = Math.max(CHANGE_DEADLINE.toNanos(), deadline().toNanos());
     Results.requireChanged(call(new AdminCall(change, false, nanos)), scheduler.logger());
   }
 

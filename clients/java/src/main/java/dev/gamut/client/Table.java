@@ -45,7 +45,7 @@ public final class Table {
   private final Replacement replacement;
 
   Table(Gamut gamut, String name) {
-    this(gamut, new AsyncTable(gamut, name, gamut.deadline()), new Replacement(gamut.scheduler()));
+    this(gamut, new AsyncTable(gamut, name), new Replacement(gamut.scheduler()));
   }
 
   private Table(Gamut gamut, AsyncTable async, Replacement replacement) {

@@ -33,6 +33,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -220,6 +221,15 @@ public final class RealWorld implements AutoCloseable {
   /// @param handlers gives, for the index of a loop, who owns the clients' connections there
   public InetSocketAddress listen(
       Network.Receiver receiver, IntFunction<Connection.Handler> handlers) throws IOException {
+    return listen(receiver, handlers, () -> 0);
+  }
+
+  /// Listens, and reports the round trip to this node's most distant peer in each handshake.
+  public InetSocketAddress listen(
+      Network.Receiver receiver,
+      IntFunction<Connection.Handler> handlers,
+      LongSupplier roundTripNanos)
+      throws IOException {
     PeerNetwork peers = network;
     NodeIdentity self = identity;
     if (peers == null || self == null) {
@@ -234,6 +244,7 @@ public final class RealWorld implements AutoCloseable {
             configuration.handshake(),
             peers,
             newClients,
+            roundTripNanos,
             configuration.tls());
     clients = newClients;
     listener = newListener;

@@ -87,5 +87,11 @@ public interface Connection {
     default void dial(String address, Destination destination, Handler handler) {
       dial(address, handler);
     }
+
+    /// Returns the round trip from a node to its most distant peer, as last reported, or 0.
+    /// Thread-safe.
+    default long clusterRoundTripNanos() {
+      return 0;
+    }
   }
 }

@@ -82,6 +82,10 @@ final class NodeHealth {
     return failures == 0 ? roundTrip.nanos() : 0;
   }
 
+  boolean isRoundTripKnown() {
+    return roundTrip.isKnown();
+  }
+
   /// Records that a connection has opened.
   void connected(long nowNanos) {
     if (silentSinceNanos != HEARD && !roundTrip.isKnown()) {

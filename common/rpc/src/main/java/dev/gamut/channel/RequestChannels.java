@@ -79,7 +79,7 @@ public final class RequestChannels {
   public long withRoundTrips(long nanos, int count) {
     long longest = roundTripNanosMin.getAsLong();
     for (RequestChannel channel : byAddress.values()) {
-      longest = Math.max(longest, channel.roundTripNanos());
+      longest = Math.max(longest, channel.expectedRoundTripNanos());
     }
     return nanos + count * longest;
   }

@@ -3,6 +3,9 @@ package dev.gamut.channel;
 /// Estimates the network distance to one node as its shortest recent response time, so that load
 /// does not count as distance. Timeouts grow by multiples of it. Not thread-safe.
 public final class RoundTripEstimate {
+  /// The round trips that are added to the timeout of a call that specifies none.
+  public static final int PER_DEFAULT_TIMEOUT = 10;
+
   /// The fixed part of every timeout covers shorter round trips.
   private static final long NANOS_MIN = 100_000_000;
 

@@ -69,6 +69,11 @@ public final class GatewayChannel {
     return shards.first().time().withRoundTrips(nanos, count);
   }
 
+  /// Returns the round trip to the most distant node, or 0 if it is negligible. Thread-safe.
+  public long roundTripNanos() {
+    return withRoundTrips(0, 1);
+  }
+
   /// Reports the node's mode.
   public void mode(Consumer<Mode> answer) {
     shards.first().run(() -> answer.accept(mode.current()));

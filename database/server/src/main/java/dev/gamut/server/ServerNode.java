@@ -167,7 +167,7 @@ public final class ServerNode implements AutoCloseable {
             null);
     NettyLoop first = world.loops().getFirst();
     Node node = ask(first, () -> new Node(settings, dependencies));
-    world.listen(node.peers(), node::clients);
+    world.listen(node.peers(), node::clients, node.gateways()::roundTripNanos);
     ServerNode server =
         new ServerNode(
             setup, world, List.copyOf(stores), recovered, node, network, members, settings, tls);
@@ -428,7 +428,7 @@ public final class ServerNode implements AutoCloseable {
 
   /// Adapts the dialer of a client that runs inside this node.
   public Connection.Dialer internalDialer(Connection.Dialer dialer) {
-    return new InternalDialer(dialer, config.localAliases(), network);
+    return new InternalDialer(dialer, config.localAliases(), network, gateways()::roundTripNanos);
   }
 
   /// See [AddressBook#search].

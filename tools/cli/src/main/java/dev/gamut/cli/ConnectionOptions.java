@@ -1,6 +1,7 @@
 package dev.gamut.cli;
 
 import dev.gamut.base.NameSuggestions;
+import dev.gamut.channel.RoundTripEstimate;
 import dev.gamut.cli.local.LocalCluster;
 import dev.gamut.cli.local.LocalNode;
 import dev.gamut.client.core.ClientConfig;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,6 +25,7 @@ import picocli.CommandLine.Option;
 /// Which cluster a command speaks to, and for how long it tries.
 public final class ConnectionOptions {
   private static final int PORT_MAX = 65_535;
+  private static final long TIMEOUT_NANOS_DEFAULT = 10_000_000_000L;
 
   /// A node that was just started may need a moment; a wrong address is to be told soon.
   private static final long REFUSED_NANOS_MAX = 1_000_000_000L;
@@ -40,8 +43,10 @@ public final class ConnectionOptions {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "Time limit for each request, including retries. Default: 10.")
-  private double timeoutSeconds = 10;
+      description =
+          "Time limit for each request, including retries. Default: 10, plus ten round trips"
+              + " between distant nodes.")
+  private @Nullable Double timeoutSeconds;
 
   @Option(
       names = "--priority",
@@ -68,6 +73,8 @@ public final class ConnectionOptions {
               + " GAMUT_CREDENTIALS (with the token in GAMUT_TOKEN, if set), otherwise the"
               + " administrator of the local cluster.")
   private @Nullable Path credentials;
+
+  private volatile LongSupplier roundTripNanos = () -> 0;
 
   public ConnectionOptions() {}
 
@@ -115,6 +122,10 @@ public final class ConnectionOptions {
   }
 
   public long timeoutNanos() {
+    if (timeoutSeconds == null) {
+      return TIMEOUT_NANOS_DEFAULT
+          + RoundTripEstimate.PER_DEFAULT_TIMEOUT * roundTripNanos.getAsLong();
+    }
     if (!(timeoutSeconds > 0 && timeoutSeconds <= 300)) {
       throw CommandException.usage(
           "--timeout is " + timeoutSeconds + " seconds, but must be greater than 0 and at most 300",
@@ -145,7 +156,9 @@ public final class ConnectionOptions {
   }
 
   public TcpClient open() throws IOException {
-    return openIn(site);
+    TcpClient client = openIn(site);
+    roundTripNanos = client::clusterRoundTripNanos;
+    return client;
   }
 
   /// A client that asks the nodes of a site first.

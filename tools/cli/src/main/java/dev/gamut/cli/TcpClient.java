@@ -14,6 +14,7 @@ import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.real.RealClientWorld;
+import dev.gamut.real.network.NettyDialer;
 import dev.gamut.real.network.SiteLinks;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.ClientApi;
@@ -35,15 +36,15 @@ public final class TcpClient implements AutoCloseable {
   private static final long TIMEOUT_NANOS_MAX = Duration.ofMinutes(5).toNanos();
 
   private final Gamut gamut;
+  private final ClientWorld world;
   private volatile boolean isForced;
   private volatile Consumer<List<NodeId>> unreachable = _ -> {};
 
   private TcpClient(
       ClientConfig config, UUID cluster, SiteLinks links, @Nullable Credentials credentials) {
     ClientPreloader.await();
-    gamut =
-        Gamut.connect(
-            ClientOptions.of(config, ClientApi.COMMAND_LINE), open(cluster, links, credentials));
+    world = open(cluster, links, credentials);
+    gamut = Gamut.connect(ClientOptions.of(config, ClientApi.COMMAND_LINE), world);
   }
 
   private static ClientWorld open(
@@ -71,6 +72,14 @@ public final class TcpClient implements AutoCloseable {
   public static TcpClient of(
       ClientConfig config, UUID cluster, SiteLinks links, @Nullable Credentials credentials) {
     return new TcpClient(config, cluster, links, credentials);
+  }
+
+  /// Returns the longest round trip between nodes, which the first connection reports.
+  long clusterRoundTripNanos() {
+    if (world.dialer() instanceof NettyDialer dialer) {
+      dialer.awaitFirstAttempt();
+    }
+    return world.dialer().clusterRoundTripNanos();
   }
 
   /// The locks of the cluster, which are more than calls and replies.

@@ -2,6 +2,7 @@ package dev.gamut.real.network;
 
 import dev.gamut.world.Connection;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /// The dialer of the clients inside a node. Their second route to a peer is the IP address of the
 /// peer's own connection, because DNS servers can return the previous address of a restarted node
@@ -9,10 +10,22 @@ import java.util.Map;
 ///
 /// @param aliases the address to dial instead of another, such as loopback for the node's own name
 public record InternalDialer(
-    Connection.Dialer dialer, Map<String, String> aliases, PeerNetwork peers)
+    Connection.Dialer dialer,
+    Map<String, String> aliases,
+    PeerNetwork peers,
+    LongSupplier roundTrip)
     implements Connection.Dialer {
   public InternalDialer {
     aliases = Map.copyOf(aliases);
+  }
+
+  public InternalDialer(Connection.Dialer dialer, Map<String, String> aliases, PeerNetwork peers) {
+    this(dialer, aliases, peers, () -> 0);
+  }
+
+  @Override
+  public long clusterRoundTripNanos() {
+    return roundTrip.getAsLong();
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.gamut.world.Connection;
 import dev.gamut.world.Loop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,8 @@ public final class NettyDialer implements Connection.Dialer {
   private final SocketOpener opener;
 
   private final SiteLinks links;
+  private final CompletableFuture<Boolean> firstAttempt = new CompletableFuture<>();
+  private volatile long clusterRoundTripNanos;
 
   public NettyDialer(NettyLoop loop, ClientIdentity self) {
     this(loop, self, SiteLinks.NONE, null);
@@ -59,6 +62,16 @@ public final class NettyDialer implements Connection.Dialer {
   public void dial(String address, Connection.Destination to, Connection.Handler handler) {
     Supplier<@Nullable String> relay = () -> links.allowsRelay(address) ? to.relay().get() : null;
     start(new Race(address, self.hello(to), relay, handler));
+  }
+
+  @Override
+  public long clusterRoundTripNanos() {
+    return clusterRoundTripNanos;
+  }
+
+  /// Blocks until a connection has opened or failed, for at most the handshake timeout.
+  public void awaitFirstAttempt() {
+    firstAttempt.completeOnTimeout(false, self.handshakeNanosMax(), TimeUnit.NANOSECONDS).join();
   }
 
   private void start(Race race) {
@@ -140,6 +153,8 @@ public final class NettyDialer implements Connection.Dialer {
           return;
         }
         isWon = true;
+        clusterRoundTripNanos = welcome.roundTripNanos();
+        firstAttempt.complete(true);
         relayTimer.cancel();
         attempts.remove(socket);
         List.copyOf(attempts).forEach(other -> other.close("connected by another route"));
@@ -174,6 +189,7 @@ public final class NettyDialer implements Connection.Dialer {
     }
 
     private void report(FrameSocket socket, Failure direct) {
+      firstAttempt.complete(false);
       if (direct.isUnknownHost()) {
         handler.nobodyThere();
       }

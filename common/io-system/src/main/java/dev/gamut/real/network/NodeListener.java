@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,7 @@ public final class NodeListener {
   private final PeerNetwork peers;
   private final ClientListener clients;
   private final @Nullable TlsEndpoint tls;
+  private final LongSupplier roundTripNanos;
   private final CallerCheck callers;
   private final ConnectionLimiter halfOpen;
   private final DuplicateLogFilter refusals = new DuplicateLogFilter();
@@ -96,12 +98,14 @@ public final class NodeListener {
       HandshakeLimits limits,
       PeerNetwork peers,
       ClientListener clients,
+      LongSupplier roundTripNanos,
       @Nullable TlsEndpoint tls) {
     this.loop = loop;
     this.self = self;
     this.limits = limits;
     this.peers = peers;
     this.clients = clients;
+    this.roundTripNanos = roundTripNanos;
     this.tls = tls;
     callers = new CallerCheck(tls);
     halfOpen = new ConnectionLimiter(limits.halfOpenMax(), limits.halfOpenPerAddressMax());
@@ -297,7 +301,8 @@ public final class NodeListener {
       leave();
       refusals.forget(caller + " at " + address);
       long now = loop.clock().monotonicNanos();
-      socket.send(FrameKind.WELCOME, welcome.at(now).encode());
+      socket.send(
+          FrameKind.WELCOME, welcome.at(now).withRoundTrip(roundTripNanos.getAsLong()).encode());
       switch (hello.role()) {
         case PEER -> peers.accept(socket, hello);
         case CLIENT, RELAYED_CLIENT, RELAYED_ADMINISTRATOR, RELAYED_NODE ->

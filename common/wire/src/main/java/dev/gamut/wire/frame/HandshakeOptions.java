@@ -13,14 +13,20 @@ import dev.gamut.wire.SendTime;
 ///     1   membership   served u8 · voters · others (hello of a peer), both
 ///                      `count LEB128 · number LEB128 …`
 ///     3   instance     i64   the instance id of the cluster that the dialer expects (hello)
+///     4   round trip   i64   nanoseconds to the node's most distant peer (welcome)
 ///
 /// Codes that are not known are skipped.
 record HandshakeOptions(
-    long clockNanos, ClusterMembership membership, String token, long instance) {
+    long clockNanos,
+    ClusterMembership membership,
+    String token,
+    long instance,
+    long roundTripNanos) {
   private static final int CLOCK = 0;
   private static final int MEMBERSHIP = 1;
   private static final int TOKEN = 2;
   private static final int INSTANCE = 3;
+  private static final int ROUND_TRIP = 4;
 
   /// What leaves room for the rest of a handshake frame. Clusters of hundreds of nodes say nothing.
   private static final int MEMBERSHIP_SIZE_MAX = Hello.HANDSHAKE_SIZE_MAX - 256;
@@ -43,6 +49,9 @@ record HandshakeOptions(
     if (instance != 0) {
       out.u8(INSTANCE).bytes(new ByteWriter(8).i64(instance).take());
     }
+    if (roundTripNanos != 0) {
+      out.u8(ROUND_TRIP).bytes(new ByteWriter(8).i64(roundTripNanos).take());
+    }
     return out.take();
   }
 
@@ -52,6 +61,7 @@ record HandshakeOptions(
     ClusterMembership membership = ClusterMembership.UNKNOWN;
     String token = "";
     long instance = 0;
+    long roundTripNanos = 0;
     while (in.remaining() > 0) {
       int code = in.u8();
       Bytes bytes = in.bytes();
@@ -66,9 +76,10 @@ record HandshakeOptions(
         }
         case TOKEN -> token = bytes.toUtf8();
         case INSTANCE -> instance = option.i64();
+        case ROUND_TRIP -> roundTripNanos = option.i64();
         default -> {}
       }
     }
-    return new HandshakeOptions(clockNanos, membership, token, instance);
+    return new HandshakeOptions(clockNanos, membership, token, instance, roundTripNanos);
   }
 }

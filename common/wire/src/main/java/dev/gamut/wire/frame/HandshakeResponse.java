@@ -73,6 +73,7 @@ public sealed interface HandshakeResponse {
   /// @param version the newest one that both ends speak
   /// @param payloadSizeMax larger frames must not be sent
   /// @param clockNanos see [SendTime]; [SendTime#UNKNOWN] if the node does not say it
+/// @param roundTripNanos to the node's most distant peer; 0 if negligible or unknown
   record Welcome(
       int version,
       UUID cluster,
@@ -80,9 +81,16 @@ public sealed interface HandshakeResponse {
       long incarnation,
       int payloadSizeMax,
       String software,
-      long clockNanos)
+      long clockNanos,
+      long roundTripNanos)
       implements HandshakeResponse {
+    private static final long ROUND_TRIP_NANOS_MAX = 60_000_000_000L;
+
     public Welcome {
+      Invariant.require(
+          roundTripNanos >= 0 && roundTripNanos <= ROUND_TRIP_NANOS_MAX,
+          "round trip out of range: %d",
+          roundTripNanos);
       Invariant.require(version > 0 && version <= 0xffff, "version out of range: %d", version);
       Invariant.require(node > 0, "node number not positive: %d", node);
       Invariant.require(payloadSizeMax > 0, "payload limit not positive: %d", payloadSizeMax);
@@ -96,16 +104,23 @@ public sealed interface HandshakeResponse {
         long incarnation,
         int payloadSizeMax,
         String software) {
-      this(version, cluster, node, incarnation, payloadSizeMax, software, SendTime.UNKNOWN);
+      this(version, cluster, node, incarnation, payloadSizeMax, software, SendTime.UNKNOWN, 0);
     }
 
     /// The same, sent when the node's clock shows this.
     public Welcome at(long nodeNanos) {
-      return new Welcome(version, cluster, node, incarnation, payloadSizeMax, software, nodeNanos);
+      return new Welcome(
+          version, cluster, node, incarnation, payloadSizeMax, software, nodeNanos, roundTripNanos);
+    }
+
+    public Welcome withRoundTrip(long nanos) {
+      return new Welcome(
+          version, cluster, node, incarnation, payloadSizeMax, software, clockNanos, nanos);
     }
 
     public Bytes encode() {
-      HandshakeOptions options = new HandshakeOptions(clockNanos, ClusterMembership.UNKNOWN, "", 0);
+      HandshakeOptions options =
+          new HandshakeOptions(clockNanos, ClusterMembership.UNKNOWN, "", 0, roundTripNanos);
       ByteWriter out = new ByteWriter(128).u16(version);
       Hello.writeCluster(cluster, out);
       out.i32(node).i64(incarnation).i32(payloadSizeMax);
@@ -120,11 +135,18 @@ public sealed interface HandshakeResponse {
       long incarnation = in.i64();
       int payloadSizeMax = in.i32();
       String software = Hello.readSoftware(in);
-      long clockNanos = HandshakeOptions.decode(in.bytes()).clockNanos();
+      HandshakeOptions options = HandshakeOptions.decode(in.bytes());
       in.finish();
       try {
         return new Welcome(
-            version, cluster, node, incarnation, payloadSizeMax, software, clockNanos);
+            version,
+            cluster,
+            node,
+            incarnation,
+            payloadSizeMax,
+            software,
+            options.clockNanos(),
+            options.roundTripNanos());
       } catch (IllegalArgumentException e) {
         throw new MalformedException("inconsistent handshake response: " + e.getMessage(), e);
       }

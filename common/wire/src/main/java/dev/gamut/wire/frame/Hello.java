@@ -110,7 +110,8 @@ public record Hello(
   }
 
   public Bytes encode() {
-    HandshakeOptions options = new HandshakeOptions(SendTime.UNKNOWN, membership, token, instance);
+    HandshakeOptions options =
+        new HandshakeOptions(SendTime.UNKNOWN, membership, token, instance, 0);
     ByteWriter out = new ByteWriter(128).i64(MAGIC);
     versions.write(out);
     out.u8(role.code());

@@ -61,6 +61,7 @@ final class HandshakeTest {
     assertEquals(USER, Hello.decode(USER.encode()));
     assertEquals(WELCOME, Welcome.decode(WELCOME.encode()));
     assertEquals(WELCOME.at(-5), Welcome.decode(WELCOME.at(-5).encode()));
+    assertEquals(7, Welcome.decode(WELCOME.withRoundTrip(7).at(5).encode()).roundTripNanos());
     assertEquals(REFUSED, Refused.decode(REFUSED.encode()));
     assertEquals(GOODBYE, Goodbye.decode(GOODBYE.encode()));
   }
@@ -131,6 +132,7 @@ final class HandshakeTest {
     golden("hello-client-1.hex", FrameKind.HELLO, CLIENT.encode());
     golden("welcome-1.hex", FrameKind.WELCOME, WELCOME.encode());
     golden("welcome-1-time.hex", FrameKind.WELCOME, WELCOME.at(0x0807060504030201L).encode());
+    golden("welcome-1-round-trip.hex", FrameKind.WELCOME, WELCOME.withRoundTrip(1 << 29).encode());
     golden("refused-1.hex", FrameKind.REFUSED, REFUSED.encode());
     golden("goodbye-1.hex", FrameKind.GOODBYE, GOODBYE.encode());
     golden("data-1.hex", FrameKind.DATA, Bytes.utf8("hello"));

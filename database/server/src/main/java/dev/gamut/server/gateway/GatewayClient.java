@@ -3,6 +3,7 @@ package dev.gamut.server.gateway;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.gamut.base.NodeId;
 import dev.gamut.channel.ChannelStatus;
+import dev.gamut.channel.RoundTripEstimate;
 import dev.gamut.client.ChangePages;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;
@@ -131,6 +132,11 @@ public final class GatewayClient implements AutoCloseable {
             dialer,
             world.alarm(),
             world.resources()));
+  }
+
+  /// Returns the time that is added to a default timeout for the distance between the nodes.
+  public long distanceNanos() {
+    return peers.withRoundTrips(0, RoundTripEstimate.PER_DEFAULT_TIMEOUT);
   }
 
   /// The terms that a read asks for.

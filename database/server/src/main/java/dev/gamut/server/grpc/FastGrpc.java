@@ -95,7 +95,9 @@ public final class FastGrpc {
       RequestMemoryLimiter.Place place) {
     String deadline = request.headers().get(TIMEOUT);
     long timeoutNanos =
-        deadline == null ? GatewayClient.TIMEOUT_NANOS_DEFAULT : timeoutNanos(deadline);
+        deadline == null
+            ? GatewayClient.TIMEOUT_NANOS_DEFAULT + client.distanceNanos()
+            : timeoutNanos(deadline);
     if (timeoutNanos == 0 || timeoutNanos > timeoutNanosMax) {
       return null;
     }

@@ -128,15 +128,15 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
     return Math.min(nanos, GatewayClient.TIMEOUT_NANOS_MAX);
   }
 
-  private static long timeout() {
-    return timeoutNanos(GatewayClient.TIMEOUT_NANOS_DEFAULT);
+  private long timeout() {
+    return timeoutNanos(GatewayClient.TIMEOUT_NANOS_DEFAULT + client.distanceNanos());
   }
 
-  private static long changeTimeout() {
-    return timeoutNanos(GatewayClient.CHANGE_TIMEOUT_NANOS_DEFAULT);
+  private long changeTimeout() {
+    return timeoutNanos(GatewayClient.CHANGE_TIMEOUT_NANOS_DEFAULT + client.distanceNanos());
   }
 
-  private static ReadTerms terms(String level) {
+  private ReadTerms terms(String level) {
     return GatewayClient.terms(level, timeout());
   }
 
@@ -337,7 +337,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
         });
   }
 
-  private static Call call(QueryRequest request) {
+  private Call call(QueryRequest request) {
     // What is out of range stays so, and is refused where the ranges are known.
     long asked = Integer.toUnsignedLong(request.getLimit());
     int limit = asked == 0 ? PAGE_COUNT : (int) Math.min(asked, Integer.MAX_VALUE);

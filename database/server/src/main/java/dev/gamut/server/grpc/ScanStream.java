@@ -45,7 +45,8 @@ final class ScanStream {
     loop = context.eventLoop().withoutContext();
     deadlineNanos =
         System.nanoTime()
-            + GamutGrpcService.timeoutNanos(GatewayClient.CHANGE_TIMEOUT_NANOS_DEFAULT);
+            + GamutGrpcService.timeoutNanos(
+                GatewayClient.CHANGE_TIMEOUT_NANOS_DEFAULT + client.distanceNanos());
     // The greatest numbers without a sign are negative here.
     left = request.getLimit() <= 0 ? Long.MAX_VALUE : request.getLimit();
     resume =

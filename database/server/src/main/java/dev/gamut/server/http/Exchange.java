@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param pathParameters the values of the placeholders in the endpoint's path
 /// @param place what it holds of the memory for all requests
 /// @param endpoint that it asks for; nothing else may be read of it
+/// @param distanceNanos see [GatewayClient#distanceNanos]
 record Exchange(
     GatewayRequest request,
     @Nullable ServiceRequestContext armeriaContext,
@@ -36,7 +37,8 @@ record Exchange(
     HttpData content,
     RequestMemoryLimiter.Place place,
     Target target,
-    Endpoint endpoint) {
+    Endpoint endpoint,
+    long distanceNanos) {
   static final String TIMEOUT = "gamut-timeout-millis";
   static final String PRIORITY = "gamut-priority";
   static final String SESSION = "gamut-session";
@@ -59,7 +61,8 @@ record Exchange(
       ServiceRequestContext context,
       AggregatedHttpRequest request,
       RequestMemoryLimiter.Place place,
-      Endpoint endpoint) {
+      Endpoint endpoint,
+      long distanceNanos) {
     this(
         GatewayRequest.of(context),
         context,
@@ -67,7 +70,8 @@ record Exchange(
         request.content(),
         place,
         new Target(context.rawPath()),
-        endpoint);
+        endpoint,
+        distanceNanos);
   }
 
   ServiceRequestContext context() {
@@ -225,7 +229,7 @@ record Exchange(
   private long timeoutNanos(long defaultNanos) {
     String text = header(TIMEOUT);
     if (text == null) {
-      return defaultNanos;
+      return defaultNanos + distanceNanos;
     }
     long millis = number(TIMEOUT, text);
     long most = TimeUnit.NANOSECONDS.toMillis(GatewayClient.TIMEOUT_NANOS_MAX);

@@ -6,6 +6,7 @@ import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.RequestTarget;
 import dev.gamut.server.gateway.ApiException;
 import dev.gamut.server.gateway.FastResponse;
+import dev.gamut.server.gateway.GatewayClient;
 import dev.gamut.server.gateway.RequestMemoryLimiter;
 import dev.gamut.server.grpc.FastGrpc;
 import java.time.Duration;
@@ -47,6 +48,7 @@ final class FastPath {
   private final Filters filters;
   private final Map<HttpMethod, Endpoint> endpoints = new EnumMap<>(HttpMethod.class);
   private final FastGrpc grpc;
+  private final GatewayClient client;
   private final BooleanSupplier isGrpcReady;
   private final LongAdder served = new LongAdder();
   private volatile boolean isEnabled = true;
@@ -74,7 +76,8 @@ final class FastPath {
     this.memory = memory;
     this.filters = filters;
     this.isGrpcReady = isGrpcReady;
-    grpc = new FastGrpc(routes.client(), TIMEOUT_NANOS_MAX);
+    client = routes.client();
+    grpc = new FastGrpc(client, TIMEOUT_NANOS_MAX);
     new ItemRoutes(routes).fastEndpoints().forEach(each -> endpoints.put(each.method(), each));
   }
 
@@ -199,7 +202,8 @@ final class FastPath {
             HttpData.wrap(body),
             place,
             new Target(path),
-            endpoint);
+            endpoint,
+            client.distanceNanos());
     if (exchange.timeoutNanos() > TIMEOUT_NANOS_MAX) {
       return null;
     }

@@ -152,7 +152,8 @@ final class Routes {
             .thenCompose(
                 whole -> {
                   place.hold(endpoint.answerBytes());
-                  Exchange exchange = new Exchange(context, whole, place, endpoint);
+                  Exchange exchange =
+                      new Exchange(context, whole, place, endpoint, client().distanceNanos());
                   Executor where = largeBodies.executor(whole.content().length(), Runnable::run);
                   return Revocation.verify(context).thenComposeAsync(_ -> handle(exchange), where);
                 })

@@ -172,7 +172,9 @@ final class ConflictsRun {
             Math.min(countMax, Limits.PAGE_COUNT_MAX),
             Math.clamp(room, PAGE_BYTES_MIN, PAGE_BYTES_MAX));
     long now = dispatcher.now();
-    long deadline = now + Math.max(1, (deadlineNanos - now) / PATIENCE_PARTS);
+    long share = Math.max(1, (deadlineNanos - now) / PATIENCE_PARTS);
+    // A new TLS connection and its first response take four round trips.
+    long deadline = Math.min(deadlineNanos, dispatcher.channels().withRoundTrips(now + share, 4));
     dispatcher.askNode(peer, question, deadline, answer);
   }
 

@@ -1,6 +1,7 @@
 package dev.gamut.client.core.call;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.channel.TimedTask;
@@ -13,7 +14,10 @@ import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.wire.Operation;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +34,7 @@ final class LeaderChoice extends TimedTask {
   /// Which are not led by it yet, as far as the answers of this round say.
   private List<PartitionDescriptor> waiting = new ArrayList<>();
 
+  private final Set<Map.Entry<PartitionId, NodeId>> notifying = new HashSet<>();
   private int unanswered;
   private String trouble = "the node is not responding";
 
@@ -70,21 +75,21 @@ final class LeaderChoice extends TimedTask {
         return;
       }
     }
-    new LeaderChoice(dispatcher, asked, call.node(), table.table().partitions()).begin();
+    new LeaderChoice(dispatcher, asked, call.node(), table.table().partitions())
+        .askOn(table.table().partitions());
   }
 
-  private void begin() {
-    for (PartitionDescriptor partition : partitions) {
+  /// Repeats the choice to all replicas, because a request can be lost and a choice expires.
+  private void askOn(List<PartitionDescriptor> those) {
+    for (PartitionDescriptor partition : those) {
       for (NodeId node : partition.replicas()) {
-        if (!node.equals(leader)) {
-          ask(node, partition, unused -> {});
+        Map.Entry<PartitionId, NodeId> replica = Map.entry(partition.id(), node);
+        if (!node.equals(leader) && notifying.add(replica)) {
+          ask(node, partition, unused -> notifying.remove(replica));
         }
       }
     }
-    askOn(partitions);
-  }
 
-  private void askOn(List<PartitionDescriptor> those) {
     waiting = new ArrayList<>();
     unanswered = those.size();
     for (PartitionDescriptor partition : those) {

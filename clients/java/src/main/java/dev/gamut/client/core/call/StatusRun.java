@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.channel.RequestChannel;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.ErrorMessages;
@@ -20,11 +21,13 @@ final class StatusRun {
     for (int i = 0; i < members.size(); i++) {
       Member member = members.get(i);
       Consumer<Reply.MemberStatus> part = statuses.part(i);
+      RequestChannel channel = dispatcher.channels().at(member.address());
+      boolean isNew = !channel.isOpen() && channel.isInReach(dispatcher.now());
       dispatcher.askNode(
-          dispatcher.channels().at(member.address()),
+          channel,
           new Operation.GetStatus(),
           // Callers choose a short timeout for unresponsive nodes, which distant ones would miss.
-          dispatcher.channels().withRoundTrips(asked.deadlineNanos(), 1),
+          dispatcher.channels().withRoundTrips(asked.deadlineNanos(), isNew ? 4 : 1),
           reply -> part.accept(ErrorMessages.statusOf(member, reply)));
     }
   }
