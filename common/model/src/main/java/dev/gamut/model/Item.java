@@ -223,7 +223,19 @@ public record Item(List<Sibling> siblings, Frontier context) {
         kept.add(sibling);
       }
     }
-    return kept.size() == siblings.size() ? this : new Item(kept, superseded);
+    if (kept.size() == siblings.size()) {
+      return this;
+    }
+    Item distinct = new Item(kept, superseded);
+    Sibling winner = latest().single();
+    Sibling shown = distinct.latest().single();
+    if (shown.equals(winner) || shown.isRepetitionOf(winner)) {
+      return distinct;
+    }
+    // The timestamp of an earlier attempt must not make the latest write lose.
+    kept.replaceAll(each -> each.isRepetitionOf(winner) ? winner : each);
+    kept.sort(BY_DOT);
+    return new Item(kept, seen());
   }
 
   /// Returns an item that contains only the sibling with the latest version, which supersedes the
