@@ -42,7 +42,7 @@ final class CatalogOperationsTest {
         new FindFormerWrite("t", new TableId(2), new OperationId(5, 9, 1, new HybridTime(7)), 4));
     SequenceWindow used = SequenceWindow.of(7).union(SequenceWindow.of(9));
     assertEncoding(
-        "460302010105090500000000000000",
+        "460302010105090105",
         new ReportSequences(
             3, new NodeId(2), ReportSequences.Page.LAST, new TreeMap<>(Map.of(5L, used))));
   }

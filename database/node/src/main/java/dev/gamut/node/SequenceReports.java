@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Reports this node's sequence numbers to [FormerWrites] when a table loses its name, and responds
 /// to lookups. Runs on the first loop, except for [#record].
 final class SequenceReports {
-  private static final int PAGE_COUNT = 4_096;
+  private static final int PAGE_BYTES = 64 << 10;
   private static final long RESEND_NANOS = 500_000_000;
 
   private final NodeContext node;
@@ -194,9 +194,14 @@ final class SequenceReports {
         .entrySet()
         .removeIf(each -> departure.usedBy(each.getKey()).containsAll(each.getValue()));
     SortedMap<Long, SequenceWindow> page = new TreeMap<>();
-    report.clients.entrySet().stream()
-        .limit(PAGE_COUNT)
-        .forEach(each -> page.put(each.getKey(), each.getValue()));
+    int size = 0;
+    for (Map.Entry<Long, SequenceWindow> each : report.clients.entrySet()) {
+      size += each.getValue().sizeBytes();
+      if (size > PAGE_BYTES) {
+        break;
+      }
+      page.put(each.getKey(), each.getValue());
+    }
     ReportSequences.Page part =
         page.size() < report.clients.size() ? ReportSequences.Page.MORE : ReportSequences.Page.LAST;
     proposals.make(

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// membership changes, and any node can respond alone. It is not part of the [Catalog], which every
 /// client downloads. A departure is retained for as long as a client id can be valid.
 public final class FormerWrites {
-  /// Beyond this many clients in all departures, the oldest lose their numbers.
-  private static final int CLIENTS_MAX = 65_536;
+  /// Beyond this size of all departures, the oldest lose their numbers.
+  private static final int BYTES_MAX = 2 << 20;
 
   private static final String PREFIX = "departure/";
 
@@ -88,7 +88,7 @@ public final class FormerWrites {
       if (each.name().equals(write.name())
           && !each.table().equals(write.current())
           && each.millis() > grantedMillis) {
-        if (each.isLost() || each.pending().stream().anyMatch(isDown)) {
+        if (each.mayLack(grantedMillis) || each.pending().stream().anyMatch(isDown)) {
           return Verdict.UNKNOWN;
         }
         isPending |= !each.pending().isEmpty();
@@ -166,16 +166,16 @@ public final class FormerWrites {
   }
 
   private void trim(long millis) {
-    int count = 0;
+    int size = 0;
     for (NameDeparture each : List.copyOf(departures.values()).reversed()) {
       boolean isEmpty = !each.isLost() && each.pending().isEmpty() && each.clients().isEmpty();
       if (isEmpty || each.millis() < millis - TableHistory.RETENTION_MILLIS) {
         departures.remove(each.number());
         changed.add(each.number());
-      } else if (count + each.clients().size() > CLIENTS_MAX) {
+      } else if (size + each.sizeBytes() > BYTES_MAX) {
         put(each.lost());
       } else {
-        count += each.clients().size();
+        size += each.sizeBytes();
       }
     }
   }

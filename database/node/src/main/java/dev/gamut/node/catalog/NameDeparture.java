@@ -34,6 +34,16 @@ public record NameDeparture(
     return clients.getOrDefault(client, SequenceWindow.EMPTY);
   }
 
+  /// Returns whether the numbers of a client ID may be incomplete. Replicas that evict clients
+  /// report the affected grant times as the numbers of client 0.
+  boolean mayLack(long grantedMillis) {
+    return isLost || usedBy(0).contains(grantedMillis);
+  }
+
+  int sizeBytes() {
+    return clients.values().stream().mapToInt(SequenceWindow::sizeBytes).sum();
+  }
+
   NameDeparture lost() {
     return new NameDeparture(
         number, version, millis, name, table, true, List.of(), new TreeMap<>());

@@ -24,7 +24,7 @@ final class NameDepartureTest {
             false,
             List.of(new NodeId(7)),
             new TreeMap<>(Map.of(5L, SequenceWindow.of(9))));
-    assertEquals("010203040174060001070105090100000000000000", departure.encode().toHex());
+    assertEquals("010203040174060001070105090101", departure.encode().toHex());
     assertEquals(departure, NameDeparture.decode(departure.encode()));
   }
 }

@@ -37,6 +37,7 @@ import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import dev.gamut.protocol.leaderless.state.WritePermits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A replica or handoff node of a leaderless or multi-leader partition, as a deterministic state
@@ -79,6 +80,11 @@ public final class Leaderless {
   /// Sets what this replica may write. By default, it writes no markers.
   public void setPermits(WritePermits permits) {
     state.setPermits(permits);
+  }
+
+  /// Sets which operation IDs may have been used, if the replica has forgotten later ones.
+  public void setUsedNumbers(Predicate<WriteName> mayBeUsed) {
+    deduplication.mayBeUsed = mayBeUsed;
   }
 
   /// To be called once, before any event.

@@ -24,6 +24,7 @@ import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.LeaderlessState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Remembers writes so that one that is sent again takes effect once: their [RecentWrites], the
@@ -43,6 +44,8 @@ final class WriteDeduplication {
   private boolean hasPredecessor;
 
   private final DuplicateWrites duplicates;
+
+  Predicate<WriteName> mayBeUsed = _ -> true;
 
   WriteDeduplication(LeaderlessState state, AntiEntropy antiEntropy) {
     this.state = state;
@@ -95,7 +98,7 @@ final class WriteDeduplication {
 
   /// Whether a caller may have sent a write before, so long ago that its name is no longer known.
   boolean mayHaveForgotten(WriteName name) {
-    return promises == null && recentWrites.mayHaveForgotten(name);
+    return promises == null && recentWrites.mayHaveForgotten(name) && mayBeUsed.test(name);
   }
 
   /// Whether an attempt that is said to be the first may be one that this replica has promised not

@@ -254,6 +254,46 @@ final class NumberedRetriesTest {
   }
 
   @Test
+  void anIncrementFromAnOldConnectionCountsOnceAfterAllReplicasRestart() {
+    cluster.create(
+        TableOptions.create(
+                "c", Map.of("strategy", "leaderless", "partitions", "1", "conflict", "counter"))
+            .forNodes(3));
+    assertInstanceOf(Outcome.Changed.class, outcome(send(add("c"), 1)));
+    assertInstanceOf(Outcome.Changed.class, outcome(retry(add("c"), 3)));
+    restartNodes();
+    AttemptAge connection = AttemptAge.first(120 * SECOND);
+
+    assertInstanceOf(Outcome.Changed.class, outcome(send(add("c"), 2, connection)));
+    Reply late = send(add("c"), 3, connection);
+
+    assertEquals("3", cluster.read("c", "k"), late::toString);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"restart", "restore", "forget"})
+  void aFirstAttemptIsAppliedAlthoughSeveralBatchesOvertookIt(String event) {
+    cluster.create(
+        TableOptions.create("c", Map.of("strategy", "leaderless", "partitions", "1")).forNodes(1));
+    Call put = ConvertingCluster.put("c", "k", "v", new Condition.Always());
+    assertInstanceOf(Outcome.Applied.class, outcome(send(put, 3_000)));
+    switch (event) {
+      case "restart" -> restartNodes();
+      case "restore" -> restore("c");
+      default -> {
+        cluster.world.runFor(40 * SECOND);
+        for (int i = 0; i < 260; i++) {
+          assertTrue(
+              NodeClient.isApplied(
+                  cluster.call(ConvertingCluster.put("c", "k" + i, "v", new Condition.Always()))));
+        }
+      }
+    }
+
+    assertInstanceOf(Outcome.Applied.class, outcome(send(put, 1, AttemptAge.UNKNOWN)));
+  }
+
+  @Test
   void aWriteThatALaterOneOvertookIsAppliedToTheRestoredTable() {
     assertInstanceOf(Outcome.Changed.class, outcome(send(add("b"), 2)));
     restore("b");

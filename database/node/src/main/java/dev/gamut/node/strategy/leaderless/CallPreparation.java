@@ -1,7 +1,9 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.Outcome;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.NodeCall;
@@ -9,6 +11,7 @@ import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +23,7 @@ final class CallPreparation {
   private final ReplicaHost host;
   private final Leaderless core;
   private final PaxosHost replica;
+  final CounterPromises promises;
   private final PartitionPolls polls;
   private final UndatedWrites undated;
   private final SessionPastReads pastReads;
@@ -27,24 +31,29 @@ final class CallPreparation {
   private @Nullable NodeCall prepared;
 
   /// @param dispatch runs a deferred call again
-  CallPreparation(
-      ReplicaHost host,
-      LeaderlessStateMachine machine,
-      Leaderless core,
-      PaxosHost replica,
-      Consumer<NodeCall> dispatch) {
-    this.machine = machine;
+  CallPreparation(ReplicaHost host, ReplicaMoveTask.Shared shared, Consumer<NodeCall> dispatch) {
+    this.machine = shared.machine();
     this.host = host;
-    this.core = core;
-    this.replica = replica;
+    this.core = shared.core();
+    this.replica = shared.paxos();
+    this.promises = new CounterPromises(host, shared);
     this.dispatch = dispatch;
     this.polls = new PartitionPolls(host);
     this.undated = new UndatedWrites(polls, core, machine.sequences(), machine.copyRecords());
     this.pastReads = new SessionPastReads(host, machine, replica, polls, this::resume);
+    core.setUsedNumbers(
+        name ->
+            !host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+                || machine.sequences().mayBeUsed(name));
   }
 
   /// Returns whether a call must wait, and if so, starts its preparation.
   boolean defers(NodeCall call) {
+    if (WriteAttempts.isUndated(call)
+        && machine.sequences().hasExpired(call.request().envelope().operation())) {
+      call.answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED)), null);
+      return true;
+    }
     // A handoff node only redirects these calls. A delay would make the client retry them first.
     boolean isRedirected = !machine.rules().replica() && replica.terms().isDecided(call);
     return !call.equals(prepared)
@@ -122,7 +131,7 @@ final class CallPreparation {
     prepared = null;
   }
 
-  /// Consumes a message of a poll, even a late one. Returns false for any other message.
+  /// Consumes a message of a poll, even a late one, or a lookup that must wait.
   boolean receive(NodeId from, LeaderlessMessage message) {
     long id =
         switch (message) {
@@ -132,7 +141,9 @@ final class CallPreparation {
           default -> 0;
         };
     if (id < PartitionPolls.FIRST_ID) {
-      return false;
+      return id < QuorumRounds.FIRST_ID
+          && message instanceof LeaderlessMessage.RetryLookupRequest lookup
+          && promises.withholds(lookup);
     }
     if (message instanceof LeaderlessMessage.RetryLookupRequest request) {
       undated.respond(from, request);

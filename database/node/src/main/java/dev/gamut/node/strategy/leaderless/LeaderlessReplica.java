@@ -115,7 +115,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
                 machine, core, log, transferReader, calls, PAXOS, this::seenMore),
             origin.collecting());
     var moves = new ReplicaMoveTask.Shared(machine, core, log, paxos, MOVING, page, this::seenMore);
-    this.preparation = new CallPreparation(host, machine, core, paxos, this::dispatch);
+    this.preparation = new CallPreparation(host, moves, this::dispatch);
     this.moveTask = new ReplicaMoveTask(host, descriptor, moves);
     this.handover = new RebuildHandover(host, moves, incarnation);
     this.changes = new FollowedReplica(host, descriptor, machine, markers);
@@ -294,7 +294,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
         || sessions.turnAway(call)) {
       return;
     }
-    if (WriteAttempts.isForgotten(call, core)) {
+    if (preparation.promises.mayBeForgotten(call)) {
       call.answer(WriteAttempts.FORGOTTEN, null);
       return;
     }

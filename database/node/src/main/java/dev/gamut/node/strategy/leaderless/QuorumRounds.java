@@ -26,7 +26,7 @@ import java.util.function.LongFunction;
 /// lower one only if the remaining replicas are unreachable or have not responded for long.
 final class QuorumRounds {
   /// Separates the ids of rounds from those of the protocol, whose messages the rounds use.
-  private static final long FIRST_ID = 1L << 60;
+  static final long FIRST_ID = 1L << 60;
 
   private static final long POLL_NANOS = 100_000_000;
 

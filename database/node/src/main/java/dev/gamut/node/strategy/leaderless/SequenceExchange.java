@@ -7,8 +7,8 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.SequenceWindow;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
+import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import java.util.Map;
 import java.util.SortedMap;
@@ -17,12 +17,12 @@ import java.util.TreeMap;
 /// Sends the changes of [ClientSequences] to the other nodes of a partition. Transferred items omit
 /// the IDs of replaced writes, so a new or lagging replica would otherwise execute their retries.
 ///
-///     page              5 · id varint · windows
+///     page              5 · id varint · numbers
 ///     acknowledgment    6 · id varint
 final class SequenceExchange {
   static final int PAGE = 5;
   static final int ACKNOWLEDGMENT = 6;
-  private static final int CLIENT_BYTES_MAX = 32;
+
   private static final long INTERVAL_NANOS = 500_000_000;
 
   private final ReplicaHost host;
@@ -50,7 +50,13 @@ final class SequenceExchange {
   /// Starts again, because any node of the new epoch may have a new replica.
   void reconfigure(PartitionDescriptor next) {
     sequences.forgetRemote();
-    replica.machine().copyRecords().inherited().listSequences(sequences::addRemote);
+    replica
+        .machine()
+        .copyRecords()
+        .inherited()
+        .listSequences(
+            (client, used) ->
+                sequences.addRemote(client, new UsedNumbers(used, host.wallMillis())));
     lastOwnChange = -1;
     peers.clear();
     next.participants().forEach(node -> peers.put(node, new Peer()));
@@ -85,9 +91,8 @@ final class SequenceExchange {
     if (peer == null || peer.acknowledged == sequences.lastChange() || !isSupported()) {
       return;
     }
-    SortedMap<Long, SequenceWindow> page = new TreeMap<>();
-    int countMax = Math.max(1, replica.pageBytesMax() / CLIENT_BYTES_MAX);
-    long last = sequences.changedAfter(peer.acknowledged, countMax, page);
+    SortedMap<Long, UsedNumbers> page = new TreeMap<>();
+    long last = sequences.changedAfter(peer.acknowledged, replica.pageBytesMax() / 2, page);
     if (peer.sent == peer.acknowledged) {
       // A resent page retains its id, so that a slow acknowledgment still counts.
       peer.id = host.seed() >>> 8;
@@ -96,15 +101,14 @@ final class SequenceExchange {
     }
     peer.dueNanos = host.monotonicNanos() + host.withRoundTrips(INTERVAL_NANOS, 1);
     long id = peer.id;
-    host.send(
-        node, out -> SequenceWindow.write(page, out.u8(replica.channel()).u8(PAGE).varint(id)));
+    host.send(node, out -> UsedNumbers.write(page, out.u8(replica.channel()).u8(PAGE).varint(id)));
   }
 
   void receivePage(NodeId from, ByteReader in) throws MalformedException {
     long id = in.varint();
     Runnable acknowledge =
         () -> host.send(from, out -> out.u8(replica.channel()).u8(ACKNOWLEDGMENT).varint(id));
-    Bytes record = sequences.recordOf(SequenceWindow.read(in));
+    Bytes record = sequences.recordOf(UsedNumbers.read(in));
     if (record == null) {
       acknowledge.run();
     } else {

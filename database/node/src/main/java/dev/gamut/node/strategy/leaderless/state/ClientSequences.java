@@ -6,6 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.CallerWrites;
 import dev.gamut.model.Item;
+import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.WriteName;
@@ -27,11 +28,21 @@ import org.jspecify.annotations.Nullable;
 /// far as this node knows. They tell a new write from a retry that does not state its age.
 ///
 /// Each client has a state record `client/ID`. The numbers that another node sends are logged as `4
-/// u8 · windows`; see [SequenceWindow#write].
+/// u8 · numbers`; see [UsedNumbers#write].
+///
+/// A full table evicts the clients that have been idle longest. All IDs that were granted before
+/// their last writes then count as expired.
 public final class ClientSequences {
   private static final String PREFIX = "client/";
   private static final int RECORD_FORMAT = 4;
   private static final int CLIENTS_MAX = 16_384;
+  private static final int EVICTED_COUNT = 1_024;
+  private static final long CLOCK_MARGIN_MILLIS = 2_000;
+
+  /// The client whose numbers are the grant times of the expired IDs, so that those are stored and
+  /// exchanged like any other numbers.
+  private static final long EXPIRED = 0;
+
   private static final int PAGE_COUNT = 1_024;
   private static final int PAGE_BYTES = 1 << 16;
 
@@ -61,6 +72,7 @@ public final class ClientSequences {
     SequenceWindow remote = SequenceWindow.EMPTY;
 
     long change;
+    long millis;
   }
 
   ClientSequences(Store store, PartitionDescriptor descriptor) {
@@ -81,6 +93,17 @@ public final class ClientSequences {
         || (numbers != null && numbers.forgotten.contains(name.sequence()));
   }
 
+  /// Returns whether a write may have been applied, or promised to another node.
+  public boolean mayBeUsed(WriteName name) {
+    Numbers numbers = clients.get(name.client());
+    return numbers != null && numbers.all.contains(name.sequence());
+  }
+
+  /// Returns whether the numbers of a client may have been evicted.
+  public boolean hasExpired(OperationId id) {
+    return mayBeUsed(new WriteName(EXPIRED, OperationId.grantedMillis(id.expires())));
+  }
+
   /// Returns whether another node may have applied a write that this one has not received.
   public boolean mayBeRemote(WriteName name) {
     Numbers numbers = clients.get(name.client());
@@ -95,7 +118,7 @@ public final class ClientSequences {
   /// Returns the forgotten writes, for the table that replaces this one in a migration.
   public List<CallerWrites> forgotten() {
     return clients.entrySet().stream()
-        .filter(each -> each.getValue().forgotten.highest() > 0)
+        .filter(each -> each.getKey() != EXPIRED && each.getValue().forgotten.highest() > 0)
         .map(
             each ->
                 new CallerWrites(
@@ -137,22 +160,36 @@ public final class ClientSequences {
 
   private void applied(WriteName name, long millis) {
     SequenceWindow used = SequenceWindow.of(name.sequence());
-    Numbers numbers = add(name.client(), used);
+    Numbers numbers = add(name.client(), used, millis);
     if (millis <= rememberedSinceMillis.getAsLong()) {
       numbers.forgotten = numbers.forgotten.union(used);
     }
   }
 
-  private Numbers add(long client, SequenceWindow used) {
+  private Numbers add(long client, SequenceWindow used, long millis) {
     Numbers numbers = clients.computeIfAbsent(client, _ -> new Numbers());
     numbers.all = numbers.all.union(used);
+    numbers.millis = Math.max(numbers.millis, millis);
     numbers.change = ++lastChange;
     clients.putLast(client, numbers);
     changed.add(client);
     if (clients.size() > CLIENTS_MAX) {
-      changed.add(clients.pollFirstEntry().getKey());
+      evict();
     }
     return numbers;
+  }
+
+  private void evict() {
+    long latestMillis =
+        clients.values().stream().mapToLong(each -> each.millis).sorted().toArray()[EVICTED_COUNT];
+    List<Long> idle =
+        clients.entrySet().stream()
+            .filter(each -> each.getValue().millis <= latestMillis)
+            .map(Map.Entry::getKey)
+            .toList();
+    idle.forEach(clients::remove);
+    changed.addAll(idle);
+    add(EXPIRED, SequenceWindow.below(latestMillis + CLOCK_MARGIN_MILLIS + 1), Long.MAX_VALUE);
   }
 
   void list(BiConsumer<Long, SequenceWindow> each) {
@@ -165,29 +202,40 @@ public final class ClientSequences {
   }
 
   /// Fills a page with the clients that changed after `change`, and returns its last change.
-  public long changedAfter(long change, int countMax, Map<Long, SequenceWindow> page) {
+  public long changedAfter(long change, int bytesMax, Map<Long, UsedNumbers> page) {
     List<Map.Entry<Long, Numbers>> later =
         clients.reversed().entrySet().stream()
             .takeWhile(each -> each.getValue().change > change)
             .toList()
             .reversed();
-    later.stream().limit(countMax).forEach(each -> page.put(each.getKey(), each.getValue().all));
-    return later.size() > countMax ? later.get(countMax - 1).getValue().change : lastChange;
+    int size = 0;
+    for (Map.Entry<Long, Numbers> each : later) {
+      Numbers numbers = each.getValue();
+      page.put(each.getKey(), new UsedNumbers(numbers.all, numbers.millis));
+      size += numbers.all.sizeBytes() + Long.BYTES;
+      if (size >= bytesMax) {
+        return numbers.change;
+      }
+    }
+    return lastChange;
   }
 
   /// Returns the log record that adds another node's numbers, or null if none of them is new.
-  public @Nullable Bytes recordOf(SortedMap<Long, SequenceWindow> page) {
-    SortedMap<Long, SequenceWindow> added = new TreeMap<>(page);
+  public @Nullable Bytes recordOf(Map<Long, UsedNumbers> page) {
+    SortedMap<Long, UsedNumbers> added = new TreeMap<>(page);
     added.entrySet().removeIf(each -> !isNew(each.getKey(), each.getValue()));
     ByteWriter out = new ByteWriter().u8(RECORD_FORMAT);
-    SequenceWindow.write(added, out);
+    UsedNumbers.write(added, out);
     return added.isEmpty() ? null : out.take();
   }
 
-  /// A full table accepts no further client, or the nodes would evict and resend them endlessly.
-  private boolean isNew(long client, SequenceWindow used) {
+  /// An evicted client is not accepted again, or the nodes would evict and resend it endlessly.
+  private boolean isNew(long client, UsedNumbers used) {
     Numbers known = clients.get(client);
-    return known == null ? clients.size() < CLIENTS_MAX : !known.all.containsAll(used);
+    Numbers expired = clients.get(EXPIRED);
+    return known == null
+        ? expired == null || used.millis() > expired.all.highest() - CLOCK_MARGIN_MILLIS
+        : !known.all.containsAll(used.window());
   }
 
   public static boolean isRecord(Bytes record) {
@@ -203,15 +251,19 @@ public final class ClientSequences {
   }
 
   private void addRemote(Bytes windows) throws MalformedException {
-    SequenceWindow.read(new ByteReader(windows)).forEach(this::addRemote);
+    UsedNumbers.read(new ByteReader(windows)).forEach(this::addRemote);
   }
 
   /// Adds numbers that were applied elsewhere.
-  public void addRemote(long client, SequenceWindow used) {
+  public void addRemote(long client, UsedNumbers used) {
     if (isNew(client, used)) {
-      Numbers numbers = add(client, used);
-      numbers.remote = numbers.remote.union(used);
+      put(client, used);
     }
+  }
+
+  private void put(long client, UsedNumbers used) {
+    Numbers numbers = add(client, used.window(), used.millis());
+    numbers.remote = numbers.remote.union(used.window());
   }
 
   void save(Store.Batch batch) {
@@ -222,7 +274,7 @@ public final class ClientSequences {
         batch.delete(key);
       } else {
         ByteWriter out = new ByteWriter(32);
-        SequenceWindow.write(Map.of(client, numbers.all), out);
+        UsedNumbers.write(Map.of(client, new UsedNumbers(numbers.all, numbers.millis)), out);
         batch.put(key, out.take());
       }
     }
@@ -238,7 +290,7 @@ public final class ClientSequences {
 
   private void loadPage(List<Store.Entry> records) throws MalformedException {
     for (Store.Entry record : records) {
-      addRemote(record.value());
+      UsedNumbers.read(new ByteReader(record.value())).forEach(this::put);
     }
     changed.clear();
   }
