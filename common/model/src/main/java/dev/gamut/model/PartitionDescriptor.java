@@ -44,7 +44,7 @@ public record PartitionDescriptor(
   /// @param former the origins of former participants, whose dots remain in items
   /// @param move the replica move in progress; null if there is none
   /// @param rebuilding the replicas that lost their data and are copying it from the others. They
-  ///   count toward no quorum until they finish
+  ///   count toward a quorum only together with all of those
   public record Peers(
       List<NodeId> fallbacks,
       List<Long> origins,

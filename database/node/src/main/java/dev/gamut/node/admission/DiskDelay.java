@@ -23,6 +23,10 @@ public final class DiskDelay {
   private int pendingBatches;
   private boolean hasProgressed = true;
   private long progressNanos;
+  private boolean isReadWatched;
+  private boolean isReadNew;
+  private long readSinceNanos;
+
   private long begunNanos;
   private boolean isWaiting;
   private boolean isMeasured;
@@ -56,14 +60,35 @@ public final class DiskDelay {
     hasProgressed = true;
   }
 
-  /// Returns whether batches have been waiting for seconds without any of them completing. To be
-  /// called at every sample.
+  /// Starts to watch a point read, unless another is being watched. Completed reads do not show
+  /// that the disk responds, because they may come from a cache.
+  ///
+  /// @return whether the caller must call [#endRead]
+  public boolean watchRead() {
+    if (isReadWatched) {
+      return false;
+    }
+    isReadWatched = true;
+    isReadNew = true;
+    return true;
+  }
+
+  public void endRead() {
+    isReadWatched = false;
+  }
+
+  /// Returns whether a read, or all pending batches, have been waiting for seconds. To be called at
+  /// every sample.
   boolean checkHanging(long nowNanos) {
     if (hasProgressed || pendingBatches == 0) {
       progressNanos = nowNanos;
       hasProgressed = false;
     }
-    isHanging = nowNanos - progressNanos >= HANG_NANOS;
+    if (isReadNew || !isReadWatched) {
+      readSinceNanos = nowNanos;
+      isReadNew = false;
+    }
+    isHanging = nowNanos - Math.min(progressNanos, readSinceNanos) >= HANG_NANOS;
     return isHanging;
   }
 

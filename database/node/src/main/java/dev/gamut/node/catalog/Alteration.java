@@ -117,8 +117,8 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
       return catalog;
     }
     long instance = InstanceFlag.adopt(catalog, to.instance());
-    return TableMaker.placeUnsplit(
-        catalog.withClusterVersion(version, to.version()).withInstance(instance), version);
+    Catalog raised = catalog.withClusterVersion(version, to.version()).withInstance(instance);
+    return SystemReplicas.raise(TableMaker.placeUnsplit(raised, version), version);
   }
 
   private static Alteration move(Catalog catalog, long version, CatalogChange.MoveReplica move) {
@@ -156,7 +156,9 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
       case CatalogChange.MemberJoined(NodeId node) -> {
         Member joining = catalog.member(node);
         yield joining != null && joining.state() == Member.State.JOINING
-            ? made(ClusterMembers.set(catalog, version, node, Member.State.ACTIVE))
+            ? made(
+                SystemReplicas.raise(
+                    ClusterMembers.set(catalog, version, node, Member.State.ACTIVE), version))
             : made(catalog);
       }
       case CatalogChange.RemoveMember(NodeId node) ->

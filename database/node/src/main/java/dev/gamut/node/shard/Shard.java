@@ -113,7 +113,7 @@ public final class Shard implements ConnectionHost {
     this.world = world;
     this.loop = world.loops().get(index);
     this.gathering = settings.gathering(world.stores().get(index));
-    this.store = new ShardStore(gathering, loop);
+    this.store = new ShardStore(gathering, loop, () -> load().monitor().disk());
     this.load =
         new LoadSampler(
             loop,

@@ -1,11 +1,13 @@
 package dev.gamut.node.shard;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.node.admission.DiskDelay;
 import dev.gamut.storage.BufferingStore;
 import dev.gamut.storage.Store;
 import dev.gamut.world.Loop;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The node's store as one shard uses it: answers come on the shard's loop, whichever loop the
@@ -13,9 +15,13 @@ import org.jspecify.annotations.Nullable;
 final class ShardStore implements Store {
   private final BufferingStore store;
   private final Loop loop;
+  private final Supplier<DiskDelay> disk;
+  private final Runnable endRead;
   private boolean isClosed;
 
-  ShardStore(BufferingStore store, Loop loop) {
+  ShardStore(BufferingStore store, Loop loop, Supplier<DiskDelay> disk) {
+    this.disk = disk;
+    this.endRead = () -> disk.get().endRead();
     this.store = store;
     this.loop = loop;
   }
@@ -30,7 +36,7 @@ final class ShardStore implements Store {
 
   @Override
   public void get(Bytes key, Consumer<@Nullable Bytes> answer) {
-    store.get(key, value -> here(() -> answer.accept(value)));
+    get(key, Caller.PATIENT, answer);
   }
 
   @Override
@@ -40,7 +46,18 @@ final class ShardStore implements Store {
 
   @Override
   public void get(Bytes key, Caller caller, Consumer<@Nullable Bytes> answer) {
-    store.get(key, caller, value -> here(() -> answer.accept(value)));
+    boolean isWatched = disk.get().watchRead();
+    store.get(
+        key,
+        isWatched ? caller.onDropped(endRead) : caller,
+        value ->
+            here(
+                () -> {
+                  if (isWatched) {
+                    endRead.run();
+                  }
+                  answer.accept(value);
+                }));
   }
 
   @Override

@@ -7,11 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Member;
 import dev.gamut.model.SiteTolerance;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.CatalogChange;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -53,6 +56,31 @@ final class SiteToleranceTest extends RebalancingScenario {
       settle();
     }
     assertTolerant();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void systemTablesGrowWhenTheClusterHasThreeSites(boolean isUpgradedLast) {
+    found("a");
+    if (!isUpgradedLast) {
+      upgrade();
+    }
+    for (TableSpec table :
+        List.of(LocksTable.spec(), TableSpec.consensus("t").withChanges(Duration.ofHours(1)))) {
+      assertNull(make(new CatalogChange.CreateTable(table.withPartitions(1).withReplicas(1))));
+    }
+    assertNull(make(new CatalogChange.CreateIndex("t", IndexSpec.global("names", "name"))));
+    for (String site : List.of("b", "c")) {
+      assertNull(make(CatalogChange.AddMember.to(catalog, site + ":1", "", site)));
+      settle();
+    }
+    assertNull(make(new CatalogChange.RaiseClusterVersion(1, ClusterVersion.V0_6)));
+    settle();
+    assertEquals(
+        List.of(3, 1, 3),
+        catalog.tables().values().stream()
+            .map(table -> table.partitions().getFirst().replicas().size())
+            .toList());
   }
 
   @Test

@@ -180,6 +180,22 @@ final class AvailabilityTest {
   }
 
   @Test
+  void aLeaderResignsWhileItsDiskReadsHang() {
+    NodeId node = new NodeId(2);
+    String table = createOn(node, TableSpec.consensus("t").withReplicas(3));
+    cluster.world.runFor(3 * SECOND);
+    var fault = cluster.world.fault(FaultKind.READS_SLOW);
+    requireNonNull(cluster.machine(node).process())
+        .stores()
+        .forEach(store -> store.slowReads(3_600 * SECOND, fault));
+    cluster.client.submit(get(table, "cold"), _ -> {});
+    cluster.world.runFor(10 * SECOND);
+    write(cluster.client, put(table, "k"));
+    assertNotNull(expect(Reply.Read.class, cluster.client, get(table, "k")).item());
+    assertEquals("disk stalled", running(node).health());
+  }
+
+  @Test
   void aWriteThatCannotLeaveAnIsolatedSiteIsRejected() {
     NodeId node = new NodeId(1);
     String remote = createOn(new NodeId(2), TableSpec.local("local"));

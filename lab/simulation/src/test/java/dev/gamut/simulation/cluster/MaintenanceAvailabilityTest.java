@@ -23,16 +23,21 @@ import dev.gamut.model.Level;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// A move or rebuild does not add to the nodes that a request needs.
+/// A move, rebuild or migration does not add to the nodes that a request needs.
+@Tag("slow")
 final class MaintenanceAvailabilityTest {
   private static final long LIMIT_NANOS = 5 * SECOND;
   private static final Condition ALWAYS = new Condition.Always();
@@ -115,6 +120,39 @@ final class MaintenanceAvailabilityTest {
     cluster.machine(outdated).restart();
     cluster.world.runFor(10 * SECOND);
     assertServes(cluster.clientNear(outdated));
+  }
+
+  /// The faults start at different steps of the copy and the cutover.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 700, 1_400})
+  void aMigrationToleratesAStoppedNode(int afterMillis) {
+    create(TableSpec.leaderless("t"), 3, 2, 2);
+    NodeId stopped = partition().replicas().getFirst();
+    cluster.setRoundTrip(SECOND / 50);
+    Table before = cluster.begin(cluster.table("t").spec().withPartitions(2));
+    cluster.world.runFor(afterMillis * 1_000_000L);
+    cluster.stop(stopped);
+    cluster.world.runFor(10 * SECOND);
+    for (int i = 0; i < 5; i++) {
+      assertServes(cluster.client);
+      cluster.world.runFor(SECOND);
+    }
+    cluster.machine(stopped).restart();
+    assertTrue(cluster.isReplacedWithin(before, 60));
+    assertServes(cluster.client);
+  }
+
+  @Test
+  void aReplicaMovesToANodeThatIsSecondsAway() {
+    create(TableSpec.leaderless("t"), 1, 1, 1);
+    List<NodeId> ends = nodes(startMove(HeldMaintenance.COPYING), "AB");
+    LinkProfile slow = new LinkProfile(6 * SECOND / 5, 0, 1L << 30, 1L << 26);
+    cluster
+        .world
+        .network()
+        .between(cluster.machine(ends.getFirst()), cluster.machine(ends.getLast()), slow);
+    assertCompletes();
+    assertEquals(List.of(ends.getLast()), partition().replicas());
   }
 
   private void create(TableSpec table, int count, int read, int write) {

@@ -53,7 +53,8 @@ final class AcceptorScan {
   void proceed() {
     boolean late = asked != 0 && host.monotonicNanos() - askedNanos >= PATIENCE_NANOS;
     if (!left.isEmpty() && (asked == 0 || late)) {
-      asked = Math.max(1, host.seed() >>> 8);
+      // A repeated request keeps its id, because the first response may only be slow.
+      asked = late ? asked : Math.max(1, host.seed() >>> 8);
       askedNanos = host.monotonicNanos();
       question.ask(left.getFirst(), asked, from);
     }

@@ -57,7 +57,9 @@ final class PartitionPolls {
     long now = host.monotonicNanos();
     long remaining = call.deadlineNanos() - now;
     long waitNanos =
-        isRequired ? remaining * 3 / 4 : Math.min(remaining / 2, OPTIONAL_WAIT_NANOS_MAX);
+        isRequired
+            ? remaining * 3 / 4
+            : Math.min(remaining / 2, host.withRoundTrips(OPTIONAL_WAIT_NANOS_MAX, 1));
     // Responses to the previous process can still arrive.
     lastId = lastId == 0 ? FIRST_ID + (host.seed() >>> 8) : lastId + 1;
     Running started = new Running(lastId, call, poll, others, now + waitNanos);

@@ -217,7 +217,8 @@ final class ReplicaMoveTask {
 
   /// What this replica lost is in its conflict ledger alone, perhaps.
   private boolean hasHandedNotes() {
-    if (notesBelow > 0 && (asked == 0 || isDue(askedNanos, PATIENCE_NANOS))) {
+    if (notesBelow > 0
+        && (asked == 0 || isDue(askedNanos, host.withRoundTrips(PATIENCE_NANOS, 2)))) {
       long id = newId();
       replica
           .machine()
