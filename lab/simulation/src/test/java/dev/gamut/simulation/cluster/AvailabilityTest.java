@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Frontier;
@@ -192,6 +193,7 @@ final class AvailabilityTest {
     cluster.world.runFor(10 * SECOND);
     write(cluster.client, put(table, "k"));
     assertNotNull(expect(Reply.Read.class, cluster.client, get(table, "k")).item());
+    assertNull(expect(Reply.Read.class, cluster.client, get(table, "cold")).item());
     assertEquals("disk stalled", running(node).health());
   }
 
