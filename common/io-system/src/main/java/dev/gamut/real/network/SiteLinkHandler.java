@@ -33,8 +33,7 @@ final class SiteLinkHandler extends ChannelDuplexHandler {
 
   /// An event that is on its way beside the bytes.
   private enum Event {
-    CONNECTED,
-    ENDED
+    CONNECTED
   }
 
   private final SiteLinks.SiteLink link;
@@ -48,13 +47,7 @@ final class SiteLinkHandler extends ChannelDuplexHandler {
   /// Whether something on the way was lost, and so nothing more can arrive.
   private boolean hasLost;
 
-  /// Whether this end has closed it.
   private boolean isClosed;
-
-  /// Whether it is over, and whether that has arrived here.
-  private boolean hasEnded;
-
-  private boolean isOver;
 
   /// Something on its way.
   ///
@@ -148,14 +141,15 @@ final class SiteLinkHandler extends ChannelDuplexHandler {
     take(context, arriving, new Transit(message, null));
   }
 
+  /// Netty removes all handlers after this event, so neither it nor earlier data can be delayed.
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    hasEnded = true;
-    if (isClosed) {
-      end(context);
-    } else {
-      receive(context, Event.ENDED);
+    while (!isClosed && !arriving.isEmpty()) {
+      arriveFirst(context, arriving);
     }
+    isClosed = true;
+    dropAll();
+    context.fireChannelInactive();
   }
 
   /// Each gets a timer of its own, which lets the first of its direction arrive: so the order stays
@@ -182,16 +176,15 @@ final class SiteLinkHandler extends ChannelDuplexHandler {
 
   private void arrive(ChannelHandlerContext context, Transit transit) {
     ChannelPromise promise = transit.promise();
-    if (hasLost || link.condition().isCut()) {
+    if (isClosed) {
+      drop(transit);
+    } else if (hasLost || link.condition().isCut()) {
       lose(context, transit);
     } else if (promise != null) {
       countLeaving(context, -size(transit.message()));
       var unused = context.write(transit.message(), promise);
-    } else if (transit.message() instanceof Event event) {
-      switch (event) {
-        case CONNECTED -> context.fireChannelActive();
-        case ENDED -> end(context);
-      }
+    } else if (transit.message() == Event.CONNECTED) {
+      context.fireChannelActive();
     } else {
       countArriving(context, -size(transit.message()));
       context.fireChannelRead(transit.message());
@@ -245,17 +238,6 @@ final class SiteLinkHandler extends ChannelDuplexHandler {
       waiting.tryFailure(new ClosedChannelException());
     }
     var unused = context.close(promise);
-    if (hasEnded) {
-      context.executor().execute(() -> end(context));
-    }
-  }
-
-  private void end(ChannelHandlerContext context) {
-    if (!isOver) {
-      isOver = true;
-      dropAll();
-      context.fireChannelInactive();
-    }
   }
 
   private void dropAll() {

@@ -87,6 +87,8 @@ final class TlsOpening extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
+    // A SiteLinkHandler may still have been delaying channelActive.
+    isConnected = true;
     fail(context, CLOSED);
   }
 

@@ -80,6 +80,11 @@ final class SiteLinkHandlerTest {
     }
   }
 
+  private static void closeRemotely(EmbeddedChannel channel) {
+    channel.unsafe().close(channel.newPromise());
+    channel.runPendingTasks();
+  }
+
   private static ByteBuf text(String text) {
     return Unpooled.copiedBuffer(text, StandardCharsets.UTF_8);
   }
@@ -203,19 +208,17 @@ final class SiteLinkHandlerTest {
     become(80, false);
     EmbeddedChannel channel = connection();
     var unused = channel.writeOneInbound(text("x"));
-    channel.pipeline().fireChannelInactive();
-    assertEquals(List.of(), heard);
-    pass(channel, 40);
+    closeRemotely(channel);
     assertEquals(List.of("x", "ended"), heard);
   }
 
   @Test
-  void anEndThatWasLostIsStillToldOnce() {
+  void anEndDuringACutIsReportedOnce() {
     become(0, true);
     EmbeddedChannel channel = connection();
-    channel.pipeline().fireChannelInactive();
+    closeRemotely(channel);
     pass(channel, UNACKNOWLEDGED_MILLIS);
-    assertEquals(List.of("Connection timed out", "ended"), heard);
+    assertEquals(List.of("ended"), heard);
   }
 
   @Test
