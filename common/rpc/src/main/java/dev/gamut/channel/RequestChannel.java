@@ -54,6 +54,7 @@ public final class RequestChannel {
     /// Null while the node does not tell the time.
     @Nullable NodeClock clock;
 
+    final long dialedNanos = channels.now();
     String relayError = "";
 
     /// Why nothing more is sent on this connection; null while it is in use.
@@ -119,8 +120,9 @@ public final class RequestChannel {
     @Override
     public void closed(Connection connection, String reason) {
       if (link == this) {
-        isRefusing = this.connection == null;
-        if (!isRefusing && isIdle()) {
+        boolean isTimeout = channels.now() - dialedNanos >= 3 * config.silentNanos();
+        isRefusing = this.connection == null && !isTimeout;
+        if (this.connection != null && isIdle()) {
           // The other end saves connections that nobody uses: that says nothing against it.
           RequestChannel.this.close(reason);
         } else {
@@ -159,7 +161,7 @@ public final class RequestChannel {
     return isUnknownHost;
   }
 
-  /// Whether the last connection that was tried could not be made.
+  /// Returns whether the last attempt to connect failed promptly. A slow node is worth waiting for.
   public boolean isRefusing() {
     return isRefusing;
   }

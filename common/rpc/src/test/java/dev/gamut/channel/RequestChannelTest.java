@@ -49,6 +49,7 @@ final class RequestChannelTest {
     private Connection.@Nullable Handler handler;
     private final List<Long> unanswered = new ArrayList<>();
     private boolean isAccepting = true;
+    private boolean isSilent;
 
     /// What the frame that came last says.
     private long sentNanos = SendTime.UNKNOWN;
@@ -66,6 +67,9 @@ final class RequestChannelTest {
       handler = newHandler;
       loop.post(
           () -> {
+            if (isSilent) {
+              return;
+            }
             if (isAccepting) {
               newHandler.opened(this);
             } else {
@@ -173,6 +177,19 @@ final class RequestChannelTest {
 
   private static long answered(List<Ask> asked) {
     return asked.stream().filter(each -> each.end.equals("answered")).count();
+  }
+
+  @Test
+  void aConnectionThatTimesOutIsNoRefusal() {
+    node.isAccepting = false;
+    ask(CARTS, 1);
+    assertTrue(channel.isRefusing());
+
+    node.isSilent = true;
+    ask(CARTS, 1);
+    loop.pass(3_000 * MILLI);
+    requireNonNull(node.handler).closed(node, "timed out");
+    assertFalse(channel.isRefusing());
   }
 
   @Test

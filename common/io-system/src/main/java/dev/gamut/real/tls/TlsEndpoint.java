@@ -17,10 +17,6 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
@@ -133,7 +129,7 @@ public final class TlsEndpoint {
 
   /// Has a worker read the files again, unless they are fresh, and then call back.
   public void refresh(Runnable then) {
-    TlsWorkers.SHARED.execute(
+    TlsWorkers.FILES.execute(
         () -> {
           try {
             folder.refresh();
@@ -145,7 +141,7 @@ public final class TlsEndpoint {
 
   /// Has a worker read the files again, even if they are fresh, and pass on the current [#token].
   public void reloadToken(Consumer<String> then) {
-    TlsWorkers.SHARED.execute(
+    TlsWorkers.FILES.execute(
         () -> {
           try {
             folder.refresh(true);
@@ -193,7 +189,7 @@ public final class TlsEndpoint {
 
   /// For a connection that this end dials.
   public SslHandler dialling(ByteBufAllocator allocator, String host, int port) {
-    SslHandler handler = dialling.newHandler(allocator, host, port, TlsWorkers.SHARED);
+    SslHandler handler = dialling.newHandler(allocator, host, port, TlsWorkers.HANDSHAKES);
     SSLEngine engine = handler.engine();
     SSLParameters parameters = engine.getSSLParameters();
     boolean isNode = folder.current().holder().isNode();
@@ -205,7 +201,7 @@ public final class TlsEndpoint {
 
   /// For a connection that this end has accepted.
   public SslHandler accepting(ByteBufAllocator allocator) {
-    return prepared(accepting.newHandler(allocator, TlsWorkers.SHARED));
+    return prepared(accepting.newHandler(allocator, TlsWorkers.HANDSHAKES));
   }
 
   /// Whoever does not read gets no goodbye either, and its connection is closed.
@@ -254,7 +250,7 @@ public final class TlsEndpoint {
   ///
   /// @param refused hears, from the worker, why it is not to be believed any more
   public void checkAgain(SSLSession session, Consumer<String> refused) {
-    TlsWorkers.SHARED.execute(
+    TlsWorkers.FILES.execute(
         () -> {
           try {
             var unused = callerOf(session);
@@ -321,31 +317,6 @@ public final class TlsEndpoint {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String keyType) {
       throw new UnsupportedOperationException("only engines are checked");
-    }
-  }
-
-  /// Threads for what would hold up all connections of an event loop: reading certificates, and the
-  /// cryptography of handshakes. All ends in a process share them. They keep no program from
-  /// ending, and are gone while there is nothing to do.
-  private static final class TlsWorkers {
-    private static final int THREADS = 2;
-    private static final long IDLE_SECONDS_MAX = 10;
-
-    static final Executor SHARED = make();
-
-    private TlsWorkers() {}
-
-    private static Executor make() {
-      ThreadPoolExecutor made =
-          new ThreadPoolExecutor(
-              THREADS,
-              THREADS,
-              IDLE_SECONDS_MAX,
-              TimeUnit.SECONDS,
-              new LinkedBlockingQueue<>(),
-              Thread.ofPlatform().daemon().name("tls-", 0).factory());
-      made.allowCoreThreadTimeOut(true);
-      return made;
     }
   }
 }
