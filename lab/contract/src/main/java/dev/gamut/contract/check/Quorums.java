@@ -175,6 +175,10 @@ final class Quorums {
       // Whatever W is, a majority can have acknowledged a conditional write (trade-off 10).
       return Math.max(needed("regular", table), table.replicas() - table.majority() + 1);
     }
+    if (read.quorum() + table.writeQuorum() > table.replicas() && !table.isSloppy()) {
+      // A quorum that overlaps W requests a `regular` read (4).
+      return Math.max(read.quorum(), needed("regular", table));
+    }
     boolean usesReadQuorum = read.level().isEmpty() && !read.keys().isEmpty();
     return Timeline.levels(read, table).stream()
         .mapToInt(level -> needed(level, table))

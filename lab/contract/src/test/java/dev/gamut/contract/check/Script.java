@@ -106,7 +106,7 @@ final class Script {
 
   Exchange get(String level, String... values) {
     return add(
-        new Request.Read("t", Path.GET, List.of(key), "", level, 0, null),
+        new Request.Read("t", Path.GET, List.of(key), "", level, quorum, null),
         Result.ok(List.of(item(values)), ""),
         null);
   }

@@ -167,4 +167,19 @@ final class TradeOffsTest {
     siblings.assertViolatedBy(
         Guarantee.CAUGHT_UP, () -> siblings.readAll(Path.FEED, "", siblings.item("a", "b")));
   }
+
+  @Test
+  void anOverlappingQuorumAlsoNeedsTheWritesOfAFormerQuorum() {
+    Script script = new Script("strategy=leaderless", "writeQuorum=1");
+    script.describe("n1", "n2", "n3");
+    script.cutFrom("n2", "n3");
+    script.node = "n2";
+    script.command(Verb.ALTER, Map.of("writeQuorum", "2"));
+    script.quorum = 2;
+    script.status = Status.UNAVAILABLE;
+    script.get("");
+    script.quorum = 1;
+    script.status = Status.UNAVAILABLE;
+    script.assertViolatedBy(Guarantee.AVAILABILITY, () -> script.get(""));
+  }
 }
