@@ -46,6 +46,7 @@ public sealed interface MessageStep {
     return switch (in.u8()) {
       case LeaderlessReplica.PLAIN -> named("Leaderless.", LeaderlessCodec.read(in));
       case LeaderlessReplica.PAXOS -> named("Paxos.", PaxosCodec.read(in));
+      case LeaderlessReplica.HANDOVER -> new Named("Move.handover");
       default -> new Named("Move.message" + in.u8());
     };
   }

@@ -22,6 +22,7 @@ public record MessageType(String name, boolean carriesData) {
     return switch (message.u8()) {
       case LeaderlessReplica.PLAIN -> of(LeaderlessCodec.read(message));
       case LeaderlessReplica.PAXOS -> of(PaxosCodec.read(message));
+      case LeaderlessReplica.HANDOVER -> new MessageType("Handover", false);
       default -> new MessageType("Move" + message.u8(), false);
     };
   }
