@@ -1,6 +1,7 @@
 package dev.gamut.client.core;
 
 import dev.gamut.base.Invariant;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Level;
 import dev.gamut.model.Quorums;
@@ -81,6 +82,12 @@ public record ReadTerms(
     }
     int replicas = table.replicaCount();
     int readers = isDecided ? replicas / 2 + 1 : GuaranteedCopies.regularReaders(table);
+    if (!isSingleKey
+        && !table.strategy().isOfSites()
+        && table.quorums().conflict() != ConflictPolicy.COUNTER) {
+      // During a fault, a majority acknowledges a conditional write even if W is higher.
+      readers = Math.max(readers, replicas - replicas / 2);
+    }
     return new ReadTerms(Level.OF_TABLE, receiptWanted, readers, timeoutNanos, session);
   }
 
