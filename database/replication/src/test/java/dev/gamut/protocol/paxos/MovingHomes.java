@@ -32,12 +32,15 @@ final class MovingHomes {
       return then;
     }
 
-    Acceptors acceptors(NodeId self) {
+    Acceptors acceptors(NodeId self, boolean isLocked) {
       List<NodeId> asked = new ArrayList<>(homes);
       if (!asked.contains(self)) {
         asked.add(self);
       }
-      boolean once = joining == null || Defect.COUNT_QUORUM_ONCE_IN_MOVE.isPlanted();
+      if (isLocked && joining != null) {
+        asked.add(joining);
+      }
+      boolean once = !isLocked || Defect.COUNT_QUORUM_ONCE_IN_MOVE.isPlanted();
       return new Acceptors(asked, once ? List.of(homes) : List.of(homes, then()));
     }
   }
@@ -48,7 +51,7 @@ final class MovingHomes {
     this.nodes = nodes;
     List<NodeId> first = nodes.stream().limit(homes).map(node -> node.id).toList();
     epochs.add(new Epoch(first, null, null));
-    nodes.forEach(node -> node.enter(0, epochs.getFirst().acceptors(node.id), false, null));
+    nodes.forEach(node -> node.enter(0, epochs.getFirst().acceptors(node.id, false), false, null));
   }
 
   private Epoch of(PaxosNode node) {
@@ -63,11 +66,6 @@ final class MovingHomes {
   /// Whether callers come to a node.
   boolean serves(PaxosNode node) {
     return of(node).homes().contains(node.id);
-  }
-
-  /// Whether a node answers as an acceptor: one that joins does not yet.
-  boolean promises(PaxosNode node) {
-    return !node.id.equals(of(node).joining());
   }
 
   private PaxosNode node(NodeId id) {
@@ -86,7 +84,7 @@ final class MovingHomes {
     if (joining == null) {
       begin(last, busy);
     } else {
-      copy(last, node(joining));
+      copy(last, node(joining), now);
     }
   }
 
@@ -96,7 +94,7 @@ final class MovingHomes {
       // It may have been a replica before: now it is another replica.
       node.wipe();
     }
-    node.enter(node.epoch + 1, next.acceptors(node.id), next.joining() != null, now);
+    node.enter(node.epoch + 1, next.acceptors(node.id, false), next.joining() != null, now);
   }
 
   private void begin(Epoch last, Predicate<PaxosNode> busy) {
@@ -115,14 +113,16 @@ final class MovingHomes {
   }
 
   /// One more replica hands over what it has, if both are in the epoch; when all have, it is over.
-  private void copy(Epoch last, PaxosNode to) {
+  private void copy(Epoch last, PaxosNode to, Now now) {
     int epoch = epochs.size() - 1;
     PaxosNode from = node(last.homes().get(entropy.below(last.homes().size())));
     if (!to.up || !from.up || to.epoch != epoch || from.epoch != epoch) {
       return;
     }
-    to.takeOver(from);
-    copied.add(from.id);
+    if (copied.add(from.id)) {
+      from.enter(epoch, last.acceptors(from.id, true), true, now);
+      to.takeOver(from);
+    }
     if (copied.containsAll(last.homes())) {
       moved++;
       epochs.add(new Epoch(last.then(), null, null));

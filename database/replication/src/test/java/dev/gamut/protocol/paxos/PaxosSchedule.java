@@ -200,7 +200,7 @@ final class PaxosSchedule {
   private void arrive(Sent sent) {
     PaxosNode to = nodes.get(sent.to().value() - 1);
     boolean own = sent.from().equals(sent.to());
-    if (own || (sent.epoch() == to.epoch && (moving == null || moving.promises(to)))) {
+    if (own || sent.epoch() == to.epoch) {
       to.receive(sent.from(), read(sent), now());
     }
   }

@@ -323,8 +323,8 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
         "",
         "Use this command if a node lost its disk, returned with an outdated disk, or has data"
             + " that you do not trust. A node that detects a corrupt journal rebuilds"
-            + " automatically. Reads and writes continue, and only the other replicas count"
-            + " toward quorums. The rebuild runs in the cluster, and the command waits for it and"
+            + " automatically. Reads and writes continue."
+            + " The rebuild runs in the cluster, and the command waits for it and"
             + " reports progress.",
         "",
         "The node first hands over the writes that only it has. The command requires --force if"

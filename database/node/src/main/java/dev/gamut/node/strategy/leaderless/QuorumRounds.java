@@ -166,7 +166,10 @@ final class QuorumRounds {
       this.id = lastId;
       this.goal = goal;
       this.deadlineNanos = deadlineNanos;
-      this.optionalUntilNanos = now + Math.min((deadlineNanos - now) / 2, OPTIONAL_WAIT_NANOS_MAX);
+      this.optionalUntilNanos =
+          now
+              + Math.min(
+                  (deadlineNanos - now) / 2, host.withRoundTrips(OPTIONAL_WAIT_NANOS_MAX, 1));
       this.request = request.apply(id);
       this.done = done;
       this.timer = host.loop().schedule(Math.min(now + POLL_NANOS, optionalUntilNanos), this::poll);
