@@ -37,6 +37,8 @@ const (
 	reloadPause = 250 * time.Millisecond
 	// callsMax limits the calls in progress, each of which occupies a connection. Further calls wait.
 	callsMax = 128
+	// A transaction aborts unless it is prepared within half of an attempt.
+	roundTripsPerAttempt = 5
 )
 
 // cluster is the state that the operations of one client share.
@@ -47,6 +49,7 @@ type cluster struct {
 	credentials             atomic.Pointer[credentials]
 	timeout, attemptTimeout time.Duration
 	node                    atomic.Int32
+	roundTripMillis         atomic.Int64
 	id                      atomic.Pointer[clientID]
 	// locks has a key for each *Lock that is held or awaited.
 	locks           sync.Map
@@ -156,7 +159,8 @@ func (r *request) wait() time.Duration {
 
 // retry sends a request to one node after another until it has a conclusive response.
 func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*response, error) {
-	limit := cmp.Or(r.attemptTimeout, c.attemptTimeout)
+	distance := roundTripsPerAttempt * time.Duration(c.roundTripMillis.Load()) * time.Millisecond
+	limit := cmp.Or(r.attemptTimeout, c.attemptTimeout+distance)
 	node, isLost, failures, reloads := int(c.node.Load()), false, 0, 0
 	// effectiveAt is when the first attempt was sent that may have been applied, also in part.
 	var effectiveAt time.Time

@@ -166,6 +166,12 @@ class SharedTest(unittest.TestCase):
         self.assertEqual((response["result"], response["session"]), (False, "after"))
 
     @each_client()
+    def test_an_attempt_gets_more_time_if_the_nodes_are_distant(self):
+        self.respond("/clients", (200, {"client": "1-1", "roundTripMillis": 800}))
+        self.driver().ok("put", **ITEM, value=1)
+        self.assertGreater(int(self.calls("/items/")[0].headers["Gamut-Timeout-Millis"]), 4000)
+
+    @each_client()
     def test_a_wait_for_a_lock_leaves_a_frozen_node_with_the_same_claim(self):
         d, gate = self.driver(self.cluster.node(), self.cluster.node()), self.cluster.gate()
 

@@ -22,6 +22,8 @@ const SPREAD_RENEWED = 16_384;
 // Further writes wait for the next ID. This is half of what a partition keeps for one client.
 const SPREAD_MAX = 32_768;
 const POLL_MS = 5;
+// A transaction aborts unless it is prepared within half of an attempt.
+const ROUND_TRIPS_PER_ATTEMPT = 5;
 const NO_CLIENT_ID = "writes need a client ID, and no node granted one";
 // A pause between attempts notices within this time that the client was closed.
 const PAUSE_SLICE_MS = 500;
@@ -102,6 +104,7 @@ export class Cluster {
   private readonly calls = new Semaphore(CALLS_MAX);
   private node: number;
   private id?: ClientId;
+  private distanceMs = 0;
   private granting?: Promise<ClientId>;
   private isClosed = false;
 
@@ -187,7 +190,9 @@ export class Cluster {
     const path = `/v1/clients?lifetimeMillis=${CLIENT_ID_MS}`;
     this.granting ??= this.send({ method: "POST", path, headers: {} })
       .then((response) => {
-        const text = json<{ client: string }>(response).client;
+        const granted = json<{ client: string; roundTripMillis?: number }>(response);
+        this.distanceMs = ROUND_TRIPS_PER_ATTEMPT * (granted.roundTripMillis ?? 0);
+        const text = granted.client;
         const unfinished = new Set<number>();
         return (this.id = { text, requestedAt, renewedAt: -Infinity, next: 1, unfinished });
       })
@@ -206,7 +211,7 @@ export class Cluster {
     const start = performance.now();
     const deadline =
       Math.max(start, request.waitUntil ?? 0) + (request.timeoutMs ?? this.timeoutMs);
-    let limit = request.attemptTimeoutMs ?? this.attemptTimeoutMs;
+    let limit = request.attemptTimeoutMs ?? this.attemptTimeoutMs + this.distanceMs;
     let [now, node, isLost, failures] = [start, this.node, false, 0];
     // When the first attempt was sent that may have been applied, also in part.
     let effectiveAt: number | undefined;

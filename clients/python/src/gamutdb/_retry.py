@@ -45,6 +45,8 @@ _SPREAD_RENEWED = 16_384
 # Further writes wait for the next ID. This is half of what a partition keeps for one client.
 _SPREAD_MAX = 32_768
 _POLL_SECONDS = 0.005
+# A transaction aborts unless it is prepared within half of an attempt.
+_ROUND_TRIPS_PER_ATTEMPT = 5
 _NO_CLIENT_ID = "writes need a client ID, and no node granted one"
 _UNTRANSFORMED = "Accept-Encoding: identity\r\nCache-Control: no-transform\r\n"
 # A pause between attempts notices within this time that the client was closed.
@@ -150,6 +152,7 @@ class Cluster:
         self._node = random.randrange(len(config.addresses))
         self._id: _ClientId | None = None
         self._granting_until = 0.0
+        self._distance_seconds = 0.0
         self.leases: set[Lease] = set()
         """The locks that are held or awaited."""
         self.is_closed = False
@@ -216,7 +219,9 @@ class Cluster:
         except GeneratorExit:
             self._granting_until = 0  # Other writes must not wait for a cancelled request.
             raise
-        self._id = _ClientId(self.loads(response.body)["client"], requested_at)
+        granted = self.loads(response.body)
+        self._distance_seconds = _ROUND_TRIPS_PER_ATTEMPT * granted.get("roundTripMillis", 0) / 1000
+        self._id = _ClientId(granted["client"], requested_at)
         self._granting_until = 0
 
     def send(self, request: Request) -> Operation[Response]:
@@ -224,7 +229,7 @@ class Cluster:
         addresses = self.config.addresses
         start = now = monotonic()
         deadline = max(start, request.wait_until) + (request.timeout or self.config.timeout)
-        limit = request.attempt_timeout or self.config.attempt_timeout
+        limit = request.attempt_timeout or self.config.attempt_timeout + self._distance_seconds
         node, failures, is_lost = self._node, 0, False
         untrusted: set[int] = set()
         reload_pauses = list(_RELOAD_PAUSES) if self.config.credentials is not None else []

@@ -134,6 +134,11 @@ public final class GatewayClient implements AutoCloseable {
             world.resources()));
   }
 
+  /// Returns the round trip to the most distant node, or 0 if it is negligible.
+  public long roundTripMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(peers.roundTripNanos());
+  }
+
   /// Returns the time that is added to a default timeout for the distance between the nodes.
   public long distanceNanos() {
     return peers.withRoundTrips(0, RoundTripEstimate.PER_DEFAULT_TIMEOUT);
