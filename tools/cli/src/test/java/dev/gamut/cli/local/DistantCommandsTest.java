@@ -48,13 +48,13 @@ final class DistantCommandsTest {
   private static void awaitMeasuredDistance(Path folder) throws Exception {
     ConnectionOptions options =
         CommandLine.populateCommand(new ConnectionOptions(), "--data=" + folder, "--site=a");
-    for (int attempt = 0; attempt < 60; attempt++) {
-      try (TcpClient _ = options.open()) {
+    for (int attempt = 0; attempt < 30; attempt++) {
+      try (TcpClient client = options.open()) {
         if (options.timeoutNanos() >= TimeUnit.SECONDS.toNanos(18)) {
           return;
         }
+        assertEquals(3, client.members(options.timeoutNanos()).size());
       }
-      Thread.sleep(1_000);
     }
     throw new AssertionError("the default timeout ignores the distance");
   }
