@@ -44,6 +44,8 @@ public final class RequestForwarder {
       refused(Result.Reason.NOT_REACHED, "this node cannot reach a replica of the partition");
   static final Result.Refused ANSWER_LOST =
       refused(Result.Reason.NOT_REACHED, "the replica did not respond to the forwarded request");
+  private static final Result.Refused UNKNOWN_PARTITION =
+      refused(Result.Reason.STALE_EPOCH, "the partition is not in this node's catalog");
   private static final Result.Refused FULL =
       refused(Result.Reason.OVERLOADED, "this node is forwarding too many requests: retry later");
   private static final Result.Refused TOO_LATE =
@@ -155,6 +157,10 @@ public final class RequestForwarder {
       return;
     }
     followCatalog();
+    if (to == null && !partitions.containsKey(partition(call))) {
+      call.end(UNKNOWN_PARTITION, null);
+      return;
+    }
     NodeId receiver = to == null ? choose(partition(call), now) : to;
     RequestChannel channel = receiver == null || isClosed ? null : channel(receiver);
     if (receiver == null || channel == null || !channel.isUsable(now)) {

@@ -191,9 +191,9 @@ final class RequestForwarderTest {
   }
 
   @Test
-  void aPartitionThatItHasNotHeardOfIsForNobody() {
+  void anUnknownPartitionIsRejectedAsAStaleRoute() {
     Request stranger = Requests.to(new PartitionId(99)).asks(new Operation.Get(PLACE));
-    assertEquals(Result.Reason.NOT_REACHED, refusal(world.ask(stranger)));
+    assertEquals(Result.Reason.STALE_EPOCH, refusal(world.ask(stranger)));
   }
 
   @Test

@@ -6,6 +6,7 @@ import static dev.gamut.simulation.cluster.ThreeSites.expect;
 import static dev.gamut.simulation.cluster.ThreeSites.write;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
@@ -21,7 +22,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.world.NetworkPartition;
 import org.junit.jupiter.api.Test;
 
-/// A read moves on from the nearest replica if that replica cannot serve it.
+/// A read moves on from a replica that cannot serve it.
 final class ReadFailoverTest {
   private final ThreeSites cluster = new ThreeSites();
 
@@ -41,5 +42,19 @@ final class ReadFailoverTest {
     assertEquals("new", requireNonNull(item).single().value().asText());
     Call scan = new Call.Scan("t", new ScanRange.All(), PageRequest.first(10), bounded);
     assertEquals(1, expect(Reply.Page.class, client, scan).rows().size());
+  }
+
+  @Test
+  void aForwardedReadFollowsATableThatWasCreatedAgain() {
+    TableSpec spec = TableSpec.local("t").withPartitions(1);
+    cluster.create(spec);
+    NodeId owner = cluster.table("t").partitions().getFirst().replicas().getFirst();
+    ProgramClient client = cluster.clientOf(new NodeId(owner.value() % 3 + 1));
+    write(client, put("t", "k", "old", new Condition.Always()));
+    expect(Reply.Changed.class, cluster.client, new Call.DropTable("t", 5 * SECOND));
+    cluster.create(spec);
+
+    Call get = new Call.Get("t", Key.of("k"), ReadTerms.within(3 * SECOND));
+    assertNull(expect(Reply.Read.class, client, get).item());
   }
 }
