@@ -179,7 +179,7 @@ public final class TableCopy {
 
   /// Whether items that a table took over from another one may have dots of an origin.
   public static boolean mayHaveInherited(TableSpec table, long origin) {
-    return origin < number(table, ORIGINS);
+    return Origins.owner(origin) < number(table, ORIGINS);
   }
 
   /// A table with the strategy, replicas and partitions that it had before it was last replaced by
