@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// If one log orders the writes, all replicas have the same feed, snapshots include it, and a
 /// consumer can resume at any replica. Otherwise each replica has its own feed, and records with
 /// each change what it had seen before, from which a consumer of another replica finds its
-/// position. A replica that is built from others starts its feed afterward. The recent items that it
-/// received until then are its *backfill*, which lacks deletes and serves only readers from the start.
+/// position. A replica that is built from others starts its feed afterward. The recent items that
+/// it received until then are its *backfill*, which lacks deletes and serves only readers from the
+/// start.
 ///
 /// The state, format 1: `format u8 = 1 · kept millis LEB128 · from LEB128 · stretches LEB128 ·
 /// (last index LEB128 · bytes LEB128 · first millis LEB128 · last millis LEB128)…`. Format 2

@@ -15,11 +15,13 @@ import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
+import dev.gamut.model.PartitionBy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -62,6 +64,8 @@ final class MigratedPagesTest {
       reader.next(keys.size());
       assertEquals(keys, reader.keys.stream().sorted().toList());
     }
+    Comparator<String> byHash = Comparator.comparing(key -> Key.of(key).place(PartitionBy.HASH));
+    assertEquals(keys.stream().sorted(byHash).toList(), readers.getFirst().keys);
   }
 
   private Pages query(String index) {

@@ -88,7 +88,7 @@ public record ScanPlan(
 
   /// Where a scan goes on.
   ///
-  /// @param other see [PageToken]
+  /// @param other the position in the original key order, see [ReorderedRows]; usually empty
   record Position(Bytes next, EmptyRanges searched, Bytes other) {}
 
   /// Returns a token that outlives migrations. The plain token of a table's first form does.
@@ -197,8 +197,9 @@ public record ScanPlan(
           case ScanRange.Between unused -> null;
         };
     if (partitionKey == null) {
-      return new Position(
-          position.other().isEmpty() ? from : position.other(), new EmptyRanges(), next);
+      return position.other().isEmpty()
+          ? new Position(from, new EmptyRanges(), next)
+          : new Position(position.other(), new EmptyRanges(), Bytes.EMPTY);
     }
     Bytes prefix = PageToken.inOtherOrder(table.table(), Key.of(partitionKey));
     if (!next.startsWith(prefix, 0)) {

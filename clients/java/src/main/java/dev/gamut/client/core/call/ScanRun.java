@@ -8,10 +8,12 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
 import dev.gamut.client.core.operation.Route;
 import dev.gamut.model.Key;
+import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.wire.Intent;
 import dev.gamut.wire.Operation;
@@ -47,8 +49,7 @@ final class ScanRun {
   private Bytes pageFrom = Bytes.EMPTY;
   private EmptyRanges searched = new EmptyRanges();
 
-  /// See [PageToken].
-  private Bytes other = Bytes.EMPTY;
+  private @Nullable ReorderedRows reordered;
 
   /// Where the first step that has not begun will begin; null when all have.
   private @Nullable Bytes unplanned;
@@ -115,7 +116,11 @@ final class ScanRun {
   void start(ScanPlan.Position position) {
     pageFrom = position.next();
     searched = position.searched();
-    other = position.other();
+    if (!position.other().isEmpty()) {
+      reordered = new ReorderedRows(plan.table().table(), position.other(), countLeft, sizeLeft);
+      countLeft = Limits.PAGE_COUNT_MAX;
+      sizeLeft = Limits.PAGE_SIZE_MAX;
+    }
     unplanned = plan.isEmpty() ? null : pageFrom;
     proceed();
   }
@@ -292,7 +297,7 @@ final class ScanRun {
   /// from there gets through a range that takes longer than one call. The next page will tell of
   /// the failure, or not.
   private void fail(Step head, Reply failure) {
-    if (head.from.equals(pageFrom)) {
+    if (reordered != null || head.from.equals(pageFrom)) {
       end(failure);
     } else {
       finish(head.from);
@@ -307,9 +312,11 @@ final class ScanRun {
   private boolean add(Result.EncodedItem placed) {
     try {
       Key key = Key.atPlace(plan.table().table().spec().partitionBy(), placed.encodedKey());
-      if (!other.isEmpty()
-          && PageToken.inOtherOrder(plan.table().table(), key).compareTo(other) < 0) {
-        return true;
+      if (reordered != null) {
+        if (!reordered.offer(new Reply.Row(key, placed.item()))) {
+          end(ErrorMessages.resumeRefused(new MalformedException("the key order has changed")));
+        }
+        return !isDone;
       }
       rows.add(new Reply.Row(key, placed.item()));
     } catch (MalformedException e) {
@@ -324,6 +331,10 @@ final class ScanRun {
   }
 
   private void finish(@Nullable Bytes next) {
+    if (reordered != null) {
+      end(reordered.page(plan));
+      return;
+    }
     end(
         new Reply.Page(
             rows,
@@ -338,7 +349,7 @@ final class ScanRun {
       }
     }
     searched.forgetBefore(next);
-    return new ScanPlan.Position(next, searched, other);
+    return new ScanPlan.Position(next, searched, Bytes.EMPTY);
   }
 
   private void end(Reply reply) {
