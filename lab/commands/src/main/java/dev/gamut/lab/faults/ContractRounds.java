@@ -70,7 +70,8 @@ final class ContractRounds {
     if (duration.compareTo(FULL_COVERAGE) >= 0 && !unexercised.isEmpty()) {
       findings.violation("not-exercised", "no request tested the guarantees " + unexercised());
     }
-    resources.verify(findings);
+    // Disk use levels off only when journal segments are recycled, which this load never reaches.
+    resources.verify(findings, EnumSet.complementOf(EnumSet.of(ResourceUse.Resource.DISK)));
     return rounds;
   }
 

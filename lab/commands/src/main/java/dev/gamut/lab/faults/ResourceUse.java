@@ -5,9 +5,11 @@ import dev.gamut.lab.faults.workload.Findings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The highest use of each resource by any node, round by round. Every round does the same work on
@@ -64,11 +66,15 @@ final class ResourceUse {
   }
 
   /// Reports each resource whose use has not leveled off.
-  synchronized void verify(Findings findings) {
+  void verify(Findings findings) {
+    verify(findings, EnumSet.allOf(Resource.class));
+  }
+
+  synchronized void verify(Findings findings, Set<Resource> checked) {
     if (rounds.size() < ROUNDS_MIN) {
       return;
     }
-    for (Resource resource : Resource.values()) {
+    for (Resource resource : checked) {
       List<Long> peaks = peaks(resource);
       long early = Collections.max(peaks.subList(0, peaks.size() / 2));
       if (Collections.max(peaks) > GROWTH_MAX * early) {
