@@ -1,5 +1,6 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
@@ -165,11 +166,37 @@ final class Accesses {
         attempts.stream().filter(each -> !isListedAsLost(each.item(mutation.key()))).toList();
     Access all = new Access(mutation, attempts);
     all.isListedAsLost = remaining.size() < attempts.size();
+    if (mayBeLostBeforeRetry(all)) {
+      // A write that its retry has applied is no longer lost, and thus not listed (2, 27).
+      Access retried =
+          withoutLosses(
+              mutation, attempts.stream().filter(each -> each.start() > all.end).toList());
+      if (retried.item.status() == Status.UNKNOWN) {
+        return all.uncertain();
+      }
+      if (retried.isOk() && !retried.item.values().equals(all.item.values())) {
+        return retried;
+      }
+    }
     if (!all.isListedAsLost || remaining.isEmpty() || all.isConditional()) {
       return all;
     }
     Access retried = new Access(mutation, remaining);
     return retried.mayHaveWritten() ? retried : all;
+  }
+
+  private boolean mayBeLostBeforeRetry(Access write) {
+    Exchange last = write.attempts.getLast();
+    return write.isOk()
+        && write.end < last.start()
+        && !write.isConditional()
+        && !Demand.isStrong(write.receiptLevel())
+        && timeline.mayBe(write.call, Settings::isAsync)
+        && timeline.environment.faults().stream()
+            .anyMatch(
+                fault ->
+                    fault.kind() != Fault.Kind.MAINTENANCE
+                        && fault.overlaps(write.start - Environment.RECOVERY_NANOS, last.end()));
   }
 
   private boolean isListedAsLost(Result.Item written) {

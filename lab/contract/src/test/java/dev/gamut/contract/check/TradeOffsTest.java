@@ -182,4 +182,17 @@ final class TradeOffsTest {
     script.status = Status.UNAVAILABLE;
     script.assertViolatedBy(Guarantee.AVAILABILITY, () -> script.get(""));
   }
+
+  @Test
+  void aRetryAfterAFailoverMayReapplyOnlyAnUnreadWrite() {
+    async.cutFrom("n2", "n3");
+    for (String version : List.of("1", "2")) {
+      async.version = version;
+      async.attempt = new Request.Attempt("x", 1, async.time);
+      async.put("a");
+      async.time += 100;
+    }
+    async.time = 50;
+    async.assertViolatedBy(Guarantee.NO_INVENTED_DATA, () -> async.get("", "a"));
+  }
 }
