@@ -63,6 +63,11 @@ public final class PeerRelay implements Network {
   private static final class Link {
     long silentTicks;
     int detourTicksLeft;
+
+    /// The wait before a reconnected peer takes part in relaying. When a network partition ends,
+    /// the other links return within that time, and a detour would double the traffic of catching
+    /// up.
+    int settlingTicksLeft;
   }
 
   /// @param onDetour called with a peer whose frames start to take a detour
@@ -133,10 +138,13 @@ public final class PeerRelay implements Network {
   private void tick() {
     List<NodeId> others = others();
     for (NodeId peer : others) {
-      link(peer).silentTicks++;
+      Link link = link(peer);
+      link.silentTicks++;
+      link.settlingTicksLeft =
+          isSilent(peer) ? DETOUR_TICKS : Math.max(0, link.settlingTicksLeft - 1);
       if (isSilent(peer)) {
         others.stream()
-            .filter(via -> !isSilent(via))
+            .filter(via -> link(via).settlingTicksLeft == 0)
             .forEach(via -> sendMessage(via, FORWARD, peer, Bytes.EMPTY));
       }
     }
@@ -162,7 +170,7 @@ public final class PeerRelay implements Network {
         return false;
       }
       NodeId other = new NodeId((int) number);
-      if (kind == FORWARD && !isSilent(other)) {
+      if (kind == FORWARD && link(other).settlingTicksLeft == 0) {
         sendMessage(other, FORWARDED, from, in.rest());
       } else if (kind == FORWARDED) {
         deliver(other, from, in.rest(), node);
