@@ -71,10 +71,16 @@ public sealed interface Marker {
     }
   }
 
-  /// Returns this marker as it is stored for the write with the given version.
+  /// Returns this marker as it is stored for the write with the given version. The attempt marker
+  /// of that write itself omits the version: `6 · name · value hash i32`.
   default Item.Sibling carriedBy(Version carrier) {
     ByteWriter out = new ByteWriter(64);
-    write(out);
+    if (this instanceof Attempt own && own.version().equals(carrier)) {
+      own.name().write(out.u8(6));
+      out.i32(own.valueHash());
+    } else {
+      write(out);
+    }
     return new Item.Sibling(carrier, new Value(Value.Kind.TOMBSTONE, out.take()));
   }
 
@@ -86,7 +92,9 @@ public sealed interface Marker {
   /// Decodes the marker that a sibling stores.
   static Marker decode(Item.Sibling sibling) throws MalformedException {
     ByteReader in = new ByteReader(sibling.value().bytes());
-    Marker marker = read(in);
+    int kind = in.u8();
+    Marker marker =
+        kind == 6 ? new Attempt(sibling.version(), WriteName.read(in), in.i32()) : read(kind, in);
     in.finish();
     return marker;
   }
@@ -118,7 +126,10 @@ public sealed interface Marker {
 
   /// Reads the result of [#write].
   static Marker read(ByteReader in) throws MalformedException {
-    int kind = in.u8();
+    return read(in.u8(), in);
+  }
+
+  private static Marker read(int kind, ByteReader in) throws MalformedException {
     return switch (kind) {
       case 1 -> new Reset(new Dot(in.varint(), in.varint()), readNumber(in));
       case 2 -> new SessionPast(Frontier.read(in), WriteName.read(in));

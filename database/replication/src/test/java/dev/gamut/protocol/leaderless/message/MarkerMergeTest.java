@@ -195,7 +195,7 @@ final class MarkerMergeTest {
     String delete = stamp + "0405ff00";
     String list = "03" + reset + past + attempt;
     assertGolden(
-        String.join(stamp + "00ff", "0304" + delete, "06" + reset, "08" + past, "1f" + attempt)
+        String.join(stamp + "00ff", "0304" + delete, "06" + reset, "08" + past, "0706040508000000")
             + frontier,
         write.item().encode());
     assertGolden("010e016b" + delete + frontier + list, new LogRecord.ReplicatedWrite(write));
