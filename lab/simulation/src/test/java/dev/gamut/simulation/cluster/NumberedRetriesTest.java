@@ -33,6 +33,7 @@ import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.RestoreStep;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -393,5 +394,24 @@ final class NumberedRetriesTest {
     cluster.change(new CatalogChange.DropTable("b"));
     restore("b");
     assertInstanceOf(Outcome.Unknown.class, outcome(retry(add("b"), 1)));
+  }
+
+  @Test
+  void aRetryIsNotAppliedAfterTheCatalogHasForgottenThatItsTableWasDropped() {
+    TableSpec table = TableSpec.leaderless("c").withPartitions(1).withReplicas(3);
+    cluster.create(table);
+    Call put = ConvertingCluster.put("c", "k", "v", new Condition.Always());
+    assertInstanceOf(Outcome.Applied.class, outcome(send(put, 1)));
+    cluster.change(new CatalogChange.DropTable("c"));
+    cluster.create(table);
+
+    Duration later = Duration.ofDays(2);
+    cluster.world.machines().forEach(machine -> machine.setClock(later.toMillis()));
+    cluster.world.runFor(30 * SECOND);
+    rename("a", "d");
+    sentNanos -= later.toNanos();
+    assertInstanceOf(Outcome.Unknown.class, outcome(retry(put, 1)));
+    assertInstanceOf(Outcome.Unknown.class, outcome(send(put, 1, AttemptAge.UNKNOWN)));
+    assertNull(cluster.read("c", "k"));
   }
 }

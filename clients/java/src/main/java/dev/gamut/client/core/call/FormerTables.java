@@ -15,6 +15,7 @@ import dev.gamut.model.NameGeneration;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableHistory;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.wire.FindFormerWrite;
@@ -31,8 +32,7 @@ import java.util.List;
 /// write without an age can be as old as its client id. It proceeds unless a former table has
 /// received its sequence number. If a fault hides that, the client id counts as expired.
 final class FormerTables {
-  private static final Reply EXPIRED =
-      new Reply.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED), null);
+  static final Reply EXPIRED = new Reply.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED), null);
 
   private static final int CACHED_COUNT_MAX = 1_024;
 
@@ -56,6 +56,17 @@ final class FormerTables {
   /// Returns whether the catalog's history omits a change of some name after the given time.
   boolean areForgottenSince(long millis) {
     return view().catalog().history().forgottenMillis() > millis;
+  }
+
+  /// Returns whether an id is so old that the catalog may have discarded later changes. Leaderless
+  /// tables accept expired ids, so they would not reject it.
+  boolean predatesHistory(OperationId id) {
+    long grantedMillis = OperationId.grantedMillis(id.expires());
+    long nowMillis = dispatcher.channels().clock().wall().latestMillis();
+    return grantedMillis > 0
+        && grantedMillis < nowMillis - TableHistory.RETENTION_MILLIS
+        && view().catalog().history().events().stream()
+            .anyMatch(event -> event.millis() > grantedMillis);
   }
 
   private boolean hasChangedSince(String name, long millis) {

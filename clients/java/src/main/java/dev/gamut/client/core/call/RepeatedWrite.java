@@ -53,6 +53,9 @@ final class RepeatedWrite {
     AttemptAge age = age(asked, named);
     if (named.write() instanceof Call.PutMany) {
       proceed.run();
+    } else if ((isRetry(age) || age.equals(AttemptAge.UNKNOWN))
+        && former.predatesHistory(named.operation())) {
+      asked.answer(FormerTables.EXPIRED);
     } else if (age.equals(AttemptAge.UNKNOWN)) {
       former.requireNew(asked, named, proceed);
     } else if (isRetry(age) && former.haveChangedSince(named, earliestMillis(age))) {
