@@ -254,9 +254,7 @@ public final class RequestForwarder {
   /// A node has answered; what it cannot do another replica may.
   void answered(ForwardedCall call, Response answer) {
     PartitionId partition = partition(call);
-    if (answer.result() instanceof Result.Refused refused
-        && refused.reason().isRetryable()
-        && refused.reason() != Result.Reason.STALE_EPOCH) {
+    if (answer.result() instanceof Result.Refused refused && refused.reason().isRetryable()) {
       turnFrom(partition, call.hop().to);
     } else if (partitions.containsKey(partition)) {
       preferred.put(partition, call.hop().to);

@@ -140,6 +140,17 @@ final class RequestForwarderTest {
   }
 
   @Test
+  void aReplicaThatReportsAnotherEpochIsNotAskedAgainFirst() {
+    world.ask(put());
+    world.loop.settle();
+    world.node(1).answer(Result.Refused.of(Result.Reason.STALE_EPOCH, "joining p10"));
+    Asked retry = world.ask(put());
+    world.loop.settle();
+    world.node(2).answer(APPLIED);
+    assertEquals(APPLIED, retry.answer());
+  }
+
+  @Test
   void whatWasNotSentGoesToAnotherReplica() {
     world.node(1).isAccepting = false;
     Asked asked = world.ask(put());
