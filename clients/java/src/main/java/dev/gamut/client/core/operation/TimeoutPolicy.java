@@ -179,6 +179,13 @@ final class TimeoutPolicy {
     }
     boolean wasSent = attempt.isSent();
     if (wasSent
+        && pending.isLookupBlocked
+        && !pending.outcome.hasLostAttempt()
+        && nowNanos - attempt.sentAtNanos() < 2 * attemptNanos()) {
+      // The write can start again only between attempts, and a lookup can outlast the timeout.
+      return;
+    }
+    if (wasSent
         ? pending.outcome.outstanding() < OUTSTANDING_MAX && (isSilent || budget.take(nowNanos))
         : !attempt.peer.isOpen()) {
       pending.lastError = ErrorMessages.noAnswer(attempt.peer, wasSent);

@@ -21,6 +21,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Member;
 import dev.gamut.model.OperationId;
+import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
@@ -29,6 +30,7 @@ import dev.gamut.model.Value;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -354,5 +356,43 @@ final class SitesTest {
     }
     assertEquals("[1, 4, 5, 6]", served(() -> put("posts", 1)));
     assertInstanceOf(Reply.Written.class, cluster.onlyReply());
+  }
+
+  @Test
+  void aWriteStartsAgainAlthoughEachBlockedLookupOutlastsTheAttemptTimeout() {
+    assertEquals("[4]", served(() -> put("profiles", 1)));
+    cluster.replies.clear();
+    List<ToyNode.Received> lookups = new ArrayList<>();
+    for (int i = 4; i <= 6; i++) {
+      ToyNode node = cluster.node(i);
+      node.script =
+          received -> {
+            if (received.operation() instanceof Operation.Write
+                && received.request.envelope().attempts().transitNanos() == 0) {
+              lookups.add(received);
+            } else {
+              serve(node, received);
+            }
+          };
+    }
+
+    put("profiles", 1);
+    // The number of lookups at each tick, delayed by 1.2 seconds.
+    List<Integer> counts = new ArrayList<>(Collections.nCopies(13, 0));
+    for (int tick = 0; tick < 90; tick++) {
+      counts.add(lookups.size());
+      lookups
+          .subList(counts.get(tick), counts.get(tick + 1))
+          .forEach(lookup -> lookup.answer(Result.Refused.LOOKUP_BLOCKED));
+      // Other requests show that the nodes are alive.
+      cluster.core.submit(
+          new Call.Get(
+              "profiles", Key.of("k"), new ReadTerms(Level.eventual(), false, ToyCluster.SECOND)),
+          unused -> {});
+      cluster.world.runMillis(100);
+    }
+    assertInstanceOf(
+        Outcome.Applied.class,
+        assertInstanceOf(Reply.Written.class, cluster.onlyReply()).outcome());
   }
 }
