@@ -95,6 +95,7 @@ final class RejectionRules {
       case GONE ->
           timeline.durability().isExceeded(call)
               || timeline.durability().mayHaveOnlyNewReplicas(call)
+              || timeline.durability().mayHaveDrainedLocalPredecessor(call)
               || timeline.ranBefore(
                   call.end(), Request.Verb.DROP, Request.Verb.RESTORE, Request.Verb.RENAME);
     };

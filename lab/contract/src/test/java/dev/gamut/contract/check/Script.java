@@ -125,6 +125,12 @@ final class Script {
         null);
   }
 
+  /// Decommissions n2.
+  void drain() {
+    faults.add(
+        new Fault(Fault.Kind.MAINTENANCE, time * MILLI, ++time * MILLI, List.of("n2"), List.of()));
+  }
+
   /// Empties the disk of n2.
   void loseDisk() {
     faults.add(

@@ -195,4 +195,17 @@ final class TradeOffsTest {
     async.time = 50;
     async.assertViolatedBy(Guarantee.NO_INVENTED_DATA, () -> async.get("", "a"));
   }
+
+  @Test
+  void theChangesOfAReplacedLocalTableAreGoneOnlyAfterADrain() {
+    Script script = new Script("strategy=local", "replicas=1");
+    script.command(Verb.MIGRATE, Map.of("strategy", "consensus", "replicas", "3"));
+    script.time = 100;
+    script.drain();
+    script.status = Status.GONE;
+    script.readAll(Path.FEED, "");
+    script.time = 50;
+    script.status = Status.GONE;
+    script.assertViolatedBy(Guarantee.AVAILABILITY, () -> script.readAll(Path.FEED, ""));
+  }
 }
