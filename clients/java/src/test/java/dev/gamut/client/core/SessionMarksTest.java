@@ -23,9 +23,11 @@ import dev.gamut.model.SessionToken;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -137,6 +139,28 @@ final class SessionMarksTest {
     SessionMarks elsewhere = new SessionMarks(SessionToken.parse(resumed.token().text()));
     elsewhere.enter(Long.MAX_VALUE);
     assertNull(elsewhere.token().mark(partition));
+  }
+
+  @Test
+  void theReplicaFilterMatchesItsGoldenSample() {
+    String golden = "IfxVHQEAAAAAAAAAAAABAAUCBQMB-_9_gAH8_3-AAf7_f4CAgICAgICAQA";
+    List<Long> origins = List.of(7L, 251L, 322L);
+    session.enter(5L << 22);
+    origins.forEach(session::dependOn);
+    assertEquals(golden, session.token().text());
+    SessionMarks resumed = new SessionMarks(SessionToken.parse(golden));
+    assertEquals(
+        List.of(7L, 70L, 251L, 259L, 322L),
+        LongStream.rangeClosed(1, 322).filter(resumed::dependsOn).boxed().toList());
+  }
+
+  @Test
+  void theHoldersInARequestMatchTheirGoldenSample() throws MalformedException {
+    Bytes golden = Bytes.wrap(HexFormat.of().parseHex("0900000000000000020203ac02"));
+    List<NodeId> holders = List.of(new NodeId(3), new NodeId(300));
+    assertEquals(golden, SessionNeed.encodeUntracked(new HybridTime(9), holders));
+    assertEquals(new SessionNeed(new HybridTime(9), null), SessionNeed.decode(golden));
+    assertEquals(holders, SessionNeed.holders(golden));
   }
 
   @Test

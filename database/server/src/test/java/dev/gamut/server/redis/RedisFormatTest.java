@@ -26,28 +26,7 @@ final class RedisFormatTest {
   void format1StaysReadable(@TempDir Path folder) throws IOException {
     try (RealRedisNode node = RealRedisNode.start(folder);
         RespClient client = node.connect()) {
-      // The table becomes a database only when it is complete, as after a restore.
-      node.gamut().createTable(TableSpec.consensus("sample").withPartitions(1));
-      for (String line :
-          Files.readAllLines(Path.of("src", "test", "resources", "redis-format-1.txt"))) {
-        List<String> fields = List.of(line.split("\t", -1));
-        Value value =
-            new Value(
-                Value.Kind.valueOf(fields.get(2)),
-                Bytes.wrap(HexFormat.of().parseHex(fields.get(3))));
-        assertTrue(
-            node.gamut()
-                .table("sample")
-                .put(Key.of(fields.get(0), fields.get(1)), value)
-                .isApplied());
-      }
-      assertInstanceOf(
-          Reply.Changed.class,
-          node.gamut()
-              .send(
-                  new Call.Change(
-                      new CatalogChange.RenameTable("sample", "redis"), 10_000_000_000L))
-              .join());
+      load(node, "redis-format-1.txt");
       assertEquals(
           List.of(
               "\"v130\"",
@@ -71,5 +50,41 @@ final class RedisFormatTest {
                   "get staged",
                   "blpop jobs 20")));
     }
+  }
+
+  @Test
+  void aStagedCommitInFormat2IsFinished(@TempDir Path folder) throws IOException {
+    try (RealRedisNode node = RealRedisNode.start(folder);
+        RespClient client = node.connect()) {
+      load(node, "redis-format-2.txt");
+      assertEquals(
+          List.of("[\"new\" \"new\" \"new\" \"later\"]", ":0"),
+          client.pipeline(
+              List.of(
+                  "mget created replaced expired written-later", "exists removed deleted-later")));
+    }
+  }
+
+  private static void load(RealRedisNode node, String sample) throws IOException {
+    // The table becomes a database only when it is complete, as after a restore.
+    node.gamut().createTable(TableSpec.consensus("sample").withPartitions(1));
+    for (String line : Files.readAllLines(Path.of("src", "test", "resources", sample))) {
+      List<String> fields = List.of(line.split("\t", -1));
+      Value value =
+          new Value(
+              Value.Kind.valueOf(fields.get(2)),
+              Bytes.wrap(HexFormat.of().parseHex(fields.get(3))));
+      assertTrue(
+          node.gamut()
+              .table("sample")
+              .put(Key.of(fields.get(0), fields.get(1)), value)
+              .isApplied());
+    }
+    assertInstanceOf(
+        Reply.Changed.class,
+        node.gamut()
+            .send(
+                new Call.Change(new CatalogChange.RenameTable("sample", "redis"), 10_000_000_000L))
+            .join());
   }
 }
