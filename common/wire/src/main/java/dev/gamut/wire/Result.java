@@ -217,6 +217,13 @@ public sealed interface Result {
             Reason.QUORUM_NOT_REACHED,
             "an unreachable replica may have applied another attempt of this write: retry later");
 
+    /// Rejects a request whose view would omit its session's past.
+    public static final Refused BEHIND_SESSION =
+        forNow(
+            Reason.QUORUM_NOT_REACHED,
+            "writes that the session has seen are unavailable; if their only copy was lost with a"
+                + " disk or in a rebuild, start a new session");
+
     /// Rejects a request that was planned before the last alteration of its table.
     public static final Refused ALTERED = of(Reason.STALE_EPOCH, "the table was altered");
 

@@ -2,11 +2,13 @@ package dev.gamut.client.core;
 
 import dev.gamut.base.Dot;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,7 +26,8 @@ public final class SessionHolders {
       PartitionDescriptor partition,
       int writeQuorum,
       Operation operation,
-      Receipt receipt) {
+      Receipt receipt,
+      Result result) {
     if (receipt.level() == Level.Kind.ATOMIC || receipt.level() == Level.Kind.LINEARIZABLE) {
       return;
     }
@@ -35,8 +38,8 @@ public final class SessionHolders {
       return;
     }
     List<Dot> unconfirmed = new ArrayList<>(receipt.seen().dots());
-    if (known != null) {
-      unconfirmed.removeAll(known.dots());
+    if (known != null && !(operation instanceof Operation.PagedRead)) {
+      unconfirmed.removeIf(dot -> known.dots().contains(dot) && !hasEarlierSibling(result, dot));
     }
     boolean isWrite = operation instanceof Operation.Write;
     if (hasQuorum && isWrite) {
@@ -46,6 +49,15 @@ public final class SessionHolders {
       List<NodeId> holders = isWrite ? List.of(receipt.servedBy()) : receipt.answered();
       holders.forEach(node -> session.dependOn(partition.originOf(node)));
     }
+  }
+
+  /// A mark lists only the last dot of an origin, which can have more copies than earlier ones. Any
+  /// page can reflect such writes.
+  private static boolean hasEarlierSibling(Result result, Dot last) {
+    return result instanceof Result.Found(Item item)
+        && item.siblings().stream()
+            .map(Item.Sibling::dot)
+            .anyMatch(dot -> dot.origin() == last.origin() && dot.sequence() < last.sequence());
   }
 
   /// Returns the holders in a partition. If one has left, any replica may have its writes.

@@ -4,6 +4,7 @@ import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,6 +36,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.simulation.world.StorageImage;
 import dev.gamut.wire.CatalogChange;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -379,7 +381,57 @@ final class SessionObservationsTest {
     cluster.world.runFor(30 * SECOND);
     assertNull(read(Level.eventual()));
     assertStrongReadsFail();
-    String error = get(Level.session()).toString();
+    for (int down = 1; down <= 3; down++) {
+      separate(List.of(node(down)), List.of(node(down % 3 + 1), node((down + 1) % 3 + 1), client));
+      assertGetsNameRemedy();
+      assertNamesRemedy(scan());
+      assertNamesRemedy(scanTwoReplicas(Level.regular()));
+    }
+    put("later", TERMS.in(session));
+    session = new SessionMarks(SessionToken.EMPTY);
+    assertEquals("later", read(Level.regular()));
+  }
+
+  @Test
+  void aSessionFailsIfARevertedDiskHasLostItsWrite() {
+    create(TableSpec.leaderless("t"));
+    reachOnlyThirdNode();
+    StorageImage earlier = requireNonNull(StorageImage.of(node(3)));
+    put("new", new WriteTerms(true, 1, TIMEOUT_NANOS).in(session));
+    cluster.stop(new NodeId(3));
+    cluster.cluster.replaceDisk(node(3), earlier);
+    node(3).restart();
+    heal();
+    cluster.world.runFor(30 * SECOND);
+    assertGetsNameRemedy();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aQuorumWriteDoesNotConfirmEarlierWritesOfItsCoordinator(boolean isScan) {
+    create(TableSpec.leaderless("t"));
+    reachOnlyThirdNode();
+    put("single", new WriteTerms(true, 1, TIMEOUT_NANOS));
+    // Only the third node coordinates, and the first keeps the writes from converging.
+    separate(List.of(node(1)), List.of(node(2), node(3), client));
+    cluster.world.network().partition(List.of(client), List.of(node(2)));
+    cluster.world.runFor(10 * SECOND);
+    put("own", TERMS.in(session));
+    long third = cluster.table("t").partitions().getFirst().originOf(new NodeId(3));
+    assertFalse(session.dependsOn(third));
+    assertFalse((isScan ? scan() : get(Level.session())) instanceof Reply.Failed);
+    assertTrue(session.dependsOn(third));
+  }
+
+  private void assertGetsNameRemedy() {
+    for (Level level :
+        List.of(Level.session(), Level.causal(), Level.regular(), Level.linearizable())) {
+      assertNamesRemedy(get(level));
+    }
+  }
+
+  private static void assertNamesRemedy(Reply reply) {
+    String error = assertInstanceOf(Reply.Failed.class, reply).failure().message();
     assertTrue(error.contains("start a new session"), error);
   }
 

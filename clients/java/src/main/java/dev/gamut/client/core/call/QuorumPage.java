@@ -214,7 +214,7 @@ final class QuorumPage {
       pages.add(page);
       lasting += replica.equals(epoch.replaced()) ? 0 : 1;
       end = ScanPlan.earlier(end, endOf(pending.get(index), page));
-    } else {
+    } else if (!(reply instanceof Reply.Failed) || !hasMissedSessionPast()) {
       failure = reply;
     }
     awaited.remove(replica);
@@ -239,6 +239,13 @@ final class QuorumPage {
     } else {
       end(failure == null ? reply : unavailable(failure));
     }
+  }
+
+  /// This failure can be permanent, so its remedy takes precedence over the errors of other
+  /// replicas.
+  private boolean hasMissedSessionPast() {
+    return failure instanceof Reply.Failed(Failure failed)
+        && failed.message().contains(Result.Refused.BEHIND_SESSION.message());
   }
 
   private void unlessDone(Runnable step) {

@@ -171,6 +171,10 @@ public final class ErrorMessages {
           case ANSWER, RETRY, DONE ->
               pending.lastError.isEmpty() ? "no response arrived in time" : pending.lastError;
         };
+    String ofSession = Result.Refused.BEHIND_SESSION.message();
+    if (pending.missedSessionPast && !why.contains(ofSession)) {
+      why += "; " + ofSession;
+    }
     Reason reason =
         isReadOnly ? Reason.READ_ONLY : isOverloaded ? Reason.OVERLOADED : Reason.UNAVAILABLE;
     String what =

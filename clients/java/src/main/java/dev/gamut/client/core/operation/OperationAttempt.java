@@ -27,6 +27,7 @@ import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
+import dev.gamut.wire.Result;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -155,7 +156,7 @@ final class OperationAttempt extends ChannelRequest {
         : List.of();
   }
 
-  private void recordHolders(Receipt receipt) {
+  private void recordHolders(Receipt receipt, Result result) {
     SessionView session = pending.terms.session();
     PartitionDescriptor partition = route == null ? null : route.descriptor();
     CatalogView view = pending.dispatcher.catalog().view();
@@ -165,7 +166,7 @@ final class OperationAttempt extends ChannelRequest {
     Table table = receipt.seen().isEmpty() ? null : view.catalog().table(partition.table());
     if (table != null) {
       SessionHolders.record(
-          session, partition, table.spec().quorums().write(), pending.operation, receipt);
+          session, partition, table.spec().quorums().write(), pending.operation, receipt, result);
     }
   }
 
@@ -203,8 +204,8 @@ final class OperationAttempt extends ChannelRequest {
 
   /// Returns the receipt as the session must record it. A node returns no mark if the read of an
   /// untracked partition fell back to a weaker level, but this session does track the partition.
-  Receipt forSession(Receipt receipt) {
-    recordHolders(receipt);
+  Receipt forSession(Receipt receipt, Result result) {
+    recordHolders(receipt, result);
     if (staysUntracked()) {
       return receipt.seeing(SessionMark.NONE);
     }

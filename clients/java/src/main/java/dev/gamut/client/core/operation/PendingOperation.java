@@ -122,6 +122,9 @@ public final class PendingOperation extends CatalogWaiter {
   /// What went wrong last, for the message when time is up.
   String lastError = "";
 
+  /// Whether a replica lacked the session's past. Later errors must not hide the remedy for that.
+  boolean missedSessionPast;
+
   /// Why a node refused it then; null when none did.
   Result.@Nullable Reason lastRefusal;
 

@@ -91,7 +91,7 @@ final class RetryHandler {
     SessionView session = pending.terms.session();
     Receipt receipt = answer.receipt();
     if (session != null && receipt != null) {
-      session.saw(attempt.forSession(receipt));
+      session.saw(attempt.forSession(receipt, answer.result()));
     }
     boolean isForCaller = pending.terms.receiptWanted() || receipt == null;
     dispatcher.finish(
@@ -244,6 +244,7 @@ final class RetryHandler {
   private static void note(OperationAttempt attempt, Result result) {
     PendingOperation pending = attempt.pending;
     Result.Refused refused = result instanceof Result.Refused it ? it : null;
+    pending.missedSessionPast |= Result.Refused.BEHIND_SESSION.equals(refused);
     boolean saysLittle =
         refused != null && (refused.leader() != null || refused.reason() == Result.Reason.TOO_LATE);
     if (!saysLittle || pending.lastError.isEmpty()) {

@@ -179,16 +179,23 @@ record SessionPastReads(
     private boolean covers(Dot last, List<NodeId> missing) {
       long origin = last.origin();
       return Math.max(machine.seen().base(origin), found.context().base(origin)) >= last.sequence()
-          || partition.participants().stream()
-              .anyMatch(
-                  node ->
-                      partition.originOf(node) == Origins.owner(origin) && !missing.contains(node));
+          || (!isLost(last)
+              && partition.participants().stream()
+                  .anyMatch(node -> hasAssigned(node, last) && !missing.contains(node)));
     }
 
-    /// Returns whether no response has a write of a replica that no longer exists.
+    private boolean hasAssigned(NodeId node, Dot dot) {
+      return partition.originOf(node) == Origins.owner(dot.origin());
+    }
+
+    /// Returns whether no response has a write whose replica is gone or may have been reverted.
+    /// Responses omit the dots after a gap, so only a call that can be retried suspects a revert.
     private boolean isLost(Dot last) {
       long origin = last.origin();
-      return partition.peers().former().contains(Origins.owner(origin))
+      boolean mayBeReverted =
+          need == Need.REQUIRED
+              && partition.replicas().stream().anyMatch(node -> hasAssigned(node, last));
+      return (mayBeReverted || partition.peers().former().contains(Origins.owner(origin)))
           && Math.max(machine.applied().last(origin), found.seen().last(origin)) < last.sequence();
     }
 
@@ -235,10 +242,7 @@ record SessionPastReads(
         resume.accept(
             isComplete || !replica.terms().isDecided(call) ? resumed : withoutPast(resumed));
       } else {
-        call.refuseForNow(
-            Result.Reason.QUORUM_NOT_REACHED,
-            "writes that the session has seen may be on unreachable nodes or lost disks: retry later,"
-                + " or start a new session");
+        call.answer(Result.Refused.BEHIND_SESSION, null);
       }
     }
   }

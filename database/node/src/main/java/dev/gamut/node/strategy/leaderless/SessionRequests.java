@@ -74,10 +74,7 @@ record SessionRequests(
       return true;
     }
     if (!hasAll) {
-      call.refuseForNow(
-          Result.Reason.QUORUM_NOT_REACHED,
-          "this replica is missing writes that the session has seen; if their only copy was lost with"
-              + " a disk or in a rebuild, start a new session");
+      call.answer(Result.Refused.BEHIND_SESSION, null);
     }
     return !hasAll;
   }
