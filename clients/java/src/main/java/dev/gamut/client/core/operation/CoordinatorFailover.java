@@ -92,11 +92,8 @@ final class CoordinatorFailover {
             : result;
     if (meant instanceof Result.Refused refused) {
       attempt.wasUnableToServe =
-          switch (refused.reason()) {
-            case OVERLOADED, TOO_LATE -> false;
-            case NOT_LEADER -> attempt.pending.isForNearest();
-            default -> true;
-          };
+          refused.reason() != Result.Reason.OVERLOADED
+              && refused.reason() != Result.Reason.TOO_LATE;
       attempt.pending.hasLackedQuorum |=
           refused.reason() == Result.Reason.QUORUM_NOT_REACHED
               || refused.reason() == Result.Reason.RECOVERING;

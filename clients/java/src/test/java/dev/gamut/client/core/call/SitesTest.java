@@ -395,4 +395,21 @@ final class SitesTest {
         Outcome.Applied.class,
         assertInstanceOf(Reply.Written.class, cluster.onlyReply()).outcome());
   }
+
+  @Test
+  void aLeaderlessWriteLeavesNodesThatRedirectItToAReplicaWithoutAQuorum() {
+    for (int i : List.of(1, 4, 5, 6)) {
+      ToyNode node = cluster.node(i);
+      Result rejection =
+          i == 1 ? ToyCluster.refused(Result.Reason.QUORUM_NOT_REACHED) : ToyCluster.notLeader(1);
+      node.script =
+          received -> {
+            if (!cluster.aboutCatalog(node, received)) {
+              received.answer(rejection);
+            }
+          };
+    }
+    assertEquals("[1, 2, 4]", served(() -> put("posts", 1)));
+    assertInstanceOf(Reply.Written.class, cluster.onlyReply());
+  }
 }
