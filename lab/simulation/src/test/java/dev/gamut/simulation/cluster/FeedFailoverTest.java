@@ -70,6 +70,25 @@ final class FeedFailoverTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  void anIsolatedReplicaRedeliversAKeyOnce(boolean hasCrashed) {
+    create(LATEST);
+    if (hasCrashed) {
+      sites.restart(SECOND_NODE);
+      sites.world.runFor(5 * SECOND);
+    }
+    var _ = sites.cutFromPeers(SECOND_NODE);
+    ChangePosition position = readWinner();
+    mirror.changeCount = 0;
+
+    for (int poll = 0; poll < 3; poll++) {
+      position = mirror.catchUp(second, position);
+    }
+
+    assertEquals(2, mirror.changeCount);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   void aReplicaThatHasEveryDeliveredWriteRepeatsNoOlderState(boolean isMigrated) {
     create(LATEST);
     NetworkPartition cut = sites.cutFromPeers(SECOND_NODE);

@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.leaderless;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
@@ -10,6 +11,7 @@ import dev.gamut.model.ChangeRecord;
 import dev.gamut.model.Item;
 import dev.gamut.model.Marker;
 import dev.gamut.model.Markers;
+import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableId;
 import dev.gamut.node.statemachine.ItemWriter;
@@ -90,12 +92,16 @@ final class FailoverPage {
       records.add(record);
       // Such a record can be that of a marker, which must not cause another one.
       boolean isNewOwnWrite =
-          isNew(record.time())
-              && after.dots().last(origin) > requireNonNull(record.seen()).last(origin);
+          isNew(record.time()) && addsOwnDot(requireNonNull(record.seen()), after.dots());
       if (!isNewOwnWrite) {
         record.changes().stream().filter(this::isOld).forEach(old -> suspect.add(old.encodedKey()));
       }
     }
+  }
+
+  private boolean addsOwnDot(Frontier before, Frontier after) {
+    return Origins.ownedBy(List.of(origin), after).stream()
+        .anyMatch(own -> after.last(own) > before.last(own));
   }
 
   private boolean isNew(HybridTime time) {
@@ -134,7 +140,7 @@ final class FailoverPage {
   }
 
   private boolean mark(Bytes key) {
-    return markers.write(key, new Marker.Redelivery(), HybridTime.ZERO);
+    return markers.write(key, new Marker.Redelivery());
   }
 
   private void remember(Store.Page items) {
@@ -181,7 +187,7 @@ final class FailoverPage {
   private boolean isDeliveredAgain(Item item) {
     for (Version marker : Markers.redeliveries(item)) {
       boolean isOwnAndLater =
-          marker.dot().origin() == origin && marker.time().millis() >= floor.failoverMillis();
+          Origins.owner(marker.dot().origin()) == origin && marker.time().millis() >= floor.failoverMillis();
       if (isOwnAndLater || isNew(marker.time()) || !floor.dots().covers(marker.dot())) {
         return true;
       }

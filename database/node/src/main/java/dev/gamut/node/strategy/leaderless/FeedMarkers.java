@@ -26,9 +26,9 @@ record FeedMarkers(
     return host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
   }
 
-  /// Logs a marker with a timestamp after the given one. Returns false if the replica cannot write.
-  boolean write(Bytes encodedKey, Marker marker, HybridTime after) {
-    LogRecord record = areSupported() ? core.mark(encodedKey, marker, after, host.now()) : null;
+  /// Logs a marker. Returns false if the replica cannot write.
+  boolean write(Bytes encodedKey, Marker marker) {
+    LogRecord record = areSupported() ? core.mark(encodedKey, marker, HybridTime.ZERO, host.now()) : null;
     if (record != null) {
       append(record);
     }

@@ -41,7 +41,6 @@ final class LeaderlessScans {
   /// @param common what every replica has seen, as far as is known
   /// @param known what of that its items show as superseded
   /// @param isClosed whether it has ended, and its data may be gone
-
   record State(
       Supplier<Frontier> seen,
       Supplier<Frontier> common,

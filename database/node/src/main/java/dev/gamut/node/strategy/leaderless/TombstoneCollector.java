@@ -2,7 +2,6 @@ package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
-import dev.gamut.base.HybridTime;
 import dev.gamut.model.Item;
 import dev.gamut.model.Marker;
 import dev.gamut.model.PartitionDescriptor;
@@ -127,7 +126,7 @@ final class TombstoneCollector {
       // An expiration without a dot could be missed by a reader that fails over.
       Marker expiration = new Marker.SessionPast(expired, WriteName.NONE);
       if (machine.changes().isKept()
-          && markers.write(each.encodedKey(), expiration, HybridTime.ZERO)) {
+          && markers.write(each.encodedKey(), expiration)) {
         hasMarked = true;
       } else {
         encodedKeys.add(each.encodedKey());
