@@ -187,7 +187,8 @@ final class FailoverPage {
   private boolean isDeliveredAgain(Item item) {
     for (Version marker : Markers.redeliveries(item)) {
       boolean isOwnAndLater =
-          Origins.owner(marker.dot().origin()) == origin && marker.time().millis() >= floor.failoverMillis();
+          Origins.owner(marker.dot().origin()) == origin
+              && marker.time().millis() >= floor.failoverMillis();
       if (isOwnAndLater || isNew(marker.time()) || !floor.dots().covers(marker.dot())) {
         return true;
       }

@@ -9,18 +9,21 @@ import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.protocol.leaderless.message.Continuation;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /// Writes the markers that add a change to the feed of every replica. A marker has a new dot, so
 /// that change follows all existing positions, whichever replica serves them.
 ///
 /// @param appender logs a record
 /// @param exchange starts anti-entropy, which replicates the markers
+/// @param isRetained false during a [RebuildHandover], which would discard a new marker
 record FeedMarkers(
     ReplicaHost host,
     Leaderless core,
     LeaderlessLog log,
     BiConsumer<LogRecord, Continuation> appender,
-    Runnable exchange) {
+    Runnable exchange,
+    BooleanSupplier isRetained) {
   /// Returns whether all nodes can read markers.
   boolean areSupported() {
     return host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
@@ -28,7 +31,10 @@ record FeedMarkers(
 
   /// Logs a marker. Returns false if the replica cannot write.
   boolean write(Bytes encodedKey, Marker marker) {
-    LogRecord record = areSupported() ? core.mark(encodedKey, marker, HybridTime.ZERO, host.now()) : null;
+    LogRecord record =
+        areSupported() && isRetained.getAsBoolean()
+            ? core.mark(encodedKey, marker, HybridTime.ZERO, host.now())
+            : null;
     if (record != null) {
       append(record);
     }

@@ -39,6 +39,7 @@ import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Strategy `leaderless`: a replica of the partition, or a handoff node, its core between this
@@ -104,7 +105,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
             host.loop(), LeaderlessTimer.class, kind -> step(new LeaderlessEvent.TimerFired(kind)));
     this.log = new LeaderlessLog(host, machine, descriptor.id(), origin.log(), this::recovered);
     int page = config.fetchBytesMax();
-    FeedMarkers markers = new FeedMarkers(host, core, log, this::log, this::converge);
+    BooleanSupplier isRetained = () -> coordinatesWrites() && !incarnation.isReleased();
+    FeedMarkers markers = new FeedMarkers(host, core, log, this::log, this::converge, isRetained);
     this.collector = new TombstoneCollector(host, descriptor, machine, page, markers);
     this.treeBuilder = new MerkleTreeBuilder(host, descriptor, machine, config.comparing());
     this.paxos =

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// Prepares an intact replica for a rebuild without force. It may have the only copy of a write
 /// that requested W = 1.
 ///
-///     pause     while the catalog leader repeats its request, reject writes and finish earlier ones
+///     pause     reject new writes for as long as the catalog leader repeats its request
 ///     wait      until the reachable replicas of the site have everything that this one had by then
-///     release   record that durably, and propose the rebuild until the catalog replaces the replica
+///     release   record that durably, and propose the rebuild until the catalog accepts it
 ///
 /// A proposal can be applied at any later time. A released replica that is isolated or restarted
 /// therefore resumes only those writes that also reach another node.

@@ -125,8 +125,7 @@ final class TombstoneCollector {
       }
       // An expiration without a dot could be missed by a reader that fails over.
       Marker expiration = new Marker.SessionPast(expired, WriteName.NONE);
-      if (machine.changes().isKept()
-          && markers.write(each.encodedKey(), expiration)) {
+      if (machine.changes().isKept() && markers.write(each.encodedKey(), expiration)) {
         hasMarked = true;
       } else {
         encodedKeys.add(each.encodedKey());

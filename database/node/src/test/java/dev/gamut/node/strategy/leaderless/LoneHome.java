@@ -98,7 +98,7 @@ public final class LoneHome {
             self,
             ledger,
             new LocalIndexes(descriptor, List.of(), 0),
-            new ChangeFeed(store, descriptor, 0));
+            new ChangeFeed(store, descriptor, 1 << 20));
     new ReplicaStarter(
             host,
             descriptor,
