@@ -24,7 +24,8 @@ final class WriteAttempts {
       Result.Refused.forNow(
           Result.Reason.QUORUM_NOT_REACHED,
           "this write has an operation id but no attempt age, and an unreachable node may have"
-              + " applied it: send the header Gamut-Attempt-Age-Millis, with 0 for a first attempt");
+              + " applied it: send the header Gamut-Attempt-Age-Millis, with 0 for a first"
+              + " attempt");
 
   private WriteAttempts() {}
 
