@@ -2,12 +2,13 @@ package dev.gamut.simulation.cluster;
 
 import dev.gamut.base.Text;
 import dev.gamut.node.statemachine.ReplicaLimits;
+import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.invariant.PendingOperations;
 import dev.gamut.simulation.workload.Load;
+import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that the background operations that are pending after the faults have healed complete in
@@ -23,8 +24,8 @@ record CompletionWait(
   /// meet the bound if a wrong clock has shown a time that is still further ahead than this.
   private static final long CLOCK_AHEAD_MILLIS_MAX = 20_000;
 
-  /// A join or drain moves partitions one after another, so its bound grows with their number.
-  private static final long SECONDS_PER_MOVE = 3;
+  /// The shortest distance between sites that a run can draw.
+  private static final LinkProfile NEAR = LinkProfile.remote(SECOND / 1_000);
 
   /// Returns the operations that did not complete, or null.
   @Nullable String run() {
@@ -36,34 +37,36 @@ record CompletionWait(
     }
     boolean converts = pending.stream().anyMatch(op -> op.startsWith(PendingOperations.CONVERSION));
     boolean hasSmallPages = limits.pageCount() < ReplicaLimits.DEFAULT.pageCount();
-    ShortLinks links = new ShortLinks(world);
-    if (!converts) {
-      return links.retrying(() -> await(pending));
-    }
-    // With pages of the usual size, a cutover must succeed at any distance.
-    List<Runnable> restore = hasSmallPages ? links.shorten() : List.of();
-    String failure = await(pending);
-    restore.forEach(Runnable::run);
-    return failure;
-  }
-
-  private @Nullable String await(List<String> pending) {
-    long startNanos = world.nowNanos();
-    Set<String> moves = new HashSet<>();
-    int partitions = cluster.latest().partitions().size();
-    long seconds = BOUND_SECONDS;
-    while (!pending.isEmpty() && world.nowNanos() < startNanos + seconds * SECOND) {
+    List<Runnable> restore = converts && hasSmallPages ? shortenLinks() : List.of();
+    long deadline = world.nowNanos() + BOUND_SECONDS * SECOND;
+    while (!pending.isEmpty() && world.nowNanos() < deadline) {
       cluster.runAll();
       world.runFor(SECOND / 4);
-      List<String> current = cluster.preconditions.pendingOperations();
-      pending.retainAll(current);
-      current.stream().filter(each -> each.startsWith(PendingOperations.MOVE)).forEach(moves::add);
-      seconds = BOUND_SECONDS + SECONDS_PER_MOVE * Math.min(moves.size(), partitions);
+      pending.retainAll(cluster.preconditions.pendingOperations());
     }
+    restore.forEach(Runnable::run);
     return pending.isEmpty()
         ? null
         : Text.format(
             "liveness: %s did not complete within %d s of healing",
-            String.join(", ", pending), seconds);
+            String.join(", ", pending), BOUND_SECONDS);
+  }
+
+  /// A conversion copies one page of changes per round trip. With pages of a few changes and
+  /// distant sites, clients write faster than that, and no bound can be met.
+  ///
+  /// @return the actions that restore the links
+  private List<Runnable> shortenLinks() {
+    List<Runnable> restore = new ArrayList<>();
+    for (SimulatedMachine from : cluster.machines()) {
+      for (SimulatedMachine to : cluster.machines()) {
+        LinkProfile before = world.network().link(from, to).profile();
+        if (before.baseNanos() > NEAR.baseNanos()) {
+          world.network().profile(from, to, NEAR);
+          restore.add(() -> world.network().profile(from, to, before));
+        }
+      }
+    }
+    return restore;
   }
 }

@@ -19,7 +19,6 @@ final class ConvergenceWait {
   private static final long DELIVERED_WITHIN_NANOS = 5 * SECOND;
 
   private final SimulatedWorld world;
-  private final ShortLinks links;
   private final SimulatedCluster cluster;
   private final IndexEquality indexes;
   private final FeedEquality feeds;
@@ -30,7 +29,6 @@ final class ConvergenceWait {
     this.feeds = new FeedEquality(cluster.replicas);
     this.frontiers = new FrontierGrowth(cluster.replicas, cluster.damage);
     this.world = world;
-    this.links = new ShortLinks(world);
     this.cluster = cluster;
   }
 
@@ -69,7 +67,7 @@ final class ConvergenceWait {
 
   /// Waits for the replicas of a leaderless table to converge.
   @Nullable String convergence() {
-    return links.retrying(() -> waitFor(cluster::divergence, CONVERGED_WITHIN_NANOS));
+    return waitFor(cluster::divergence, CONVERGED_WITHIN_NANOS);
   }
 
   /// A stamp of a leaderless table that is ahead of the true time, because a clock was wrong, is
@@ -109,13 +107,13 @@ final class ConvergenceWait {
 
   /// What is wrong with replicas that have converged; null for nothing.
   @Nullable String leaderless() {
-    String uncompared = links.retrying(this::compared);
+    String uncompared = compared();
     return uncompared == null ? collected() : uncompared;
   }
 
   /// Waits until consumers have received the last changes.
   @Nullable String delivery(Supplier<@Nullable String> look) {
-    return links.retrying(() -> waitFor(look, DELIVERED_WITHIN_NANOS));
+    return waitFor(look, DELIVERED_WITHIN_NANOS);
   }
 
   /// Waits until all replicas have compared with each other what they hold since they converged.

@@ -18,9 +18,6 @@ public final class PendingOperations {
   /// The start of the description of every conversion.
   public static final String CONVERSION = "the conversion of table ";
 
-  /// The start of the description of every move.
-  public static final String MOVE = "a replica move of ";
-
   private PendingOperations() {}
 
   static List<String> in(Catalog catalog) {
@@ -53,7 +50,7 @@ public final class PendingOperations {
   private static void addPlacement(
       Catalog catalog, Table table, PartitionDescriptor partition, List<String> pending) {
     if (partition.peers().move() != null) {
-      pending.add(MOVE + partition.id());
+      pending.add("a replica move of " + partition.id());
     }
     for (NodeId node : partition.peers().rebuilding()) {
       pending.add("the rebuild of " + partition.id() + " on " + node);
