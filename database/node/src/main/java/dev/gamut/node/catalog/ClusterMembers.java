@@ -8,7 +8,6 @@ import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
@@ -75,9 +74,6 @@ final class ClusterMembers {
     }
     for (Table table : catalog.tables().values()) {
       String wrong = wrong(catalog, table, member.with(state));
-      if (wrong != null && TableCopy.isReplaced(table.spec())) {
-        wrong = ReplacedTables.requires(catalog, table, member.id());
-      }
       if (wrong != null) {
         return Result.Refused.of(Result.Reason.BAD_REQUEST, wrong);
       }

@@ -1,9 +1,7 @@
 package dev.gamut.node.catalog;
 
 import dev.gamut.base.NodeId;
-import dev.gamut.base.Text;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.LossReports;
 import dev.gamut.model.LossSafety;
 import dev.gamut.model.Member;
 import dev.gamut.model.Table;
@@ -11,8 +9,8 @@ import dev.gamut.model.TableCopy;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Finds the replaced tables that are dropped so that a node can leave. Unless the node is lost,
-/// only the operator can discard a change feed or loss reports.
+/// Finds the replaced tables that must be dropped so that a node can leave. They hold only a change
+/// feed and loss reports, which are no reason to keep a node in the cluster.
 public final class ReplacedTables {
   private ReplacedTables() {}
 
@@ -36,21 +34,9 @@ public final class ReplacedTables {
         return List.of();
       }
       for (Table old = table; old != null; old = catalog.replacedBy(old.id())) {
-        if (state != Member.State.LOST
-            && (old.spec().changesMillis() > 0 || LossReports.areKeptBy(old.spec()))) {
-          return List.of();
-        }
         blocking.put(old.name(), old);
       }
     }
     return List.copyOf(blocking.values());
-  }
-
-  /// Returns the error for a replaced table that cannot do without a node.
-  static String requires(Catalog catalog, Table replaced, NodeId node) {
-    return Text.format(
-        "the changes or loss reports of table '%s' from before a migration cannot be retained"
-            + " without %s: once they have been read, run `gamut table drop %s`",
-        catalog.ownerOf(replaced), node, replaced.name());
   }
 }

@@ -245,16 +245,16 @@ final class CutoverTest {
   }
 
   @Test
-  void aDrainDoesNotDiscardTheChangesOfAReplacedTable() {
+  void aReplacedTableIsDroppedOnlyIfThatLetsTheNodeDrain() {
     cluster = new ConvertingCluster(4);
     cluster.create(CONSENSUS.withReplicas(4).withPartitions(1).withChanges(Duration.ofDays(7)));
+    cluster.create(TableSpec.consensus("other").withReplicas(4).withPartitions(1));
     cluster.convert(CONSENSUS.withPartitions(2));
     CatalogChange drain = new CatalogChange.SetMemberState(new NodeId(4), Member.State.DRAINING);
-    String replaced = requireNonNull(cluster.catalog().replacedBy(cluster.table("t").id())).name();
-    String message =
-        assertInstanceOf(Reply.Failed.class, cluster.tryChange(drain)).failure().message();
-    assertTrue(message.contains("gamut table drop " + replaced), message);
-    cluster.change(new CatalogChange.DropTable(replaced));
+    assertInstanceOf(Reply.Failed.class, cluster.tryChange(drain));
+    assertNotNull(cluster.catalog().replacedBy(cluster.table("t").id()));
+    cluster.change(new CatalogChange.DropTable("other"));
     cluster.change(drain);
+    assertNull(cluster.catalog().replacedBy(cluster.table("t").id()));
   }
 }
