@@ -58,15 +58,7 @@ public final class RaftText {
               + (m.firstRetained() == 0 ? "" : " retain=" + m.firstRetained());
       case RaftMessage.HeartbeatResponse m ->
           round(m.round()) + " received=" + m.receivedIndex() + " match=" + m.matchIndex();
-      case RaftMessage.InstallSnapshot m ->
-          " #"
-              + m.snapshotId()
-              + " up-to="
-              + place(m.point().index(), m.point().term())
-              + " chunk="
-              + m.chunk()
-              + (m.last() ? " last" : "")
-              + (m.members() == null ? "" : " " + listed(m.members()));
+      case RaftMessage.InstallSnapshot m -> chunk(m);
       case RaftMessage.InstallSnapshotResponse m ->
           " #" + m.snapshotId() + " next=" + m.nextChunk();
       case RaftMessage.SnapshotDeferred m ->
@@ -83,6 +75,17 @@ public final class RaftText {
       case RaftMessage.LostTail m -> " " + entries(m.entries());
       case RaftMessage.LostTailTaken m -> " up-to=" + place(m.index(), m.indexTerm());
     };
+  }
+
+  private static String chunk(RaftMessage.InstallSnapshot m) {
+    return " #"
+        + m.snapshotId()
+        + " up-to="
+        + place(m.point().index(), m.point().term())
+        + " chunk="
+        + m.chunk()
+        + (m.last() ? " last" : "")
+        + (m.members() == null ? "" : " " + listed(m.members()));
   }
 
   public static String of(RaftEffect effect) {
