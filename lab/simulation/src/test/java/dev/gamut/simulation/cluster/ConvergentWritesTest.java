@@ -236,6 +236,18 @@ final class ConvergentWritesTest {
   }
 
   @Test
+  void afterATokenOverflowAnAddWithoutItsAgeReplacesTheSessionsValue() {
+    create(ConflictPolicy.ADD_WINS);
+    isolateDistantNode();
+    SessionToken overflowed = new SessionToken(HybridTime.ZERO, new LinkedHashMap<>(), true, false);
+    WriteTerms session = PLAIN.in(new SessionMarks(overflowed));
+    write(NEAR, put("first", session));
+    Value brief = Value.text("second").withTtl(1_000);
+    write(NEAR, undated(new Call.Put("t", KEY, brief, ALWAYS, session), 1));
+    assertConvergesTo(null);
+  }
+
+  @Test
   void aPartitionedNodeDoesNotRestoreADeletedPutThatIsResentWithoutItsAge() {
     create(ConflictPolicy.SIBLINGS);
     isolateDistantNode();

@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
@@ -11,12 +12,14 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
+import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.world.Loop;
 import java.util.Collections;
@@ -43,6 +46,27 @@ record SessionPastReads(
     NONE,
     IF_REACHABLE,
     REQUIRED
+  }
+
+  /// An add-wins put of a session whose token has overflowed. If it may be a retry, it replaces
+  /// only what it lists, and merely hides the other recent values.
+  ///
+  /// @param past the key's writes up to the session's timestamp, which include all that it has seen
+  record PutWithPast(NodeCall call, Frontier past) implements NodeCall {
+    @Override
+    public Request request() {
+      return call.request();
+    }
+
+    @Override
+    public long deadlineNanos() {
+      return call.deadlineNanos();
+    }
+
+    @Override
+    public void answer(Result result, @Nullable Receipt receipt) {
+      call.answer(result, receipt);
+    }
   }
 
   /// Starts a read, or returns false if the call needs none.
@@ -142,6 +166,7 @@ record SessionPastReads(
     private final Need need;
     private final PartitionDescriptor partition;
     private Item found = Item.NOTHING;
+    private Item merged = Item.NOTHING;
     private boolean hasEnded;
     private List<NodeId> unanswered = List.of();
 
@@ -224,12 +249,32 @@ record SessionPastReads(
       replica.item(
           key,
           local -> {
-            if (local.merge(found).siblings().equals(local.siblings())) {
+            merged = local.merge(found);
+            if (merged.siblings().equals(local.siblings())) {
               stored.run();
             } else {
               replica.store(key, found, stored);
             }
           });
+    }
+
+    private NodeCall withPast(NodeCall resumed) {
+      SessionNeed session = call.sessionNeed();
+      if (session == null
+          || !(call.request().operation() instanceof Operation.Put put)
+          || !SessionRequests.replacesPast(put, machine.rules().conflict())) {
+        return resumed;
+      }
+
+      Frontier past = Frontier.EMPTY;
+      WriteName name = WriteName.of(call.request().envelope().operation());
+      for (Item.Sibling sibling : merged.live()) {
+        if (sibling.version().time().compareTo(session.stamp()) <= 0
+            && (name.isNone() || !name.equals(sibling.name()))) {
+          past = past.with(sibling.dot());
+        }
+      }
+      return new PutWithPast(resumed, past);
     }
 
     private void end(boolean isComplete) {
@@ -238,7 +283,7 @@ record SessionPastReads(
       }
       hasEnded = true;
       if (isComplete || need == Need.IF_REACHABLE) {
-        NodeCall resumed = mark == null ? delayed(call) : call;
+        NodeCall resumed = mark == null ? withPast(delayed(call)) : call;
         resume.accept(
             isComplete || !replica.terms().isDecided(call) ? resumed : withoutPast(resumed));
       } else {

@@ -92,6 +92,9 @@ record SessionRequests(
   /// Returns the dots that a write replaces even if they arrive after it. A reset cannot do so,
   /// because it must know the totals.
   static Frontier past(NodeCall call, ConflictPolicy policy) {
+    if (call instanceof SessionPastReads.PutWithPast put) {
+      return put.past();
+    }
     SessionNeed need = call.sessionNeed();
     SessionMark mark = need == null ? null : need.mark();
     Frontier past = Frontier.EMPTY;
