@@ -6,6 +6,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.Level;
+import dev.gamut.model.Markers;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
@@ -58,7 +59,8 @@ record LeaderlessReceipts(
   }
 
   /// If a session finds no value, the receipt has the version of the delete, so that the session's
-  /// next write gets a later timestamp.
+  /// next write gets a later timestamp. A marker is not a delete, and never wins against that
+  /// write.
   private @Nullable Receipt ofFound(
       NodeCall call,
       Level.Kind level,
@@ -66,7 +68,8 @@ record LeaderlessReceipts(
       List<NodeId> answered,
       Item found,
       Item stored) {
-    Item versioned = found.siblings().isEmpty() && isOfSession(call) ? stored : found;
+    Item versioned =
+        found.siblings().isEmpty() && isOfSession(call) ? Markers.removeAll(stored) : found;
     Version version = ConditionEvaluator.latest(versioned.siblings());
     Receipt receipt = of(call, level, asked, answered, version);
     return receipt == null
