@@ -38,8 +38,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Clients of the real library under a random load, and the history of what they saw.
 public final class Load {
-  private static final int MIGRATED_TOKEN_FORMAT = 16;
-
   private static final int FEW_KEYS = 20;
   private static final long SECOND = 1_000_000_000L;
   static final long TIMEOUT_NANOS = 3 * SECOND;
@@ -451,14 +449,6 @@ public final class Load {
     ByteReader in = new ByteReader(token);
     try {
       int format = in.u8();
-      if (format == MIGRATED_TOKEN_FORMAT) {
-        // Migrations of this table keep its key order, so only the inner token matters.
-        in.i64();
-        in.varint();
-        in.bool();
-        in.bytes();
-        return isAhead(in.rest(), encodedKey);
-      }
       in.varint();
       in.i64();
       boolean isSearched = false;

@@ -3,6 +3,7 @@ package dev.gamut.simulation.cluster;
 import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
@@ -66,6 +67,13 @@ final class MigratedPagesTest {
     }
     Comparator<String> byHash = Comparator.comparing(key -> Key.of(key).place(PartitionBy.HASH));
     assertEquals(keys.stream().sorted(byHash).toList(), readers.getFirst().keys);
+
+    // Release 0.5.0 reads formats 1 to 3. Only a read that spans a reordering needs another.
+    for (Pages reader : readers) {
+      Pages fresh = new Pages(reader.call);
+      fresh.next(7);
+      assertTrue(fresh.token != null && fresh.token.get(0) <= 3, () -> "token " + fresh.token);
+    }
   }
 
   private Pages query(String index) {

@@ -23,7 +23,7 @@ record GlobalCursor(
   static GlobalCursor of(
       Table table, IndexSpec index, TableView rows, ScanRange range, @Nullable Bytes token)
       throws MalformedException {
-    PageToken wrapped = token == null ? null : PageToken.read(token, table, subject(index));
+    PageToken wrapped = token == null ? null : PageToken.readScan(token, table, subject(index));
     if (wrapped == null) {
       return new GlobalCursor(table, index, rows, token, Bytes.EMPTY);
     }
@@ -57,6 +57,6 @@ record GlobalCursor(
 
   /// Returns the query's page token for a token of the scan of the rows.
   Bytes token(Bytes next) {
-    return PageToken.wrap(next, table, subject(index), other);
+    return PageToken.wrapScan(next, table, subject(index), other);
   }
 }

@@ -442,7 +442,7 @@ final class GlobalQuery extends TimedTask {
   }
 
   private void answer(@Nullable Bytes next) {
-    Bytes token = next != null && PageToken.isSupported(dispatcher) ? cursor.token(next) : next;
+    Bytes token = next == null ? null : cursor.token(next);
     asked.answer(new Reply.Queried(found, token, reads(), knownMillis));
   }
 

@@ -3,10 +3,7 @@ package dev.gamut.client.core.call;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
-import dev.gamut.client.core.operation.CatalogView;
-import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.IndexValues;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
@@ -25,11 +22,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// `16 u8 · scope i64 · table varint · hash order u8 · other position bytes · inner token`.
 ///
+/// Release 0.5.0 cannot read that format. Until a reordering, a scan's token therefore remains in
+/// format 2, and has these fields as the start of its first [EmptyRanges] entry. That range ends at
+/// `00`, so it contains no key.
+///
 /// @param table the table that issued the token
 /// @param order the order of that table's keys
 /// @param other the first remaining position in the other order
 record PageToken(TableId table, PartitionBy order, Bytes other, Bytes inner) {
   private static final int FORMAT = 16;
+  private static final Bytes EMBEDDED_END = Bytes.EMPTY.successor();
 
   /// Returns the contents of a token, or null if it is not wrapped.
   ///
@@ -56,14 +58,44 @@ record PageToken(TableId table, PartitionBy order, Bytes other, Bytes inner) {
     return out.bytes(other).raw(inner).take();
   }
 
-  private static long scope(Table table, String subject) {
-    return Token.of(Bytes.utf8(TableIdentity.of(table).table().value() + "/" + subject));
+  /// Like [#read], for a token of [#wrapScan].
+  static @Nullable PageToken readScan(Bytes token, Table table, String subject)
+      throws MalformedException {
+    ByteReader in = new ByteReader(token);
+    if (in.u8() != ScanPlan.SEARCHED) {
+      return read(token, table, subject);
+    }
+    ByteWriter inner = new ByteWriter().u8(ScanPlan.SEARCHED).varint(in.natural()).i64(in.i64());
+    int ranges = in.natural();
+    Bytes start = ranges == 0 ? Bytes.EMPTY : in.bytes();
+    PageToken fields =
+        !start.isEmpty() && in.bytes().equals(EMBEDDED_END) ? read(start, table, subject) : null;
+    if (fields == null) {
+      return null;
+    }
+    inner.varint(ranges - 1L).raw(in.rest());
+    return new PageToken(fields.table, fields.order, Bytes.EMPTY, inner.take());
   }
 
-  /// Returns whether the gateways of all nodes accept wrapped tokens.
-  static boolean isSupported(OperationDispatcher dispatcher) {
-    CatalogView view = dispatcher.catalog().view();
-    return view != null && view.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6);
+  /// Wraps the token of a scan, if possible in a form that release 0.5.0 can resume.
+  static Bytes wrapScan(Bytes inner, Table table, String subject, Bytes other) {
+    if (!other.isEmpty()) {
+      return wrap(inner, table, subject, other);
+    }
+    try {
+      ByteReader in = new ByteReader(inner);
+      boolean hasRanges = in.u8() == ScanPlan.SEARCHED;
+      ByteWriter out = new ByteWriter().u8(ScanPlan.SEARCHED).varint(in.varint()).i64(in.i64());
+      out.varint(1 + (hasRanges ? in.varint() : 0));
+      out.bytes(wrap(Bytes.EMPTY, table, subject, other)).bytes(EMBEDDED_END);
+      return out.raw(in.rest()).take();
+    } catch (MalformedException e) {
+      throw new IllegalStateException("a scan cannot decode its own token", e);
+    }
+  }
+
+  private static long scope(Table table, String subject) {
+    return Token.of(Bytes.utf8(TableIdentity.of(table).table().value() + "/" + subject));
   }
 
   /// Encodes a key in the order that its table does not have.

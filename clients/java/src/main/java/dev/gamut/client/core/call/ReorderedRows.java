@@ -49,9 +49,7 @@ final class ReorderedRows {
   /// Returns the page, once every row of the plan has been offered.
   Reply.Page page(ScanPlan plan) {
     Bytes token =
-        end == null
-            ? null
-            : plan.token(new ScanPlan.Position(plan.from(), new EmptyRanges(), end), true);
+        end == null ? null : plan.token(new ScanPlan.Position(plan.from(), new EmptyRanges(), end));
     return new Reply.Page(List.copyOf(rows.values()), token);
   }
 }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public record ScanPlan(
     TableView table, ScanRange range, Bytes from, @Nullable Bytes to, Bytes filter, int width) {
   private static final int PLAIN = 1;
-  private static final int SEARCHED = 2;
+  static final int SEARCHED = 2;
   private static final int FILTERED_WIDTH = 8;
 
   /// The plan, or a reply that says why there can be none.
@@ -92,14 +92,14 @@ public record ScanPlan(
   record Position(Bytes next, EmptyRanges searched, Bytes other) {}
 
   /// Returns a token that outlives migrations. The plain token of a table's first form does.
-  Bytes token(Position position, boolean mayWrap) {
+  Bytes token(Position position) {
     boolean isMigrated = TableIdentity.recorded(table.table().spec()) != null;
-    return (isMigrated && mayWrap) || !position.other().isEmpty()
-        ? PageToken.wrap(token(position), table.table(), "", position.other())
-        : token(position);
+    return isMigrated || !position.other().isEmpty()
+        ? PageToken.wrapScan(plainToken(position), table.table(), "", position.other())
+        : plainToken(position);
   }
 
-  Bytes token(Position position) {
+  private Bytes plainToken(Position position) {
     ByteWriter out = new ByteWriter(24 + position.next().length());
     boolean isPlain = position.searched().isEmpty();
     out.u8(isPlain ? PLAIN : SEARCHED).varint(table.table().id().value());
@@ -124,7 +124,7 @@ public record ScanPlan(
   /// Advances a token to an encoded key of a table, unless a migration has made that inexact.
   public static Bytes advance(Bytes token, Table table, ScanRange range, Bytes place) {
     try {
-      PageToken wrapped = PageToken.read(token, table, "");
+      PageToken wrapped = PageToken.readScan(token, table, "");
       boolean isExact =
           wrapped == null
               ? issuer(token).equals(table.id())
@@ -144,7 +144,7 @@ public record ScanPlan(
     if (token == null) {
       return new Position(from, new EmptyRanges(), Bytes.EMPTY);
     }
-    PageToken wrapped = PageToken.read(token, table.table(), "");
+    PageToken wrapped = PageToken.readScan(token, table.table(), "");
     Position position =
         wrapped == null
             ? read(token, range, Bytes.EMPTY)

@@ -335,10 +335,7 @@ final class ScanRun {
       end(reordered.page(plan));
       return;
     }
-    end(
-        new Reply.Page(
-            rows,
-            next == null ? null : plan.token(position(next), PageToken.isSupported(dispatcher))));
+    end(new Reply.Page(rows, next == null ? null : plan.token(position(next))));
   }
 
   /// With how far the partitions got that were asked along with the first.

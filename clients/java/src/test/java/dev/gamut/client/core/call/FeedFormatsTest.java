@@ -9,6 +9,7 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.client.core.ScanRange;
 import dev.gamut.model.Item;
 import dev.gamut.model.Marker;
 import dev.gamut.model.PartitionBy;
@@ -55,6 +56,18 @@ final class FeedFormatsTest {
         new PageToken(new TableId(7), PartitionBy.HASH, other, inner),
         PageToken.read(token, table(7), ""));
     assertThrows(MalformedException.class, () -> PageToken.read(token, table(8), ""));
+  }
+
+  @Test
+  void aWrappedScanTokenIsAlsoAValidTokenOfFormat2() throws MalformedException {
+    Bytes next = Bytes.utf8("k");
+    Bytes plain = ScanPlan.tokenAt(new TableId(7), next);
+    Bytes token = PageToken.wrapScan(plain, table(7), "", Bytes.EMPTY);
+    String fields = PageToken.wrap(Bytes.EMPTY, table(7), "", Bytes.EMPTY).toHex();
+    assertEquals("02" + plain.slice(1, 10).toHex() + "010c" + fields + "01006b", token.toHex());
+    ScanPlan.Position position = ScanPlan.read(token, new ScanRange.All(), Bytes.EMPTY);
+    assertEquals(next, position.searched().behind(position.next()));
+    assertThrows(MalformedException.class, () -> PageToken.readScan(token, table(8), ""));
   }
 
   private static Table table(int number) {
