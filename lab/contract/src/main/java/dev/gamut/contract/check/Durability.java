@@ -51,15 +51,18 @@ record Durability(Timeline timeline, Environment environment) {
         && loss.fromNanos() < environment.afterQuiet(command.end(), Environment.CONVERGENCE_NANOS);
   }
 
-  /// Returns whether a rebuild or a lost disk may have destroyed a convergent write in an interval.
-  /// A write is not protected before its acknowledgment.
+  /// Returns whether a lost disk may have destroyed a convergent write in an interval. A write is
+  /// not protected before its acknowledgment.
   boolean mayBeDiscarded(Access write, long start, long end) {
     long from = Math.max(start, write.start);
-    long until = protectedUntil(write.call) < end ? end : Math.min(end, write.end);
+    boolean isProtected = write.isOk() && protectedUntil(write.call) >= end;
     return !timeline.mustBe(write.call, Settings::isOrdered)
-        && (timeline.ranDuring(from - Environment.RECOVERY_NANOS, until, Request.Verb.REBUILD)
-            || environment.faults(Fault.Kind.DISK_LOSS).stream()
-                .anyMatch(loss -> loss.overlaps(from, until)));
+        && environment.faults(Fault.Kind.DISK_LOSS).stream()
+            .anyMatch(
+                loss ->
+                    isProtected
+                        ? from <= loss.fromNanos() && loss.fromNanos() <= write.end
+                        : loss.overlaps(from, end));
   }
 
   /// Returns whether a call on a convergent table may reach only replicas that replaced others.

@@ -196,16 +196,17 @@ final class Views {
     String node = receipt == null ? call.node() : receipt.node();
     Links links = new Links(environment.affecting(call));
     return !links.faults().isEmpty()
-        && timeline.commands.stream()
-            .filter(command -> command.requests(Request.Verb.DESCRIBE))
-            .flatMap(command -> command.result().items().stream())
-            .map(
-                replicas ->
-                    replicas.values().stream()
-                        .filter(replica -> replica.version().isEmpty())
-                        .map(Result.Value::text)
-                        .toList())
-            .anyMatch(replicas -> !replicas.contains(node) && !links.reaches(node, replicas, 1));
+        && new Quorums(timeline, call, links.faults())
+            .placements.stream()
+                .flatMap(command -> command.result().items().stream())
+                .map(
+                    replicas ->
+                        replicas.values().stream()
+                            .filter(replica -> replica.version().isEmpty())
+                            .map(Result.Value::text)
+                            .toList())
+                .anyMatch(
+                    replicas -> !replicas.contains(node) && !links.reaches(node, replicas, 1));
   }
 
   private boolean isInScope(Access write, Access access) {

@@ -208,4 +208,13 @@ final class TradeOffsTest {
     script.status = Status.GONE;
     script.assertViolatedBy(Guarantee.AVAILABILITY, () -> script.readAll(Path.FEED, ""));
   }
+
+  @Test
+  void aRebuildDoesNotEndASession() {
+    siblings.command(Verb.REBUILD, Map.of("node", "n1"));
+    siblings.session = 1;
+    siblings.put("a");
+    siblings.status = Status.UNAVAILABLE;
+    siblings.assertViolatedBy(Guarantee.AVAILABILITY, () -> siblings.get("session"));
+  }
 }
