@@ -100,6 +100,7 @@ final class CoordinatorFailover {
     }
 
     PendingOperation pending = attempt.pending;
+    pending.needsNewId |= FORGOTTEN.equals(result) && isFailedLookup(attempt, result);
     boolean isBlocked = Result.Refused.LOOKUP_BLOCKED.equals(result);
     pending.isLookupBlocked |= isBlocked && pending.operation.isUnconditionalWrite();
     // A node that forwarded the attempt can report an unknown outcome while it is still in transit.

@@ -114,6 +114,10 @@ public final class PendingOperation extends CatalogWaiter {
   /// Whether an attempt that must not be overtaken has had no response; see [#transitNanos].
   boolean hasSoleAttempt;
 
+  /// Whether a lookup was inconclusive. Counter replicas have then promised not to execute this
+  /// operation ID, so the write takes another one if none of its attempts was applied.
+  boolean needsNewId;
+
   boolean retryCharged;
 
   /// Whether the retry budget paid for a retry while this write's outcome was uncertain.
@@ -318,7 +322,9 @@ public final class PendingOperation extends CatalogWaiter {
     if (id == null) {
       return name == null ? OperationId.NONE : name;
     }
-    if (attempt.earlier != null && Defect.RETRY_WITH_NEW_OPERATION_ID.isPlanted()) {
+    if ((needsNewId && outcome.isCertain())
+        || (attempt.earlier != null && Defect.RETRY_WITH_NEW_OPERATION_ID.isPlanted())) {
+      needsNewId = false;
       id.finish(sequence);
       sequence = id.begin();
     }

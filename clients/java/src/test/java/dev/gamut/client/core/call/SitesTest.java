@@ -412,4 +412,29 @@ final class SitesTest {
     assertEquals("[1, 2, 4]", served(() -> put("posts", 1)));
     assertInstanceOf(Reply.Written.class, cluster.onlyReply());
   }
+
+  @Test
+  void aWriteThatNoAttemptAppliedTakesANewIdAfterAnInconclusiveLookup() {
+    assertEquals("[4]", served(() -> put("profiles", 1)));
+    List<ToyNode.Received> attempts = new ArrayList<>();
+    for (int i = 4; i <= 6; i++) {
+      ToyNode node = cluster.node(i);
+      node.script =
+          received -> {
+            if (!cluster.aboutCatalog(node, received)) {
+              attempts.add(received);
+            }
+          };
+    }
+    put("profiles", 1);
+    cluster.world.runMillis(300);
+    assertEquals(2, attempts.size());
+    attempts.get(0).answer(ToyCluster.refused(Result.Reason.RECOVERING));
+    attempts.get(1).answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.FORGOTTEN)));
+    cluster.world.runMillis(100);
+
+    assertEquals(
+        List.of(2L, 2L, 3L),
+        attempts.stream().map(each -> each.request.envelope().operation().sequence()).toList());
+  }
 }
