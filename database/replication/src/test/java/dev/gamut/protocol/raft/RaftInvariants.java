@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The properties of Raft (figure 3.2 of the dissertation) and of this one's contract with its
@@ -228,7 +229,7 @@ final class RaftInvariants {
         long copies =
             members.voters().stream().map(replicas::get).filter(node -> has(node, entry)).count();
         hold(
-            members.isQuorum(node -> has(Objects.requireNonNull(replicas.get(node)), entry)),
+            isQuorum(members, node -> has(Objects.requireNonNull(replicas.get(node)), entry)),
             "%s committed %s/%s with %s durable copies",
             replica.id,
             index,
@@ -277,7 +278,7 @@ final class RaftInvariants {
       long end = replica.raft().lastIndex() + 1;
       Membership members = membersBefore(replica, end).members();
       hold(
-          members.isQuorum(node -> node.equals(replica.id) || granted.contains(node)),
+          isQuorum(members, node -> node.equals(replica.id) || granted.contains(node)),
           "%s leads t%s by the votes of %s among %s",
           replica.id,
           term,
@@ -414,5 +415,17 @@ final class RaftInvariants {
         hold(answered.add(new Read(replica.id, id)), "read %s answered twice", id);
       }
     }
+  }
+
+  /// A joint configuration needs a majority of the old voters and one of the new voters.
+  private static boolean isQuorum(Membership members, Predicate<NodeId> counts) {
+    List<NodeId> before = new ArrayList<>(members.voters());
+    List<NodeId> after = new ArrayList<>(members.voters());
+    if (members.outgoing() != null) {
+      before.removeLast();
+      after.remove(members.outgoing());
+    }
+    return before.stream().filter(counts).count() > before.size() / 2
+        && after.stream().filter(counts).count() > after.size() / 2;
   }
 }
