@@ -63,9 +63,7 @@ public final class WatchCommand extends DataCommand.OfTable {
   @Option(
       names = "--limit",
       paramLabel = "N",
-      description =
-          "Exit after this many changes and the rest of the last one's transaction or batch."
-              + " Default: no limit.")
+      description = "Exit after this many changes. Default: no limit.")
   private long limit = Long.MAX_VALUE;
 
   @Option(
@@ -89,6 +87,11 @@ public final class WatchCommand extends DataCommand.OfTable {
       Progress progress = new Progress(changes.position());
       try (Interruption _ = new Interruption(progress::stop)) {
         ExitCode code = print(changes, progress, waitNanos);
+        if (!changes.isPositionExact()) {
+          output.progress(
+              "warning: --limit ended within a transaction or batch,"
+                  + " which is repeated when you resume");
+        }
         progress.report();
         return code;
       }
@@ -100,7 +103,7 @@ public final class WatchCommand extends DataCommand.OfTable {
   private ExitCode print(Changes changes, Progress progress, long waitNanos) {
     long idleSince = System.nanoTime();
     long count = 0;
-    while ((count < limit && !progress.isStopping) || !changes.isPositionExact()) {
+    while (count < limit && !(progress.isStopping && changes.isPositionExact())) {
       ChangeEvent change = changes.poll(LOOK).orElse(null);
       if (change != null) {
         say(change);

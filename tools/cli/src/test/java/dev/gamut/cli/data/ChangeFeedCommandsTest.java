@@ -63,9 +63,8 @@ final class ChangeFeedCommandsTest {
               }
             });
     table.put("last", "1");
-    assertEquals(
-        count,
-        NODE.run("watch", "watched", "--from", "start", "--limit", "1").out().lines().count());
+    String limited = NODE.run("watch", "watched", "--from", "start", "--limit", "1").err();
+    assertTrue(limited.contains("repeated when you resume"), limited);
     Path errors = folder.resolve("errors");
     Process watch =
         new ProcessBuilder(
