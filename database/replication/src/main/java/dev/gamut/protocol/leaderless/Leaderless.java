@@ -261,9 +261,9 @@ public final class Leaderless {
   }
 
   /// Returns a write of only a marker, to be logged in this turn; null if none is permitted now.
-  public @Nullable LogRecord mark(Bytes encodedKey, Marker marker, HybridTime after, Now now) {
+  public @Nullable LogRecord mark(Bytes encodedKey, Marker marker, Now now) {
     state.at(now);
-    Version version = state.nextOwnVersion(after);
+    Version version = state.nextOwnVersion(HybridTime.ZERO);
     return version == null
         ? null
         : new LogRecord.CoordinatedWrite(

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Idle nodes remove deleted and expired items from their stores at a rate that the maintenance
-/// interval does not limit. The tables have an index and a change feed.
+/// interval does not limit. The tables have an index, and most have a change feed.
 @Tag("slow")
 final class ReclamationTest {
   private static final long SECOND = 1_000_000_000L;
@@ -65,7 +65,7 @@ final class ReclamationTest {
   @ParameterizedTest
   @MethodSource("strategies")
   void deletedItemsAreRemoved(TableSpec spec) {
-    Run run = new Run(spec, true);
+    Run run = new Run(withFeed(spec), true);
     run.fill(0);
     run.deleteAll();
     if (spec.strategy().isOfSites()) {
@@ -79,7 +79,7 @@ final class ReclamationTest {
   @ParameterizedTest
   @MethodSource("strategies")
   void expiredItemsAreRemoved(TableSpec spec) {
-    Run run = new Run(spec, true);
+    Run run = new Run(spec.strategy().hasQuorums() ? spec : withFeed(spec), true);
     run.fill(15_000);
     run.world.runFor(15 * SECOND);
     // Leaderless replicas keep expired values for five seconds.
@@ -87,12 +87,24 @@ final class ReclamationTest {
     run.assertWithin(3, "index entries and expiration notes", run::derivedEntries);
   }
 
+  /// With a change feed, an expiration leaves a marker, which is replicated like a delete.
+  @ParameterizedTest
+  @MethodSource("strategiesWithTombstones")
+  void expirationMarkersAreRemoved(TableSpec spec) {
+    Run run = new Run(withFeed(spec), true);
+    run.fill(15_000);
+    run.world.runFor(15 * SECOND);
+    run.assertWithin(8, "index entries and expiration notes", run::derivedEntries);
+    // Guarantee 10 allows 30 seconds for sites to converge.
+    run.assertWithin(spec.strategy().isOfSites() ? 30 : 3, "markers", run::items);
+  }
+
   /// The dot logs of this cluster have room for a few hundred writes, and maintenance runs five
   /// times a second.
   @ParameterizedTest
   @MethodSource("strategiesWithTombstones")
   void tombstonesAreSweptWhenAReplicaReturns(TableSpec spec) {
-    Run run = new Run(spec, false);
+    Run run = new Run(withFeed(spec), false);
     SimulatedMachine absent = run.cluster.machines().getLast();
     absent.supervise(false);
     absent.kill();
@@ -104,6 +116,10 @@ final class ReclamationTest {
     run.await(120, "all tombstones", () -> run.itemsOnFirstNode() < ITEMS);
     run.assertWithin(1, "tombstones", run::itemsOnFirstNode);
     run.assertWithin(8, "tombstones on other nodes", run::items);
+  }
+
+  private static TableSpec withFeed(TableSpec spec) {
+    return spec.withChanges(Duration.ofHours(1));
   }
 
   private static final class Run {
@@ -135,7 +151,7 @@ final class ReclamationTest {
       cluster.start();
       client = new ProgramClient(world, "client", ClientConfig.of(cluster.addresses()), _ -> {});
       world.runFor(5 * SECOND);
-      TableSpec table = spec.withPartitions(1).withChanges(Duration.ofHours(1));
+      TableSpec table = spec.withPartitions(1);
       change(new Call.CreateTable(table, TIMEOUT_NANOS));
       IndexSpec index = IndexSpec.local("by-n", "n");
       change(new Call.Change(new CatalogChange.CreateIndex("t", index), TIMEOUT_NANOS));

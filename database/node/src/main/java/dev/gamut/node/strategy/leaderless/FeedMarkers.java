@@ -2,7 +2,6 @@ package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
-import dev.gamut.base.HybridTime;
 import dev.gamut.model.Marker;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.Leaderless;
@@ -33,7 +32,7 @@ record FeedMarkers(
   boolean write(Bytes encodedKey, Marker marker) {
     LogRecord record =
         areSupported() && isRetained.getAsBoolean()
-            ? core.mark(encodedKey, marker, HybridTime.ZERO, host.now())
+            ? core.mark(encodedKey, marker, host.now())
             : null;
     if (record != null) {
       append(record);
