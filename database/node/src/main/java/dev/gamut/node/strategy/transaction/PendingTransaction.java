@@ -19,6 +19,7 @@ import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.TransactionId;
 import dev.gamut.world.Loop;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +37,11 @@ import org.jspecify.annotations.Nullable;
 /// waits for its turn in each partition ([LockQueue]), in the order of their ids. So no two
 /// transactions wait for each other, and none locks a key before it can have all.
 final class PendingTransaction {
-  /// A participant that has not answered by then is taken for one that is away.
+  /// The timeout of one attempt to prepare a participant.
   private static final long PREPARE_NANOS = 700_000_000;
+
+  /// The time for all attempts, which covers a leader election in a participant.
+  private static final long FAILOVER_NANOS = 3_000_000_000L;
 
   private static final long RETRY_NANOS = 20_000_000;
 
@@ -192,9 +196,12 @@ final class PendingTransaction {
   // What the participants have to do first.
 
   private void prepareAll() {
+    // Keys in the other partitions stay locked meanwhile, so a lasting outage gets one attempt.
+    boolean isOutage = !Collections.disjoint(home.unavailable, parts.keySet());
+    long budgetNanos = isOutage ? PREPARE_NANOS : FAILOVER_NANOS;
     untilNanos =
         Math.min(
-            home.host.monotonicNanos() + home.host.withRoundTrips(PREPARE_NANOS, 6),
+            home.host.monotonicNanos() + home.host.withRoundTrips(budgetNanos, isOutage ? 6 : 12),
             halfOfTheTimeLeft());
     awaited.addAll(parts.keySet());
     // One that is led here may answer much later: once all replicas have what a table wants so.
@@ -214,6 +221,7 @@ final class PendingTransaction {
 
   private void timeIsUp() {
     DefensiveBranch.PREPARE_TIMED_OUT.taken();
+    home.unavailable.addAll(awaited);
     List.copyOf(awaited).forEach(each -> answered(each, missing(each)));
   }
 
@@ -223,8 +231,9 @@ final class PendingTransaction {
       answered(partition, missing(partition));
       return;
     }
+    long timeout = Math.min(left, home.host.withRoundTrips(PREPARE_NANOS, 6));
     home.others.ask(
-        partition, operation(), request, left, result -> prepared(partition, request, result));
+        partition, operation(), request, timeout, result -> prepared(partition, request, result));
   }
 
   private void prepared(PartitionId partition, TransactionRequest.Prepare request, Result result) {
@@ -294,7 +303,9 @@ final class PendingTransaction {
     if (!awaited.remove(partition)) {
       return;
     }
-    if (why != null && why.isCollision()) {
+    if (why == null) {
+      home.unavailable.remove(partition);
+    } else if (why.isCollision()) {
       noteConflict();
     }
     if (fault == null || (why != null && why.isCollision())) {

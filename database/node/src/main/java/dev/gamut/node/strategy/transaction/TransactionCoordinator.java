@@ -74,6 +74,9 @@ public final class TransactionCoordinator {
   final DecisionHold hold;
   final ContendedKeys contended = new ContendedKeys();
 
+  /// The participants that were not prepared in time for their latest transaction.
+  final Set<PartitionId> unavailable = new TreeSet<>();
+
   /// Those that are being decided here.
   private final Map<TransactionId, PendingTransaction> deciding = new HashMap<>();
 

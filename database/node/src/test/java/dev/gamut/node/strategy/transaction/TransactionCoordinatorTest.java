@@ -233,7 +233,7 @@ final class TransactionCoordinatorTest {
   @Test
   void aParticipantThatNeverAnswersIsNotWaitedFor() {
     Caller caller = commit();
-    loop.pass(699_000_000);
+    loop.pass(2_999_000_000L);
     assertEquals(List.of(), log);
     loop.pass(2_000_000);
     assertEquals(SILENT, aborted());
@@ -241,6 +241,16 @@ final class TransactionCoordinatorTest {
     assertEquals(List.of(new Result.Written(Outcome.Aborted.COLLISION)), caller.answers());
     assertEquals(1, log.size());
     assertInstanceOf(TransactionRequest.Finish.class, asked.getLast());
+  }
+
+  @Test
+  void onlyTheFirstTransactionOfAnOutageWaitsForAnElection() {
+    commit();
+    loop.pass(3_001_000_000L);
+    log.removeLast().answer(new Result.Written(SILENT), null);
+    commit();
+    loop.pass(701_000_000);
+    assertEquals(SILENT, aborted());
   }
 
   @Test
@@ -289,7 +299,7 @@ final class TransactionCoordinatorTest {
   void aParticipantsOwnReasonReachesTheCaller() {
     whenPrepared = Result.Refused.forNow(Result.Reason.OVERLOADED, "the disk is full");
     commit();
-    loop.pass(701_000_000);
+    loop.pass(3_001_000_000L);
     assertEquals(Outcome.Aborted.unavailable(1, "the disk is full"), aborted());
   }
 
