@@ -30,6 +30,12 @@ public abstract class ChannelRequest {
   /// take its time.
   protected abstract boolean isQuick();
 
+  /// Returns whether the node may wait for other replicas, so that the response time is only an
+  /// upper bound of its own latency.
+  protected boolean awaitsReplicas() {
+    return false;
+  }
+
   /// Writes the request with this id, and with the time that is left of it now.
   protected abstract void write(MessageBatch out, long requestId, long nowNanos);
 

@@ -27,7 +27,7 @@ final class NodeHealth {
 
   private boolean isCalledSilent;
 
-  /// How long single reads and writes take, smoothed; 0 before the first.
+  /// The smoothed latency of reads that the node serves alone; 0 before the first response.
   private long latencyNanos;
 
   NodeHealth(RequestChannels channels, String address) {
@@ -138,7 +138,11 @@ final class NodeHealth {
       roundTrip.add(nowNanos - request.sentAtNanos(), nowNanos);
       breaker.answered(request.sentAtNanos(), nowNanos);
       long latency = nowNanos - request.sentAtNanos();
-      latencyNanos += latencyNanos == 0 ? latency : (latency - latencyNanos) / SMOOTHING;
+      if (latencyNanos == 0) {
+        latencyNanos = latency;
+      } else if (latency < latencyNanos || !request.awaitsReplicas()) {
+        latencyNanos += (latency - latencyNanos) / SMOOTHING;
+      }
       tellState(nowNanos);
     }
   }

@@ -187,7 +187,7 @@ public final class RequestChannel {
     return health.isInReach(nowNanos);
   }
 
-  /// How long single reads and writes take there, smoothed; 0 before the first.
+  /// Returns the smoothed latency of reads that the node serves alone; 0 before its first response.
   public long latencyNanos() {
     return health.latencyNanos();
   }

@@ -80,6 +80,11 @@ final class OperationAttempt extends ChannelRequest {
   }
 
   @Override
+  protected boolean awaitsReplicas() {
+    return !pending.isForNearest();
+  }
+
+  @Override
   protected void write(MessageBatch out, long requestId, long nowNanos) {
     step(
         unused -> {
