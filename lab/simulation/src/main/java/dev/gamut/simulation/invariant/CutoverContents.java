@@ -55,15 +55,18 @@ record CutoverContents(StoredReplicas replicas) {
         }
         expected.putAll(items(source, partition, store));
       }
-      // An add-wins table stores concurrent values, but only the latest is visible and is copied.
-      if (source.spec().quorums().conflict() == ConflictPolicy.ADD_WINS) {
+      // An add-wins table stores concurrent values, of which other policies receive the latest.
+      boolean isAddWins = source.spec().quorums().conflict() == ConflictPolicy.ADD_WINS;
+      boolean keepsHidden =
+          isAddWins && target.spec().quorums().conflict() == ConflictPolicy.ADD_WINS;
+      if (isAddWins && !keepsHidden) {
         expected.replaceAll((_, item) -> ConflictPolicy.ADD_WINS.shown(item));
       }
       for (PartitionDescriptor partition : target.partitions()) {
         for (NodeId node : partition.replicas()) {
           MemoryStore store = intactStore(node, partition);
           if (store != null && attempts(store, partition).openedFor() == attempt) {
-            compare(target, partition, expected, items(target, partition, store));
+            compare(target, partition, expected, items(target, partition, store), keepsHidden);
           }
         }
       }
@@ -123,7 +126,11 @@ record CutoverContents(StoredReplicas replicas) {
   /// Values with a TTL are ignored, because they may expire at any point of the conversion. A
   /// target that does not retain siblings has one of them.
   private static void compare(
-      Table target, PartitionDescriptor partition, Map<Key, Item> expected, Map<Key, Item> found) {
+      Table target,
+      PartitionDescriptor partition,
+      Map<Key, Item> expected,
+      Map<Key, Item> found,
+      boolean keepsHidden) {
     Set<Key> keys = new LinkedHashSet<>(expected.keySet());
     keys.removeIf(key -> !partition.holds(key.place(target.spec().partitionBy())));
     keys.addAll(found.keySet());
@@ -131,7 +138,7 @@ record CutoverContents(StoredReplicas replicas) {
       List<Value> wanted = values(expected.get(key));
       List<Value> copied = values(found.get(key));
       boolean isComplete =
-          ItemConversion.keepsSiblings(target.spec())
+          (keepsHidden || ItemConversion.keepsSiblings(target.spec()))
               ? copied.containsAll(wanted)
               : copied.isEmpty() == wanted.isEmpty();
       Invariant.check(
