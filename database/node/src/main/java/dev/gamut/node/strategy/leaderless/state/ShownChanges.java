@@ -35,7 +35,8 @@ public final class ShownChanges {
   }
 
   void changed(LogRecord record, Bytes encodedKey, Item before, Item after) {
-    if (!(feed.isTracked() || isBackfill(after)) || before.siblings().equals(after.siblings())) {
+    if (!(feed.isTracked() || isBackfill(before, after))
+        || before.siblings().equals(after.siblings())) {
       return;
     }
     boolean isCleaning = record instanceof LogRecord.Collect || record instanceof LogRecord.Expire;
@@ -50,10 +51,11 @@ public final class ShownChanges {
     }
   }
 
-  /// The values that a migration or restore loaded are not changes.
-  private boolean isBackfill(Item item) {
+  /// The values that a migration or restore loaded are not changes. Their origins cannot always be
+  /// told from later ones, so an update is always recorded: the feed may have the previous state.
+  private boolean isBackfill(Item before, Item item) {
     return feed.isBackfilling()
-        && (item.siblings().isEmpty()
+        && (!before.siblings().isEmpty()
             || !item.siblings().stream()
                 .allMatch(each -> TableCopy.mayHaveInherited(table, each.dot().origin())));
   }
