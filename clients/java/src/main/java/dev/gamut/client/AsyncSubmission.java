@@ -22,10 +22,12 @@ final class AsyncSubmission<T> extends Submission {
         new CompletableFuture<>() {
           @Override
           public boolean cancel(boolean mayInterrupt) {
-            if (!isDone()) {
+            // Stopping the call produces a reply, which must find the future already canceled.
+            boolean isCanceled = super.cancel(mayInterrupt);
+            if (isCanceled) {
               mailbox.cancel(AsyncSubmission.this);
             }
-            return super.cancel(mayInterrupt);
+            return isCanceled;
           }
         };
     if (observed != null) {

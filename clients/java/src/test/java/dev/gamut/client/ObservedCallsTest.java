@@ -78,6 +78,16 @@ final class ObservedCallsTest {
   }
 
   @Test
+  void theReplyThatACancellationCausesDoesNotCompleteTheFuture() {
+    carts.put("warm", "up");
+    for (int i = 0; i < 1_000; i++) {
+      var write = carts.async().put("stuck", "v");
+      carts.get("flush");
+      assertTrue(write.cancel(false), "cancellation " + i);
+    }
+  }
+
+  @Test
   void closingTheClientEndsWhatIsUnderWay() {
     carts.put("warm", "up");
     var write = carts.async().put("stuck", "v");
