@@ -21,6 +21,7 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.TimeToLive;
 import dev.gamut.model.Value;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -192,7 +193,9 @@ public final class Replies {
           : shown(value);
     }
     StringBuilder out = new StringBuilder();
-    for (Item.Sibling sibling : item.siblings()) {
+    List<Item.Sibling> oldestFirst =
+        item.siblings().stream().sorted(Comparator.comparing(Item.Sibling::version)).toList();
+    for (Item.Sibling sibling : oldestFirst) {
       out.append("sibling ").append(sibling.version().token()).append('\t');
       out.append(shown(sibling.value())).append('\n');
     }
