@@ -28,7 +28,10 @@ final class AvailabilityRules {
 
   void check(Exchange call) {
     Result.Item item = call.firstFailure();
-    boolean hasFailed = item.status() == Status.UNAVAILABLE || item.status() == Status.UNKNOWN;
+    boolean hasFailed =
+        item.status() == Status.UNAVAILABLE
+            || item.status() == Status.UNKNOWN
+            || isAbortedAsUnavailable(call);
     boolean usesTable =
         call.request() instanceof Request.Read || call.request() instanceof Request.Write;
     if (usesTable && !rejections.isValid(call)) {
@@ -74,6 +77,13 @@ final class AvailabilityRules {
             quorums.placements.getFirst());
       }
     }
+  }
+
+  /// A transaction with an operation ID reports an unavailable partition as a conflict, because its
+  /// retry needs a new ID.
+  static boolean isAbortedAsUnavailable(Exchange call) {
+    return call.result().status() == Status.CONFLICT
+        && call.result().message().contains("unavailable: ");
   }
 
   /// A replica whose disk may have had the only copy of a write is not rebuilt without force (26).

@@ -78,7 +78,7 @@ final class RejectionRules {
       case CONFLICT ->
           call.request() instanceof Request.Write write
               && write.form() == Request.Form.TRANSACTION
-              && mayCollide(call);
+              && (mayCollide(call) || AvailabilityRules.isAbortedAsUnavailable(call));
       case CONDITION_FAILED ->
           mutations(call)
               .anyMatch(

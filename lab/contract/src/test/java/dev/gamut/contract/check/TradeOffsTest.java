@@ -210,6 +210,21 @@ final class TradeOffsTest {
   }
 
   @Test
+  void aTransactionMayAbortAsUnavailableOnlyWithoutItsQuorum() {
+    Script script = new Script();
+    Request.Mutation delete =
+        new Request.Mutation("k", Request.Action.DELETE, "", Request.Guard.NONE, "", 0);
+    Request transaction =
+        new Request.Write("t", Request.Form.TRANSACTION, List.of(delete), 0, null, null);
+    Result aborted = Result.of(Status.CONFLICT, "'k' of table t: unavailable: no leader");
+    script.describe("n1", "n2", "n3");
+    script.cutFrom("n2", "n3");
+    script.add(transaction, aborted, null);
+    script.node = "n2";
+    script.assertViolatedBy(Guarantee.AVAILABILITY, () -> script.add(transaction, aborted, null));
+  }
+
+  @Test
   void aRebuildDoesNotEndASession() {
     siblings.command(Verb.REBUILD, Map.of("node", "n1"));
     siblings.session = 1;
