@@ -112,7 +112,7 @@ final class ClusterMembers {
             .filter(other -> !other.id().equals(member.id()))
             .filter(other -> !isOfSites || other.site().equals(member.site()))
             .count();
-    return others >= table.spec().replicaCount()
+    return others >= (SystemReplicas.isAutomatic(catalog, table) ? 1 : table.spec().replicaCount())
         ? null
         : Text.format(
             "table '%s' has %d replicas%s, and without %s only %d nodes remain for them:"
@@ -149,7 +149,9 @@ final class ClusterMembers {
   static Catalog set(Catalog catalog, long version, NodeId node, Member.State state) {
     List<Member> members = new ArrayList<>(catalog.members());
     members.replaceAll(member -> member.id().equals(node) ? member.with(state) : member);
-    return members.equals(catalog.members()) ? catalog : catalog.withMembers(version, members);
+    return members.equals(catalog.members())
+        ? catalog
+        : SystemReplicas.lower(catalog.withMembers(version, members), version);
   }
 
   /// Why a node cannot leave; null when it can, or has left.

@@ -1,30 +1,56 @@
 package dev.gamut.node.catalog;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.FollowedTables;
 import dev.gamut.model.GlobalIndex;
-import dev.gamut.model.SiteTolerance;
+import dev.gamut.model.Member;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableSpec;
 import dev.gamut.model.lock.LocksTable;
+import java.util.function.IntUnaryOperator;
 
-/// Adds replicas to the tables of locks and global indexes, once that lets them survive the failure
-/// of a site. Their replica count follows from the size of the cluster when they were created.
+/// Adjusts the replica counts of the tables of locks, consumers and global indexes to the size of
+/// the cluster. [Rebalancing] then adds or removes the replicas.
 final class SystemReplicas {
-  private static final int COUNT_MIN = 3;
+  private static final int FAULT_TOLERANT_COUNT = 3;
 
   private SystemReplicas() {}
 
-  /// Returns the catalog with the higher counts, for which [Rebalancing] then adds the replicas.
+  /// Returns whether a table's replica count follows the size of the cluster.
+  static boolean isAutomatic(Catalog catalog, Table table) {
+    TableSpec spec = table.spec();
+    return catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+        && catalog.isInPlace(table)
+        && TableCopy.copy(spec) == null
+        && (table.name().equals(LocksTable.NAME)
+            || GlobalIndex.isTable(spec)
+            || FollowedTables.isOfConsumers(TableCopy.forNew(spec)));
+  }
+
+  /// Raises the counts once enough nodes are active to tolerate a failure.
   static Catalog raise(Catalog catalog, long version) {
-    if (!SiteTolerance.isAchievable(catalog, COUNT_MIN)) {
-      return catalog;
-    }
+    long active =
+        catalog.members().stream().filter(member -> member.state() == Member.State.ACTIVE).count();
+    return active < FAULT_TOLERANT_COUNT
+        ? catalog
+        : adjust(catalog, version, count -> Math.max(count, FAULT_TOLERANT_COUNT));
+  }
+
+  /// Lowers the counts to the number of nodes that are not leaving.
+  static Catalog lower(Catalog catalog, long version) {
+    return adjust(catalog, version, count -> Math.clamp(catalog.replicaNodes().size(), 1, count));
+  }
+
+  private static Catalog adjust(Catalog catalog, long version, IntUnaryOperator rule) {
     Catalog next = catalog;
     for (Table table : catalog.tables().values()) {
-      if ((table.name().equals(LocksTable.NAME) || GlobalIndex.isTable(table.spec()))
-          && table.spec().replicaCount() < COUNT_MIN
-          && catalog.isInPlace(table)) {
-        next =
-            next.with(version, table.with(table.spec().withReplicas(COUNT_MIN)), next.counters());
+      TableSpec spec = table.spec();
+      int count =
+          isAutomatic(catalog, table) ? rule.applyAsInt(spec.replicaCount()) : spec.replicaCount();
+      if (count != spec.replicaCount()) {
+        next = next.with(version, table.with(spec.withReplicas(count)), next.counters());
       }
     }
     return next;

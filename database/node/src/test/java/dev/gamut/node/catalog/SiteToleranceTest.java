@@ -20,6 +20,7 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// No site gets half of the catalog's voters or of a partition's replicas. Each letter of a
@@ -59,25 +60,43 @@ final class SiteToleranceTest extends RebalancingScenario {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void systemTablesGrowWhenTheClusterHasThreeSites(boolean isUpgradedLast) {
+  @CsvSource({"false, b, c", "true, b, c", "false, a, a"})
+  void systemTablesFollowTheSizeOfTheCluster(boolean isUpgradedLast, String second, String third) {
     found("a");
     if (!isUpgradedLast) {
       upgrade();
     }
     for (TableSpec table :
-        List.of(LocksTable.spec(), TableSpec.consensus("t").withChanges(Duration.ofHours(1)))) {
+        List.of(
+            TableSpec.consensus("consumers"),
+            LocksTable.spec(),
+            TableSpec.consensus("t").withChanges(Duration.ofHours(1)))) {
       assertNull(make(new CatalogChange.CreateTable(table.withPartitions(1).withReplicas(1))));
     }
     assertNull(make(new CatalogChange.CreateIndex("t", IndexSpec.global("names", "name"))));
-    for (String site : List.of("b", "c")) {
-      assertNull(make(CatalogChange.AddMember.to(catalog, site + ":1", "", site)));
+    for (String site : List.of(second, third)) {
+      assertNull(make(CatalogChange.AddMember.to(catalog, catalog.nextNode() + ":1", "", site)));
       settle();
     }
-    assertNull(make(new CatalogChange.RaiseClusterVersion(1, ClusterVersion.V0_6)));
+    assertSystemReplicas(3, new CatalogChange.RaiseClusterVersion(1, ClusterVersion.V0_6));
+    assertSystemReplicas(2, setState(3, Member.State.DRAINING));
+    assertSystemReplicas(3, setState(3, Member.State.JOINING));
+    assertSystemReplicas(2, setState(3, Member.State.DRAINING));
+    assertSystemReplicas(1, setState(1, Member.State.DRAINING));
+    assertSystemReplicas(1, new CatalogChange.RemoveMember(new NodeId(1)));
+    assertSystemReplicas(1, new CatalogChange.RemoveMember(new NodeId(3)));
+    assertRefused("only 0 nodes remain", make(setState(2, Member.State.DRAINING)));
+  }
+
+  private static CatalogChange setState(int node, Member.State state) {
+    return new CatalogChange.SetMemberState(new NodeId(node), state);
+  }
+
+  private void assertSystemReplicas(int count, CatalogChange change) {
+    assertNull(make(change));
     settle();
     assertEquals(
-        List.of(3, 1, 3),
+        List.of(count, count, 1, count),
         catalog.tables().values().stream()
             .map(table -> table.partitions().getFirst().replicas().size())
             .toList());
