@@ -234,7 +234,8 @@ public final class Raft {
       case RecoveryResponse response -> recovery.answered(from, response);
       case InstallSnapshot chunk -> receiveChunk(from, chunk);
       case RaftMessage.CommitResponse response -> receiveCommitted(response);
-      case RaftMessage.CommitRequest _ -> {}
+      case RaftMessage.CommitRequest _ -> snapshotSender.relay(from);
+      case RaftMessage.RelayedSnapshot(var chunk) -> receiveRelayed(from, chunk);
       case RequestVoteResponse _,
           AppendEntries _,
           Heartbeat _,
@@ -250,20 +251,35 @@ public final class Raft {
     }
   }
 
-  /// Adopts the sender's term first, because the leader of an earlier one may lack these entries.
   private void receiveCommitted(RaftMessage.CommitResponse response) {
     if (isLeader() || isRecovering() || response.entries().getFirst().index() != state.commit + 1) {
       return;
     }
-    if (response.term() > state.term || state.role != Role.FOLLOWER) {
-      roles.follow(response.term(), null);
-    }
+    followRelay(response.term());
     follower.appendCommitted(response.entries());
+  }
+
+  private void receiveRelayed(NodeId from, InstallSnapshot chunk) {
+    if (snapshotReceiver.isRunning(from, chunk)) {
+      snapshotReceiver.chunk(from, chunk);
+    } else if (responsiveLeader(state.nowNanos()) == null && snapshotReceiver.wants(chunk)) {
+      followRelay(chunk.term());
+      snapshotReceiver.chunk(from, chunk);
+    } else {
+      snapshotReceiver.reject(from, chunk);
+    }
+  }
+
+  /// Adopts a relay's term, because the leader of an earlier one may lack what it has committed.
+  private void followRelay(long term) {
+    if (term > state.term || state.role != Role.FOLLOWER) {
+      roles.follow(term, null);
+    }
   }
 
   /// A running transfer continues in any term. Its chunks do not show that the sender still leads.
   private void receiveChunk(NodeId from, InstallSnapshot chunk) {
-    if (snapshotReceiver.isRunning(chunk)) {
+    if (snapshotReceiver.isRunning(from, chunk)) {
       snapshotReceiver.chunk(from, chunk);
     } else if (roles.isOfPresentTerm(from, chunk)) {
       receivePresent(from, chunk);
@@ -297,6 +313,7 @@ public final class Raft {
           RaftMessage.Recovery _,
           RaftMessage.CommitRequest _,
           RaftMessage.CommitResponse _,
+          RaftMessage.RelayedSnapshot _,
           RecoveryResponse _,
           FollowerResponse _ -> {}
     }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// gave up. Chunks are taken in order; one that comes too early is answered with the one that is
 /// wanted.
 ///
-/// Only the current leader can start a transfer, but its sender can complete it in a later term.
+/// The current leader starts a transfer, or a relay if there is none. Its sender can complete it in
+/// a later term.
 final class SnapshotReceiver {
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -58,13 +59,13 @@ final class SnapshotReceiver {
     if (!state.installing && !takesAny && isKnown(chunk.point())) {
       DefensiveBranch.OBSOLETE_SNAPSHOT_IGNORED.taken();
       acknowledge(from);
-    } else if (isRunning(chunk)) {
+    } else if (isRunning(from, chunk)) {
       if (chunk.chunk() == received && !wholeReceived) {
         take(chunk);
       } else if (chunk.chunk() > received || chunk.chunk() < installed) {
         answer(from);
       }
-    } else if (chunk.chunk() == 0 && !isSuperseded(chunk)) {
+    } else if (chunk.chunk() == 0 && !isSuperseded(from, chunk)) {
       // What is committed of the rest is not known; the leader's state machine is.
       if (state.installing || tail.mayGo(state.commit + 1)) {
         begin(from, chunk);
@@ -74,6 +75,27 @@ final class SnapshotReceiver {
       DefensiveBranch.SNAPSHOT_CHUNK_OF_OTHER_TRANSFER.taken();
       reject(from, chunk);
     }
+  }
+
+  /// Returns whether a relay's snapshot may start. It must neither interrupt a transfer that makes
+  /// progress, nor leave this replica with less than it had.
+  boolean wants(InstallSnapshot chunk) {
+    if (state.behind || chunk.chunk() != 0) {
+      return false;
+    }
+    SnapshotPoint offered = chunk.point();
+    if (!state.installing) {
+      return offered.index() > state.commit
+          && (state.log.has(offered.index(), offered.term())
+              || !offered.leavesBehind(state.log.end()));
+    }
+    boolean isStalled =
+        installed == received
+            && state.nowNanos() - progressNanos
+                > state.config.electionTimeoutMaxNanos() + 2 * state.roundTripNanos;
+    return (!underWay || isStalled)
+        && state.givenUp != null
+        && !offered.leavesBehind(state.givenUp);
   }
 
   /// Notifies the sender that its transfer is unknown here.
@@ -135,14 +157,21 @@ final class SnapshotReceiver {
   }
 
   /// Returns whether a chunk belongs to the running transfer.
-  boolean isRunning(InstallSnapshot chunk) {
-    boolean isSameTerm = chunk.term() == senderTerm || Defect.MIX_SNAPSHOTS.isPlanted();
-    return underWay && isSameTerm && chunk.snapshotId() == senderSnapshotId;
+  boolean isRunning(NodeId from, InstallSnapshot chunk) {
+    // A relay that restarts reuses its term and its IDs.
+    boolean isSame =
+        from.equals(sender) && chunk.term() == senderTerm && chunk.point().equals(point);
+    return underWay
+        && (isSame || Defect.MIX_SNAPSHOTS.isPlanted())
+        && chunk.snapshotId() == senderSnapshotId;
   }
 
   /// Returns whether a chunk is a late one of an earlier transfer from the same leader.
-  private boolean isSuperseded(InstallSnapshot chunk) {
-    return underWay && chunk.term() == senderTerm && chunk.snapshotId() < senderSnapshotId;
+  private boolean isSuperseded(NodeId from, InstallSnapshot chunk) {
+    return underWay
+        && from.equals(sender)
+        && chunk.term() == senderTerm
+        && chunk.snapshotId() < senderSnapshotId;
   }
 
   private void begin(NodeId from, InstallSnapshot chunk) {

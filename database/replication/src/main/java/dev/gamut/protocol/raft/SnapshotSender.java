@@ -12,6 +12,7 @@ import dev.gamut.protocol.raft.message.RaftMessage.InstallSnapshotResponse;
 import dev.gamut.protocol.raft.message.RaftMessage.NonVotingResponse;
 import dev.gamut.protocol.raft.message.RaftMessage.SnapshotDeferred;
 import dev.gamut.protocol.raft.message.RaftTimer;
+import dev.gamut.protocol.raft.message.Role;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// figure 5.3). It sends the first chunk alone, because the follower may defer the snapshot, and
 /// then keeps a go-back-N window of chunks in flight.
 ///
-/// Only a leader starts a transfer. A snapshot contains only committed state and stays valid in
-/// every later term, so a leader that steps down *detaches* its running transfers and completes
-/// them. All messages of a transfer carry the term in which it started.
+/// A leader starts a transfer, or a [#relay]. A snapshot contains only committed state and stays
+/// valid in every later term, so a leader that steps down *detaches* its running transfers and
+/// completes them. All messages of a transfer carry the term in which it started.
 final class SnapshotSender {
   private final RaftState state;
   private final CommittedEntries applier;
@@ -41,6 +42,7 @@ final class SnapshotSender {
     private final NodeId to;
     private final long term;
     private final long id;
+    private final boolean isRelayed;
     private final ArrayDeque<InstallSnapshot> sent = new ArrayDeque<>();
 
     /// Null once the transfer is detached.
@@ -65,9 +67,10 @@ final class SnapshotSender {
     private long progressNanos;
     private long repeatedNanos;
 
-    private Transfer(Progress follower, long term, long id, long nowNanos) {
+    private Transfer(NodeId to, @Nullable Progress follower, long term, long id, long nowNanos) {
       this.follower = follower;
-      this.to = follower.node;
+      this.to = to;
+      this.isRelayed = follower == null;
       this.term = term;
       this.id = id;
       progressNanos = nowNanos;
@@ -85,7 +88,9 @@ final class SnapshotSender {
   void begin(Progress follower) {
     end(follower);
     boolean gone = state.nowNanos() - follower.contactNanos >= retryNanos();
-    if (gone || state.nowNanos() < follower.snapshotRetryNanos || awaitsFirstChange(follower)) {
+    if (gone
+        || state.nowNanos() < follower.snapshotRetryNanos
+        || awaitsFirstChange(follower.node)) {
       follower.probeWhenHeard();
       return;
     }
@@ -93,18 +98,33 @@ final class SnapshotSender {
     follower.stage = Stage.SNAPSHOT;
     follower.inflight.clear();
     retention.protect(follower, applier.applied() + 1);
+    start(follower.node, follower);
+  }
+
+  /// Starts a detached transfer to a replica that has no leader.
+  void relay(NodeId to) {
+    boolean isComplete = !state.behind && !state.installing;
+    if (isComplete
+        && state.role != Role.LEADER
+        && !transfers.containsKey(to)
+        && !awaitsFirstChange(to)) {
+      start(to, null);
+      state.ensure(RaftTimer.HEARTBEAT, state.config.nextBeat(state.nowNanos()));
+    }
+  }
+
+  private void start(NodeId to, @Nullable Progress follower) {
     lastId++;
-    Transfer transfer = new Transfer(follower, state.term, lastId, state.nowNanos());
-    transfers.put(follower.node, transfer);
+    Transfer transfer = new Transfer(to, follower, state.term, lastId, state.nowNanos());
+    transfers.put(to, transfer);
     readNext(transfer);
   }
 
   /// Returns whether the follower is added by the group's first configuration change, and that
   /// change is not committed yet. A snapshot would carry no configuration, so the follower would
   /// keep the one that its node assumed at startup, in which it may be a voter.
-  private boolean awaitsFirstChange(Progress follower) {
-    return state.members.told() == null
-        && !state.members.committed().members().isMember(follower.node);
+  private boolean awaitsFirstChange(NodeId follower) {
+    return state.members.told() == null && !state.members.committed().members().isMember(follower);
   }
 
   /// Ends the transfer that this leader started in its current term, if any.
@@ -144,7 +164,7 @@ final class SnapshotSender {
             isFirst ? state.members.told() : null,
             isFirst && !read.last() ? read.estimatedBytes() : 0);
     transfer.sent.add(chunk);
-    state.send(transfer.to, chunk);
+    send(transfer, chunk);
     readNext(transfer);
   }
 
@@ -197,7 +217,9 @@ final class SnapshotSender {
     }
     if (transfer.id == id) {
       boolean isComplete = transfer.wholeRead && nextChunk >= transfer.next;
-      if (isComplete || isForgotten(transfer, nextChunk)) {
+      if (isComplete
+          || (transfer.isRelayed && nextChunk == 0)
+          || isForgotten(transfer, nextChunk)) {
         close(transfer);
       } else {
         advance(transfer, nextChunk);
@@ -254,7 +276,7 @@ final class SnapshotSender {
         abort(transfer);
       } else if (follower == null && isRetryDue(transfer) && !transfer.sent.isEmpty()) {
         transfer.repeatedNanos = state.nowNanos();
-        state.send(transfer.to, transfer.sent.getFirst());
+        send(transfer, transfer.sent.getFirst());
       }
     }
     state.ensure(RaftTimer.HEARTBEAT, state.config.nextBeat(state.nowNanos()));
@@ -313,8 +335,12 @@ final class SnapshotSender {
     transfer.repeatedUpTo = transfer.next;
     transfer.repeatedNanos = state.nowNanos();
     for (InstallSnapshot chunk : transfer.sent) {
-      state.send(transfer.to, chunk);
+      send(transfer, chunk);
     }
+  }
+
+  private void send(Transfer transfer, InstallSnapshot chunk) {
+    state.send(transfer.to, transfer.isRelayed ? new RaftMessage.RelayedSnapshot(chunk) : chunk);
   }
 
   private void readNext(Transfer transfer) {

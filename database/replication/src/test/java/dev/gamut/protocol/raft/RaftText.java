@@ -70,6 +70,7 @@ public final class RaftText {
               + (m.leads() ? " leads commit=" + m.commit() : "")
               + (m.members() == null ? "" : " " + listed(m.members()));
       case RaftMessage.NonVotingResponse(RaftMessage.FollowerResponse answer) -> " " + of(answer);
+      case RaftMessage.RelayedSnapshot m -> chunk(m.chunk());
       case RaftMessage.CommitRequest m -> " commit=" + m.commit();
       case RaftMessage.CommitResponse m -> " " + entries(m.entries());
       case RaftMessage.LostTail m -> " " + entries(m.entries());

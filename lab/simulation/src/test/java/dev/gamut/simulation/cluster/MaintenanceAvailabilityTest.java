@@ -18,6 +18,7 @@ import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Flag;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Move;
@@ -118,6 +119,31 @@ final class MaintenanceAvailabilityTest {
     var _ = stopAllBut(nodes(startMove(HeldMaintenance.COPYING), "AC"));
     cluster.world.runFor(5 * SECOND);
     cluster.machine(outdated).restart();
+    cluster.world.runFor(10 * SECOND);
+    assertServes(cluster.clientNear(outdated));
+  }
+
+  /// The first relay can fail while its snapshot is being installed.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3, 5})
+  void replicasAgreeOnAnEpochThatTheLogNoLongerHas(int failureSeconds) {
+    create(TableSpec.leaderless("t"), 3, 2, 2);
+    NodeId outdated = partition().replicas().get(1);
+    cluster.stop(outdated);
+    List<NodeId> running = nodes(startMove(HeldMaintenance.COPYING), "AC");
+    for (int i = 0; i < 100; i++) {
+      cluster.change(new CatalogChange.SetFlag(Flag.on("a-flag-that-enlarges-the-catalog-" + i)));
+    }
+    cluster.world.runFor(3 * SECOND);
+    var _ = stopAllBut(running);
+    cluster.world.runFor(5 * SECOND);
+    cluster.setRoundTrip(failureSeconds == 0 ? SECOND / 100 : SECOND / 2);
+    cluster.machine(outdated).restart();
+    if (failureSeconds > 0) {
+      cluster.world.runFor(failureSeconds * SECOND);
+      cluster.restart(running.getFirst());
+    }
+    cluster.setRoundTrip(SECOND / 100);
     cluster.world.runFor(10 * SECOND);
     assertServes(cluster.clientNear(outdated));
   }

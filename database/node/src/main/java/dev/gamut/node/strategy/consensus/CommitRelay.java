@@ -6,8 +6,10 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.raft.Raft;
 import dev.gamut.protocol.raft.message.Membership;
+import dev.gamut.protocol.raft.message.RaftEvent;
 import dev.gamut.protocol.raft.message.RaftMessage;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /// Spreads the committed entries of the catalog among nodes that have no leader.
 ///
@@ -34,7 +36,7 @@ final class CommitRelay {
       return;
     }
     long now = host.monotonicNanos();
-    if (raft.responsiveLeader(now) != null || raft.isRecovering()) {
+    if (raft.responsiveLeader(now) != null || (raft.isRecovering() && !raft.isInstalling())) {
       nextRequestNanos = now + INTERVAL_NANOS;
     } else if (now >= nextRequestNanos && host.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
       nextRequestNanos = now + INTERVAL_NANOS;
@@ -46,29 +48,34 @@ final class CommitRelay {
 
   private void request(NodeId node) {
     if (!node.equals(host.self()) && !host.isUnreachable(node)) {
-      send.accept(node, new RaftMessage.CommitRequest(raft.term(), raft.commitIndex()));
+      send.accept(
+          node,
+          new RaftMessage.CommitRequest(raft.term(), raft.commitIndex(), raft.isInstalling()));
     }
   }
 
-  /// Responds to a request for committed entries. Returns false for any other message.
-  boolean serves(NodeId from, RaftMessage message) {
-    if (!(message instanceof RaftMessage.CommitRequest(_, long commit))) {
-      return false;
+  /// Responds with committed entries, or else lets Raft send a snapshot.
+  void serve(NodeId from, RaftMessage.CommitRequest request, Consumer<RaftEvent> step) {
+    long first = request.commit() + 1;
+    if (raft.isRecovering() || first > raft.appliedIndex()) {
+      return;
     }
-    if (!raft.isRecovering() && commit < raft.appliedIndex() && commit + 1 >= raft.firstIndex()) {
-      host.readLog(
-          commit + 1,
-          raft.appliedIndex() + 1,
-          PAGE_BYTES_MAX,
-          records -> {
-            if (!records.isEmpty()) {
-              send.accept(
-                  from,
-                  new RaftMessage.CommitResponse(
-                      raft.term(), TermReader.decode(commit + 1, records)));
-            }
-          });
+    if (request.needsSnapshot() || first < raft.firstIndex()) {
+      step.accept(new RaftEvent.Received(from, request));
+      return;
     }
-    return true;
+    host.readLog(
+        first,
+        raft.appliedIndex() + 1,
+        PAGE_BYTES_MAX,
+        records -> {
+          if (records.isEmpty()) {
+            step.accept(new RaftEvent.Received(from, request));
+          } else {
+            send.accept(
+                from,
+                new RaftMessage.CommitResponse(raft.term(), TermReader.decode(first, records)));
+          }
+        });
   }
 }

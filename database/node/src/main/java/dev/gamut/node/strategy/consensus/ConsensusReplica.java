@@ -271,10 +271,11 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   }
 
   private void deliver(NodeId from, RaftMessage received) {
-    if (received instanceof RaftMessage.InstallSnapshot chunk) {
-      snapshots.receive(from, chunk, raft.term());
-    } else if (!relay.serves(from, received)) {
-      step(new RaftEvent.Received(from, received));
+    switch (received) {
+      case RaftMessage.InstallSnapshot chunk -> snapshots.receive(from, chunk, raft.term());
+      case RaftMessage.RelayedSnapshot(var chunk) -> snapshots.deliver(from, chunk, received);
+      case RaftMessage.CommitRequest request -> relay.serve(from, request, this::step);
+      default -> step(new RaftEvent.Received(from, received));
     }
     status.received(received, host.monotonicNanos());
     if (items.isAwaited() && raft.isGathering()) {

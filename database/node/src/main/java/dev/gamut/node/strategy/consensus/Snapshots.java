@@ -18,6 +18,7 @@ import dev.gamut.protocol.raft.Raft;
 import dev.gamut.protocol.raft.log.SnapshotPoint;
 import dev.gamut.protocol.raft.message.RaftEffect;
 import dev.gamut.protocol.raft.message.RaftEvent;
+import dev.gamut.protocol.raft.message.RaftMessage;
 import dev.gamut.protocol.raft.message.RaftMessage.InstallSnapshot;
 import dev.gamut.storage.SnapshotInstaller;
 import dev.gamut.storage.SnapshotReader;
@@ -85,7 +86,9 @@ final class Snapshots {
     this.machine = machine;
     this.chunkBytes = settings.snapshotChunkBytes();
     this.step = step;
-    this.admission = new SnapshotAdmission(host, descriptor.id(), settings, this::admitted);
+    this.admission =
+        new SnapshotAdmission(
+            host, descriptor.id(), settings, (from, chunk) -> deliver(from, chunk, chunk));
     this.source = host.self();
   }
 
@@ -147,12 +150,13 @@ final class Snapshots {
     admission.receive(from, chunk, currentTerm);
   }
 
-  private void admitted(NodeId from, InstallSnapshot chunk) {
+  /// Passes the message with a chunk to Raft.
+  void deliver(NodeId from, InstallSnapshot chunk, RaftMessage message) {
     if (chunk.chunk() == 0) {
       source = from;
       sourceBytes = chunk.estimatedBytes();
     }
-    step.accept(new RaftEvent.Received(from, chunk));
+    step.accept(new RaftEvent.Received(from, message));
   }
 
   void runMaintenance(Raft raft) {

@@ -65,6 +65,7 @@ public final class RaftCodec {
   private static final int SNAPSHOT_DEFERRED = 20;
   private static final int COMMIT_REQUEST = 21;
   private static final int COMMIT_RESPONSE = 22;
+  private static final int RELAYED_SNAPSHOT = 23;
 
   /// Term, time, kind and length of an entry in a message need at least this much.
   private static final int ENTRY_SIZE_MIN = 11;
@@ -99,7 +100,9 @@ public final class RaftCodec {
           head(out, SNAPSHOT_CHUNK_RESPONSE, m).varint(m.snapshotId()).varint(m.nextChunk());
       case SnapshotDeferred m ->
           head(out, SNAPSHOT_DEFERRED, m).varint(m.snapshotId()).varint(m.waitNanos());
-      case RaftMessage.CommitRequest m -> head(out, COMMIT_REQUEST, m).varint(m.commit());
+      case RaftMessage.CommitRequest m ->
+          head(out, COMMIT_REQUEST, m).varint(m.commit()).bool(m.needsSnapshot());
+      case RaftMessage.RelayedSnapshot m -> writeChunk(out.u8(RELAYED_SNAPSHOT), m.chunk());
       case RaftMessage.CommitResponse m ->
           head(out, COMMIT_RESPONSE, m).list(m.entries(), entry -> entry.write(out));
       case TimeoutNow m -> head(out, TIMEOUT_NOW, m);
@@ -123,8 +126,18 @@ public final class RaftCodec {
       case UNCOUNTED -> readUncounted(in);
       case VOTE_AFTER_CHANGE -> readVoteAfterChange(in);
       case WITH_MEMBERS -> readWithMembers(in);
+      case RELAYED_SNAPSHOT -> readRelayed(in);
       default -> read(kind, in);
     };
+  }
+
+  private static RaftMessage readRelayed(ByteReader in) throws MalformedException {
+    int kind = in.u8();
+    RaftMessage inner = kind == WITH_MEMBERS ? readWithMembers(in) : read(kind, in);
+    if (inner instanceof InstallSnapshot chunk) {
+      return new RaftMessage.RelayedSnapshot(chunk);
+    }
+    throw new MalformedException("a relayed snapshot has no chunk");
   }
 
   private static RaftMessage read(int kind, ByteReader in) throws MalformedException {
@@ -148,7 +161,7 @@ public final class RaftCodec {
       case RECOVERY -> new Recovery(term, in.i64());
       case RECOVERY_RESPONSE ->
           new RecoveryResponse(term, in.i64(), in.bool(), in.bool(), in.bool(), number(in));
-      case COMMIT_REQUEST -> new RaftMessage.CommitRequest(term, number(in));
+      case COMMIT_REQUEST -> new RaftMessage.CommitRequest(term, number(in), in.bool());
       case COMMIT_RESPONSE -> readCommitResponse(term, in);
       case LOST_TAIL -> new LostTail(term, readEntries(in));
       case LOST_TAIL_TAKEN -> new LostTailTaken(term, number(in), number(in));

@@ -137,7 +137,17 @@ public sealed interface RaftMessage {
   record LostTailTaken(long term, long index, long indexTerm) implements RaftMessage {}
 
   /// Asks any replica for the committed entries after `commit`. Its node responds from the journal.
-  record CommitRequest(long term, long commit) implements RaftMessage {}
+  ///
+  /// @param needsSnapshot whether the sender cannot append, because its snapshot is incomplete
+  record CommitRequest(long term, long commit, boolean needsSnapshot) implements RaftMessage {}
+
+  /// A chunk from a replica that is not the leader, and that lacks the requested entries.
+  record RelayedSnapshot(InstallSnapshot chunk) implements RaftMessage {
+    @Override
+    public long term() {
+      return chunk.term();
+    }
+  }
 
   /// One or more consecutive entries that were committed in this term or an earlier one.
   record CommitResponse(long term, List<Entry> entries) implements RaftMessage {}

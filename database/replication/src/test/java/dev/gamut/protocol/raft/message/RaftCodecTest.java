@@ -88,7 +88,9 @@ class RaftCodecTest {
 
   private static final List<RaftMessage> RELAYED =
       List.of(
-          new RaftMessage.CommitRequest(7, 300),
+          new RaftMessage.CommitRequest(7, 300, false),
+          new RaftMessage.RelayedSnapshot(
+              new RaftMessage.InstallSnapshot(7, 3, SnapshotPoint.ZERO, 0, Bytes.utf8("a"), true)),
           new RaftMessage.CommitResponse(7, List.of(ENTRIES.getFirst())));
 
   static final List<RaftMessage> ALL =
@@ -113,7 +115,10 @@ class RaftCodecTest {
   @Test
   void relayedCommitsKeepTheirFormat() {
     assertEquals(
-        List.of("1507ac02", "160701ad020600000068e5cf8b010000"),
+        List.of(
+            "1507ac0200",
+            "170a07030000000000000000000000016101",
+            "160701ad020600000068e5cf8b010000"),
         RELAYED.stream().map(message -> write(message).toHex()).toList());
     Bytes reversed = write(new RaftMessage.CommitResponse(7, ENTRIES.reversed()));
     assertThrows(MalformedException.class, () -> read(reversed));
