@@ -28,7 +28,6 @@ import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.protocol.leaderless.message.Write;
-import dev.gamut.protocol.leaderless.state.DotSequence;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
@@ -126,7 +125,7 @@ public final class BeginningTest {
             new ReplicaSet(self, members),
             LeaderlessConfig.defaults(),
             new MergeRules(ConflictPolicy.LAST_WRITER_WINS, 64, replica),
-            DotSequence.after(self.value(), 0),
+            DotSequences.after(self.value(), 0),
             time,
             false,
             Long.MIN_VALUE,

@@ -19,7 +19,6 @@ import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.MergeRules;
-import dev.gamut.protocol.leaderless.state.DotSequence;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
@@ -46,7 +45,7 @@ final class CollectingTest {
               new ReplicaSet(SELF, List.of(SELF, OTHER), List.of()),
               LeaderlessConfig.defaults(),
               new MergeRules(ConflictPolicy.LAST_WRITER_WINS, 64, true),
-              DotSequence.after(1, 1),
+              DotSequences.after(1, 1),
               HybridTime.ofMillis(900),
               true,
               Long.MIN_VALUE,
@@ -112,7 +111,7 @@ final class CollectingTest {
                 new ReplicaSet(SELF, List.of(SELF), List.of(OTHER)),
                 LeaderlessConfig.defaults(),
                 new MergeRules(ConflictPolicy.LAST_WRITER_WINS, 64, true),
-                DotSequence.after(1, 1),
+                DotSequences.after(1, 1),
                 HybridTime.ofMillis(900),
                 true,
                 Long.MIN_VALUE,

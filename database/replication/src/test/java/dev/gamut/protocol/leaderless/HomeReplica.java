@@ -22,7 +22,6 @@ import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.protocol.leaderless.message.SyncState;
 import dev.gamut.protocol.leaderless.message.TransferredItem;
 import dev.gamut.protocol.leaderless.message.Write;
-import dev.gamut.protocol.leaderless.state.DotSequence;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
@@ -120,7 +119,7 @@ final class HomeReplica {
             replicaSet,
             config,
             rules,
-            DotSequence.after(id.value(), last),
+            DotSequences.after(id.value(), last),
             time,
             true,
             askedSinceNanos,

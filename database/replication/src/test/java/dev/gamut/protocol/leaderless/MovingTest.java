@@ -28,7 +28,6 @@ import dev.gamut.protocol.leaderless.message.LeaderlessMessage.RetryLookupRespon
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.protocol.leaderless.message.Write;
-import dev.gamut.protocol.leaderless.state.DotSequence;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
@@ -58,7 +57,7 @@ public final class MovingTest {
             new ReplicaSet(self, members),
             LeaderlessConfig.defaults(),
             new MergeRules(ConflictPolicy.SIBLINGS, 64, true),
-            DotSequence.after(self.value(), lastSequence),
+            DotSequences.after(self.value(), lastSequence),
             HybridTime.ofMillis(900),
             true,
             Long.MIN_VALUE,

@@ -6,18 +6,16 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
-import dev.gamut.model.Receipt;
 import dev.gamut.model.WriteName;
+import dev.gamut.node.strategy.replica.DelegatingCall;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
-import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowDetails.Wait;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Determines what a delete or counter reset without a context replaces. The coordinator may lack
 /// acknowledged writes, so it first reads a quorum, as Riak does.
@@ -36,7 +34,7 @@ record DeleteViews(ReplicaHost host, QuorumRounds rounds, Consumer<NodeCall> pro
   /// @param isComplete whether all wanted replicas responded
   /// @param isRetried whether a replica has received another attempt
   record ViewedDelete(NodeCall call, Item view, boolean isComplete, boolean isRetried)
-      implements NodeCall {
+      implements DelegatingCall {
     /// Returns the call that looks the other attempt up. That attempt may have seen less.
     ViewedDelete afterLookup() {
       return new ViewedDelete(call, view, false, false);
@@ -47,31 +45,6 @@ record DeleteViews(ReplicaHost host, QuorumRounds rounds, Consumer<NodeCall> pro
     Context context(long wallMillis) {
       boolean isAhead = view.time().millis() - wallMillis >= AHEAD_MILLIS_MAX;
       return new Context(view.seen(), isAhead ? HybridTime.ZERO : view.time());
-    }
-
-    @Override
-    public Request request() {
-      return call.request();
-    }
-
-    @Override
-    public long deadlineNanos() {
-      return call.deadlineNanos();
-    }
-
-    @Override
-    public long arrivedNanos() {
-      return call.arrivedNanos();
-    }
-
-    @Override
-    public void waitsFor(Wait next, long nowNanos) {
-      call.waitsFor(next, nowNanos);
-    }
-
-    @Override
-    public void answer(Result result, @Nullable Receipt receipt) {
-      call.answer(result, receipt);
     }
   }
 

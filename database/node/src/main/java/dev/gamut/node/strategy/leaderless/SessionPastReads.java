@@ -14,12 +14,12 @@ import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
+import dev.gamut.node.strategy.replica.DelegatingCall;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.wire.Operation;
-import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.world.Loop;
 import java.util.Collections;
@@ -52,22 +52,7 @@ record SessionPastReads(
   /// only what it lists, and merely hides the other recent values.
   ///
   /// @param past the key's writes up to the session's timestamp, which include all that it has seen
-  record PutWithPast(NodeCall call, Frontier past) implements NodeCall {
-    @Override
-    public Request request() {
-      return call.request();
-    }
-
-    @Override
-    public long deadlineNanos() {
-      return call.deadlineNanos();
-    }
-
-    @Override
-    public void answer(Result result, @Nullable Receipt receipt) {
-      call.answer(result, receipt);
-    }
-  }
+  record PutWithPast(NodeCall call, Frontier past) implements DelegatingCall {}
 
   /// Starts a read, or returns false if the call needs none.
   boolean start(NodeCall call) {

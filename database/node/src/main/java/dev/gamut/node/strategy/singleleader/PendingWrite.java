@@ -4,18 +4,17 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Receipt;
+import dev.gamut.node.strategy.replica.DelegatingCall;
 import dev.gamut.node.strategy.replica.LoggedCall;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.wire.Operation;
-import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.SlowDetails.Wait;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A write that a leader answers when the table says: perhaps before it is committed, perhaps only
 /// once more replicas have it.
-final class PendingWrite implements LoggedCall {
+final class PendingWrite implements LoggedCall, DelegatingCall {
   private final NodeCall call;
   private final Listener listener;
   private boolean isAnswered;
@@ -43,18 +42,8 @@ final class PendingWrite implements LoggedCall {
   }
 
   @Override
-  public Request request() {
-    return call.request();
-  }
-
-  @Override
-  public long deadlineNanos() {
-    return call.deadlineNanos();
-  }
-
-  @Override
-  public void waitsFor(Wait next, long nowNanos) {
-    call.waitsFor(next, nowNanos);
+  public NodeCall call() {
+    return call;
   }
 
   @Override

@@ -25,13 +25,6 @@ public final class DotSequence {
     this.originChoice = originChoice;
   }
 
-  /// Returns a sequence that continues the assigned origin.
-  public static DotSequence after(long owner, long lastSequence) {
-    Frontier earlier =
-        lastSequence == 0 ? Frontier.EMPTY : Frontier.of(new Dot(owner, lastSequence));
-    return new DotSequence(owner, earlier, _ -> owner);
-  }
-
   /// Adds the dots that the replica has seen at its start.
   public void begin(Frontier seen) {
     if (!Defect.FORGET_SEQUENCE_AT_RESTART.isPlanted()) {

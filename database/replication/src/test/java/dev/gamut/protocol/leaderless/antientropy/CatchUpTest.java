@@ -10,12 +10,12 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.PartitionBy;
+import dev.gamut.protocol.leaderless.DotSequences;
 import dev.gamut.protocol.leaderless.merkle.MerkleBuckets;
 import dev.gamut.protocol.leaderless.merkle.MerkleTree;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.MergeRules;
-import dev.gamut.protocol.leaderless.state.DotSequence;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.LeaderlessState;
@@ -56,7 +56,7 @@ final class CatchUpTest {
             new ReplicaSet(SELF, members),
             config,
             new MergeRules(ConflictPolicy.SIBLINGS, 64, true),
-            DotSequence.after(4, 0),
+            DotSequences.after(4, 0),
             HybridTime.ZERO,
             true,
             Long.MIN_VALUE,

@@ -15,6 +15,7 @@ import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Value;
+import dev.gamut.protocol.leaderless.DotSequences;
 import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.protocol.leaderless.antientropy.ConsistencyCheck.ConsistencyCheckResult;
 import dev.gamut.protocol.leaderless.merkle.ConsistencyCheckConfig;
@@ -29,7 +30,6 @@ import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LeaderlessTimer;
 import dev.gamut.protocol.leaderless.message.MergeRules;
-import dev.gamut.protocol.leaderless.state.DotSequence;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
@@ -62,7 +62,7 @@ final class ConsistencyCheckTest {
               new ReplicaSet(SELF, List.of(SELF, OTHER), List.of()),
               LeaderlessConfig.defaults(),
               new MergeRules(ConflictPolicy.SIBLINGS, 64, true),
-              DotSequence.after(1, 1),
+              DotSequences.after(1, 1),
               HybridTime.ofMillis(900),
               true,
               Long.MIN_VALUE,
