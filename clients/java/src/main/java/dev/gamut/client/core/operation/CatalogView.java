@@ -208,7 +208,7 @@ public final class CatalogView {
     }
     TableView table = tables.get(where.table());
     if (table == null || !table.table().id().equals(where.id())) {
-      return null;
+      return locateLookup(pending, where);
     }
     if (pending.operation instanceof Operation.OfTransaction(Submitted transaction)
         && !areCurrent(transaction.steps(), pending)) {
@@ -218,6 +218,30 @@ public final class CatalogView {
         pending.operation instanceof Operation.Query query
             && table.table().indexes().stream().noneMatch(each -> each.id() == query.index());
     return isIndexGone ? null : table.locate(where.encodedKey());
+  }
+
+  /// Returns the route to a migrated leaderless table that may have applied a write. Only its
+  /// replicas know, unless the attempts that are still in flight are all rejected.
+  private @Nullable Route locateLookup(PendingOperation pending, PendingOperation.Where where) {
+    Table former = catalog.table(where.id());
+    if (former == null
+        || !TableCopy.isReplaced(former.spec())
+        || !(pending.operation instanceof Operation.Write)
+        || pending.outcome.isCertain()
+        || !needsLookup(pending)) {
+      return null;
+    }
+    SessionView session = pending.terms.session();
+    TableView successor = tables.get(where.table());
+    if (session != null && successor != null) {
+      session.sawTable(successor.table());
+    }
+    TableView replaced = tables.get(former.name());
+    return replaced == null ? null : replaced.locate(where.encodedKey());
+  }
+
+  private static boolean needsLookup(PendingOperation pending) {
+    return pending.isOfLeaderless() && !Defect.REPEAT_IN_COPY.isPlanted();
   }
 
   /// Returns whether the tables of a transaction still have the names by which it found them.
@@ -230,26 +254,21 @@ public final class CatalogView {
             step -> generations.getOrDefault(step.table(), Long.MAX_VALUE) <= pending.generation);
   }
 
-  /// Where it is known what became of a write whose table was replaced by a copy; null for any
-  /// other operation. A leaderless table says that itself, for as long as it remembers. Any other
-  /// has told the copy, which takes the write if it is new.
+  /// Returns the retry of a write in the successor of a migrated ordered table, which has inherited
+  /// the outcomes of earlier attempts; null for any other operation.
   PendingOperation.@Nullable Spec afterReplacement(PendingOperation pending) {
     PendingOperation.Where where = pending.where;
     TableView table = where == null ? null : tables.get(where.table());
     if (where == null
         || table == null
         || !(pending.operation instanceof Operation.Write write)
+        || needsLookup(pending)
         || !where.id().equals(TableCopy.replaced(table.table().spec()))) {
       return null;
     }
     SessionView session = pending.terms.session();
     if (session != null) {
       session.sawTable(table.table());
-    }
-    if (pending.isOfLeaderless() && !Defect.REPEAT_IN_COPY.isPlanted()) {
-      Table left = catalog.table(where.id());
-      TableView replaced = left == null ? null : tables.get(left.name());
-      return replaced == null ? null : pending.spec(write, replaced.where(where.encodedKey()));
     }
     try {
       Bytes place = table.place(Key.atPlace(where.order(), where.encodedKey()));

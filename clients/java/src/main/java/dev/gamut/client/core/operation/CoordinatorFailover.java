@@ -1,9 +1,11 @@
 package dev.gamut.client.core.operation;
 
 import dev.gamut.channel.RequestChannel;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Table;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RequestShape;
 import dev.gamut.wire.Result;
@@ -65,6 +67,24 @@ final class CoordinatorFailover {
     return attempt.pending.hasSoleAttempt || (isConditional(attempt) && !attempt.followsOwnAttempt);
   }
 
+  /// Returns whether this is the first attempt of a counter write with the caller's own ID. The
+  /// lookup of a second attempt would make the replicas promise not to execute it. If that lookup
+  /// were inconclusive, as during a replica move, no attempt with that ID could succeed any more.
+  static boolean isHarmedByRetry(OperationAttempt attempt) {
+    PendingOperation pending = attempt.pending;
+    CatalogView view = pending.dispatcher.catalog().view();
+    if (view == null
+        || !(pending.operation instanceof Operation.Write)
+        || pending.isNamed
+        || !pending.isCallersFirst()
+        || !attempt.isSent()
+        || attempt.followsOwnAttempt) {
+      return false;
+    }
+    Table table = view.catalog().table(pending.table());
+    return table != null && table.spec().quorums().conflict() == ConflictPolicy.COUNTER;
+  }
+
   private static boolean isConditional(OperationAttempt attempt) {
     return attempt.route != null
         && attempt.route.isLeaderless()
@@ -75,12 +95,15 @@ final class CoordinatorFailover {
   /// Returns whether an unknown outcome concerns only this client's other attempts, because the
   /// node looked them up and executed nothing. If they are all rejected, the write can start again.
   private static boolean isFailedLookup(OperationAttempt attempt, Result result) {
-    return attempt.followsOwnAttempt
-        && attempt.route != null
-        && attempt.route.isLeaderless()
-        && (FORGOTTEN.equals(result)
-            ? !attempt.pending.outcome.hasLostAttempt()
-            : NOT_FOUND_YET.equals(result) && isConditional(attempt));
+    if (attempt.route == null || !attempt.route.isLeaderless()) {
+      return false;
+    }
+    if (FORGOTTEN.equals(result)) {
+      // A first attempt also starts a lookup if the lookup of a later one has overtaken it.
+      return (attempt.followsOwnAttempt || attempt.pending.isNamed)
+          && !attempt.pending.outcome.hasLostAttempt();
+    }
+    return attempt.followsOwnAttempt && NOT_FOUND_YET.equals(result) && isConditional(attempt);
   }
 
   /// Records the result of an attempt, and returns what it means for the operation.

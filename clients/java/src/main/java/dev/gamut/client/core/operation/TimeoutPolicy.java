@@ -21,6 +21,9 @@ final class TimeoutPolicy {
   /// Attempts of one operation under way at once.
   private static final int OUTSTANDING_MAX = 3;
 
+  /// The number of attempt timeouts for which a retry that could do harm is postponed.
+  private static final int PATIENT_TIMEOUTS = 2;
+
   private final OperationDispatcher dispatcher;
   private final RetryBudget budget;
   private final Hedging hedging;
@@ -131,7 +134,13 @@ final class TimeoutPolicy {
       return;
     }
     long waited = nowNanos - pending.attemptAtNanos;
-    if (waited >= attemptNanos()) {
+    if (waited < PATIENT_TIMEOUTS * attemptNanos()
+        && CoordinatorFailover.isHarmedByRetry(attempt)) {
+      // Only a node that ignores the probe too is left.
+      dispatcher.waitUntil(pending, nowNanos + dispatcher.channels().silentNanos());
+      dispatcher.probe(attempt.peer, nowNanos);
+      attempt.peer.suspect(nowNanos);
+    } else if (waited >= attemptNanos()) {
       attemptTimedOut(pending, attempt, nowNanos);
     } else if (waited >= dispatcher.channels().silentNanos()) {
       dispatcher.waitUntil(pending, pending.attemptAtNanos + attemptNanos());

@@ -137,6 +137,23 @@ final class RepeatedAfterReplacementTest {
     assertEquals(0, nextAttempt(nodes).request.envelope().attempts().ageNanos());
   }
 
+  @Test
+  void aWriteContinuesInTheCopyIfItsFirstAttemptIsRejectedDuringALookupInTheOldTable() {
+    List<ToyNode> nodes = List.of(cluster.node(1), cluster.node(2), cluster.node(3));
+    cluster.addLeaderless("likes", OLD.value());
+    cluster.put("likes", "k", 10_000);
+    ToyNode.Received first = nextAttempt(nodes);
+    ToyNode.Received second = nextAttempt(nodes);
+    cluster.addLeaderless("copy", COPY.value());
+    replace(requireNonNull(cluster.catalog.table("likes")));
+    second.answer(ToyCluster.refused(Result.Reason.STALE_EPOCH));
+    ToyNode.Received lookup = nextAttempt(nodes);
+    first.answer(ToyCluster.refused(Result.Reason.STALE_EPOCH));
+    lookup.answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.FORGOTTEN)));
+
+    assertEquals(COPY, nextAttempt(nodes).request.envelope().partition());
+  }
+
   private ToyNode.Received nextAttempt(List<ToyNode> nodes) {
     for (int i = 0; i < 500; i++) {
       cluster.world.runMillis(10);

@@ -17,12 +17,14 @@ import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Member;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Quorums;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A client and the sites of a cluster: nodes 1, 2 and 3 are in `eu`, 80 ms away, and nodes 4, 5
 /// and 6 in `us`, where the client is. It was told the address of node 1 only.
@@ -413,8 +416,8 @@ final class SitesTest {
     assertInstanceOf(Reply.Written.class, cluster.onlyReply());
   }
 
-  @Test
-  void aWriteThatNoAttemptAppliedTakesANewIdAfterAnInconclusiveLookup() {
+  /// Returns the attempts that the nodes of the client's site receive, and leave unanswered.
+  private List<ToyNode.Received> holdAttempts() {
     assertEquals("[4]", served(() -> put("profiles", 1)));
     List<ToyNode.Received> attempts = new ArrayList<>();
     for (int i = 4; i <= 6; i++) {
@@ -426,11 +429,42 @@ final class SitesTest {
             }
           };
     }
+    return attempts;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aNumberedCounterWriteLeavesOnlyAnUnresponsiveCoordinator(boolean isResponsive) {
+    add(
+        TableSpec.multiLeader("hits")
+            .withPartitions(1)
+            .withReplicas(3)
+            .with(Quorums.majorities(3).with(ConflictPolicy.COUNTER)),
+        400,
+        IntStream.rangeClosed(1, 6).mapToObj(NodeId::new).toList());
+    List<ToyNode.Received> attempts = holdAttempts();
+    Call reset =
+        new Call.Delete("hits", Key.of("k"), new Condition.Always(), 10 * ToyCluster.SECOND);
+    OperationId id = new OperationId(7, 1, 1, HybridTime.ofMillis(1_000_000));
+    cluster.submit(new Call.Named(reset, id, AttemptAge.first(0)));
+    cluster.world.runMillis(10);
+    if (!isResponsive) {
+      cluster.node(4).script = unused -> {};
+    }
+    cluster.world.runMillis(1_300);
+
+    assertEquals(isResponsive, attempts.size() == 1, attempts::toString);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aWriteThatNoAttemptAppliedTakesANewIdAfterAnInconclusiveLookup(int lookup) {
+    List<ToyNode.Received> attempts = holdAttempts();
     put("profiles", 1);
     cluster.world.runMillis(300);
     assertEquals(2, attempts.size());
-    attempts.get(0).answer(ToyCluster.refused(Result.Reason.RECOVERING));
-    attempts.get(1).answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.FORGOTTEN)));
+    attempts.get(1 - lookup).answer(ToyCluster.refused(Result.Reason.RECOVERING));
+    attempts.get(lookup).answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.FORGOTTEN)));
     cluster.world.runMillis(100);
 
     assertEquals(
