@@ -237,7 +237,7 @@ final class LogRules {
     if (isDeleted
         && accesses
             .writeOf(key, restore.value())
-            .filter(lost -> lost != restore && lost.earliestExpiry > call.end())
+            .filter(lost -> lost.start < log.start() && lost.earliestExpiry > call.end())
             .isEmpty()) {
       return;
     }

@@ -5,6 +5,7 @@ import dev.gamut.contract.driver.Request.Path;
 import dev.gamut.contract.driver.Request.Verb;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.history.Exchange;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -222,6 +223,20 @@ final class TradeOffsTest {
     script.add(transaction, aborted, null);
     script.node = "n2";
     script.assertViolatedBy(Guarantee.AVAILABILITY, () -> script.add(transaction, aborted, null));
+  }
+
+  @Test
+  void onlyALostDeleteMayBeRestoredToADeletedKey() {
+    siblings.put("a");
+    Exchange log = siblings.list(Request.CONFLICTS, siblings.item("a"), siblings.item(""));
+    siblings.status = Status.CONDITION_FAILED;
+    siblings.write(Request.Action.RESTORE, "", Request.Guard.NONE, "", log);
+    siblings.delete();
+    siblings.write(Request.Action.RESTORE, "", Request.Guard.NONE, "", log);
+    siblings.delete();
+    siblings.assertViolatedBy(
+        Guarantee.CONDITIONS,
+        () -> siblings.write(Request.Action.RESTORE, "a", Request.Guard.NONE, "", log));
   }
 
   @Test
