@@ -3,6 +3,7 @@ package dev.gamut.contract.check;
 import dev.gamut.base.Text;
 import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
@@ -172,7 +173,19 @@ final class KeyRules {
     if (!used.isEmpty() && access.call.request() instanceof Request.Read read) {
       findings.count("checks." + Text.label(bounds.policy) + "." + Text.label(read.path()));
       countSituations(access.call, used);
+      if (bounds.stale.keySet().stream().anyMatch(put -> mayReturnFromFirstAttempt(put, access))) {
+        findings.covered(Situation.RETRIED_PUT_REPLACED);
+      }
     }
+  }
+
+  /// Returns whether only the retry of a put was acknowledged, and the fault has ended by a read.
+  private boolean mayReturnFromFirstAttempt(Access put, Access read) {
+    return put.kind == Access.Kind.PUT
+        && put.isOk()
+        && put.attempts.getFirst().item(key).status() == Status.UNKNOWN
+        && !timeline.mayBe(put.call, Settings::isOrdered)
+        && timeline.environment.affecting(read.call).isEmpty();
   }
 
   private void countSituations(Exchange read, Set<Guarantee> used) {

@@ -303,6 +303,11 @@ final class Caller {
     Status status = call.item(slot.key()).status();
     if (write.attempt() != null && status == Status.UNKNOWN) {
       status = resend(new Sent(driver, call, slot));
+      if (status == Status.OK
+          && write.mutations().getFirst().action() == Action.PUT
+          && draws.chance(0.7)) {
+        deleteAndRetire(slot);
+      }
     } else if (write.attempt() != null && status == Status.OK) {
       resendable.add(new Sent(driver, call, slot));
     }
@@ -310,6 +315,14 @@ final class Caller {
       // It could explain any later loss.
       slot.isRetired().set(true);
     }
+  }
+
+  /// No later write then hides a deleted value that returns from an isolated replica.
+  private void deleteAndRetire(Slot slot) {
+    slot.isRetired().set(true);
+    Request.Mutation delete =
+        new Request.Mutation(slot.key(), Action.DELETE, "", Guard.NONE, "", 0);
+    callInSession(new Request.Write(name(), Form.SINGLE, List.of(delete), 0, token, null), null);
   }
 
   private static String tokenOf(Result.Item item, Guard guard) {

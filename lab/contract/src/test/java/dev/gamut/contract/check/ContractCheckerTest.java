@@ -48,6 +48,22 @@ final class ContractCheckerTest {
   }
 
   @Test
+  void anIsolatedFirstAttemptDoesNotUndoTheDeleteOfItsRetry() {
+    siblings.cutFrom("n2", "n3");
+    siblings.attempt = new Request.Attempt("x", 1, 0);
+    siblings.status = Status.UNKNOWN;
+    siblings.put("a");
+    siblings.node = "n2";
+    siblings.attempt = new Request.Attempt("x", 1, 2);
+    siblings.put("a");
+    siblings.delete();
+    siblings.time = 3_700_000;
+    siblings.get("");
+    assertFalse(siblings.check().unexercisedInCampaign().contains("retried-put-replaced"));
+    siblings.assertViolatedBy(Guarantee.EXACTLY_ONCE, () -> siblings.get("", "a"));
+  }
+
+  @Test
   void aReceiptNamesAPermittedLevel() {
     ordered.receipt = new Result.Receipt("eventual", "n1", 1);
     ordered.get("linearizable<50ms | eventual");

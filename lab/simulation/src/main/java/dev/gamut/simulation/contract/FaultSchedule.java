@@ -35,6 +35,9 @@ final class FaultSchedule {
   /// Whether the next write or command starts an episode at its entry node.
   private boolean isArmed;
 
+  /// Whether that episode waits for a value that its caller can resend through another node.
+  private boolean awaitsResendable;
+
   FaultSchedule(SimulatedWorld world, List<Place> places, FaultMode mode, long delayNanos) {
     this.world = world;
     this.places = places;
@@ -72,12 +75,29 @@ final class FaultSchedule {
 
   /// A fault at a random time would rarely interrupt a fast call.
   void beforeCall(String node, Request request) {
-    if (isArmed && !(request instanceof Request.Read)) {
+    if (isArmed
+        && (awaitsResendable ? isResendable(request) : !(request instanceof Request.Read))) {
       isArmed = false;
       List<Place> order = shuffled();
       order.sort(Comparator.comparing(place -> !place.node().name().equals(node)));
-      later(random.below(4 * delayNanos) >> random.below(12), () -> episode(order));
+      if (awaitsResendable) {
+        later(0, () -> isolate(order));
+      } else {
+        later(random.below(4 * delayNanos) >> random.below(12), () -> episode(order));
+      }
     }
+  }
+
+  private static boolean isResendable(Request request) {
+    return request instanceof Request.Write write
+        && write.attempt() != null
+        && write.mutations().getFirst().action() != Request.Action.DELETE
+        && write.mutations().getFirst().guard() == Request.Guard.NONE;
+  }
+
+  /// Isolates the first place until the load ends, by when the others have forgotten the attempt.
+  private void isolate(List<Place> order) {
+    cut(order.subList(0, 1), order.subList(1, order.size()), true, mode.loadNanos);
   }
 
   private long seconds(int min, int max) {
@@ -177,6 +197,7 @@ final class FaultSchedule {
 
   private void nextEpisode() {
     isArmed = random.chance(0.6);
+    awaitsResendable = mode == FaultMode.LONG && random.chance(0.4);
     if (!isArmed) {
       episode(shuffled());
     }
@@ -214,7 +235,10 @@ final class FaultSchedule {
   }
 
   private void cut(List<Place> left, List<Place> right, long nanos) {
-    boolean cutsClients = random.chance(0.6);
+    cut(left, right, random.chance(0.6), nanos);
+  }
+
+  private void cut(List<Place> left, List<Place> right, boolean cutsClients, long nanos) {
     NetworkPartition cut =
         world.network().partition(side(left, cutsClients), side(right, cutsClients));
     List<List<String>> links = new ArrayList<>();
