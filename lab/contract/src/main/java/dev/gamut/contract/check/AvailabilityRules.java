@@ -52,6 +52,7 @@ final class AvailabilityRules {
             && (mayBeRetry(call)
                 || isContended(call)
                 || isInterrupted(call, faults)
+                || CausalPast.mayBeUnreachable(call, accesses, faults)
                 || accesses.mayHaveLostPast(call)))) {
       return;
     }

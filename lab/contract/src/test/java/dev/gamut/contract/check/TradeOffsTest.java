@@ -1,5 +1,7 @@
 package dev.gamut.contract.check;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Path;
 import dev.gamut.contract.driver.Request.Verb;
@@ -237,6 +239,37 @@ final class TradeOffsTest {
     siblings.assertViolatedBy(
         Guarantee.CONDITIONS,
         () -> siblings.write(Request.Action.RESTORE, "a", Request.Guard.NONE, "", log));
+  }
+
+  @Test
+  void aCausalReadMayFailOnlyWithoutAWriteBelowTheQuorum() {
+    assertEquals(List.of(), readAfterIsolatingAnAuthorsPast(1, Status.UNAVAILABLE).violations());
+    assertEquals(
+        Report.Verdict.VIOLATED,
+        readAfterIsolatingAnAuthorsPast(2, Status.UNAVAILABLE).verdict(Guarantee.AVAILABILITY));
+    assertEquals(
+        Report.Verdict.VIOLATED,
+        readAfterIsolatingAnAuthorsPast(1, Status.OK).verdict(Guarantee.CAUSALITY));
+  }
+
+  private static Report readAfterIsolatingAnAuthorsPast(int copies, Status outcome) {
+    Script script = new Script("strategy=leaderless");
+    script.describe("n1", "n2", "n3");
+    script.session = 1;
+    script.quorum = copies;
+    script.put("a");
+    script.cutFrom("n2", "n3");
+    script.quorum = 0;
+    script.node = "n2";
+    script.key = "k2";
+    script.put("b");
+    script.session = 2;
+    script.receipt = new Result.Receipt("causal", "n2", 2);
+    script.get("causal", "b");
+    script.key = "k";
+    script.status = outcome;
+    script.get("causal");
+    return script.check();
   }
 
   @Test
